@@ -4,13 +4,13 @@
 import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js';
 import { failureOf } from '../../edge/failure.js';
 import { grpcStatus } from '../../edge/grpc/call-status.js';
+import { cutStream } from '../../edge/grpc/http2-stream.js';
 import type { HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { withNothingRead } from '../../proto/nothing-read.js';
 import type { Caller } from '../../proto/principal.js';
 import { failureFromError } from '../../proto/status-details.js';
-import { cutStream } from './cut-stream.js';
 import { Outbox } from './outbox.js';
 
 export interface StreamLimits {

@@ -11,8 +11,8 @@ import { type PeerTls, peerCredentials, peerServerName } from './peer-tls.js';
 const KEEPALIVE_MS = 5_000;
 const KEEPALIVE_TIMEOUT_MS = 3_000;
 
-/** What of a snapshot may be under way: with the default of 64 KiB a round trip bounds the rate. */
-const PULL_WINDOW_BYTES = 8 * 2 ** 20;
+/** What of frames, or of a snapshot, may be under way: with the default of 64 KiB a round trip bounds the rate. */
+export const WINDOW_BYTES = 8 * 2 ** 20;
 
 export type PeerChannelUse = 'frames' | 'pulls';
 
@@ -37,7 +37,7 @@ export function peerClient(
     'grpc.keepalive_permit_without_calls': use === 'frames' ? 1 : 0,
     'grpc.max_receive_message_length': messageBytesMax,
     ...(tls === undefined ? {} : { 'grpc.ssl_target_name_override': peerServerName(nodeId) }),
-    ...(use === 'pulls' ? { 'grpc-node.flow_control_window': PULL_WINDOW_BYTES } : {}),
+    ...(use === 'pulls' ? { 'grpc-node.flow_control_window': WINDOW_BYTES } : {}),
   };
   const channel = tls === undefined ? credentials.createInsecure() : peerCredentials(tls, nodeId);
   return new Client(address, channel, options);

@@ -3,6 +3,7 @@
 import type { ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import { failureOf } from '../../edge/failure.js';
 import { grpcStatus } from '../../edge/grpc/call-status.js';
+import { widenWindow } from '../../edge/grpc/http2-stream.js';
 import { GrpcListener } from '../../edge/grpc/listener.js';
 import { asBytes, decodeRequest, writeAll } from '../../edge/grpc/method-handlers.js';
 import type { Env } from '../../env/env.js';
@@ -11,7 +12,7 @@ import { PEER } from '../../proto/services.js';
 import { partsOf } from '../../shard/placement-parts.js';
 import type { HelloRefusal, PeerHandlers } from '../peer-transport.js';
 import { errorFromRefusal, helloOf, protocolError } from './greeting.js';
-import { PEER_KEEPALIVE } from './peer-channel.js';
+import { PEER_KEEPALIVE, WINDOW_BYTES } from './peer-channel.js';
 import { checkShown, type PeerTls, peerGate } from './peer-tls.js';
 
 const CONNECTIONS_MAX = 1_024; // two of each node
@@ -129,6 +130,7 @@ export class PeerServer {
     const { hello } = frame;
     if (!hello?.nodeId) throw protocolError('the first frame of a stream has to be a Hello');
     this.#checkHello(call, hello);
+    widenWindow(call, WINDOW_BYTES);
     this.#streams.get(hello.nodeId)?.end();
     this.#streams.set(hello.nodeId, call);
     call.write(PEER.exchange.responseSerialize({ hello: this.handlers.hello(hello.nodeId) }));
