@@ -3567,6 +3567,9 @@ export namespace railkv {
             /** NodeHeartbeat heardIncarnation. */
             heardIncarnation: number;
 
+            /** NodeHeartbeat quick. */
+            quick: boolean;
+
             /**
              * Creates a new NodeHeartbeat instance using the specified properties.
              * @param [properties] Properties to set
@@ -3622,6 +3625,9 @@ export namespace railkv {
 
                 /** NodeHeartbeat heardIncarnation */
                 heardIncarnation?: (number|null);
+
+                /** NodeHeartbeat quick */
+                quick?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

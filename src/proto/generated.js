@@ -9161,6 +9161,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [sentMs] NodeHeartbeat sentMs
              * @property {number|null} [heardMs] NodeHeartbeat heardMs
              * @property {number|null} [heardIncarnation] NodeHeartbeat heardIncarnation
+             * @property {boolean|null} [quick] NodeHeartbeat quick
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -9258,6 +9259,14 @@ export const railkv = $root.railkv = (() => {
             NodeHeartbeat.prototype.heardIncarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * NodeHeartbeat quick.
+             * @member {boolean} quick
+             * @memberof railkv.v1.NodeHeartbeat
+             * @instance
+             */
+            NodeHeartbeat.prototype.quick = false;
+
+            /**
              * Creates a new NodeHeartbeat instance using the specified properties.
              * @function create
              * @memberof railkv.v1.NodeHeartbeat
@@ -9305,6 +9314,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.heardMs);
                 if (message.heardIncarnation != null && $Object.hasOwnProperty.call(message, "heardIncarnation") && (typeof message.heardIncarnation === "object" ? message.heardIncarnation.low || message.heardIncarnation.high : message.heardIncarnation !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.heardIncarnation);
+                if (message.quick != null && $Object.hasOwnProperty.call(message, "quick") && message.quick !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.quick);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9424,6 +9435,15 @@ export const railkv = $root.railkv = (() => {
                                 message.heardIncarnation = value;
                             else
                                 delete message.heardIncarnation;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.quick = value;
+                            else
+                                delete message.quick;
                             continue;
                         }
                     }

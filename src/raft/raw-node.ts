@@ -35,7 +35,7 @@ import {
 } from './replication.js';
 import { type ProgressView, type Status, statusOf } from './status.js';
 import { step } from './step.js';
-import { stepDownUnlessHeard, tick } from './tick.js';
+import { type Pace, stepDownUnlessHeard, tick } from './tick.js';
 import { type TransferRefusal, transferLeader } from './transfer.js';
 
 export type { RaftConfig } from './config.js';
@@ -122,8 +122,8 @@ export class RawNode {
   }
 
   /** Does nothing while asleep; a host need not call it then. */
-  tick(): void {
-    tick(this.#raft);
+  tick(pace?: Pace): void {
+    tick(this.#raft, pace);
   }
 
   /** Asks for an election now. Guards as for every campaign: see campaignRefusal. */

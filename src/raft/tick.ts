@@ -7,23 +7,30 @@ import type { Raft } from './raft.js';
 import { broadcastHeartbeat, repeatSnapshotOffers } from './replication.js';
 import { abortTransfer } from './transfer.js';
 
-export function tick(raft: Raft): void {
+/** How much of a tick passes on each of a replica's clocks, above 0 and at most 1. No promise rests on them. */
+export interface Pace {
+  readonly election: number;
+  readonly heartbeat: number;
+}
+
+const FULL_PACE: Pace = { election: 1, heartbeat: 1 };
+
+export function tick(raft: Raft, pace = FULL_PACE): void {
   if (raft.asleep) return;
-  if (raft.role === 'leader') tickLeader(raft);
+  raft.electionElapsed += pace.election;
+  if (raft.role === 'leader') tickLeader(raft, pace);
   else tickElection(raft);
 }
 
 function tickElection(raft: Raft): void {
-  raft.electionElapsed++;
   if (!raft.promotable || raft.electionElapsed < raft.electionTimeout) return;
   raft.electionElapsed = 0;
   if (raft.succession !== undefined) raft.drawElectionTimeout();
   campaign(raft, raft.config.preVote ? 'preVote' : 'vote');
 }
 
-function tickLeader(raft: Raft): void {
-  raft.heartbeatElapsed++;
-  raft.electionElapsed++;
+function tickLeader(raft: Raft, pace: Pace): void {
+  raft.heartbeatElapsed += pace.heartbeat;
   if (raft.electionElapsed >= raft.config.electionTick) {
     raft.electionElapsed = 0;
     repeatSnapshotOffers(raft);

@@ -1,4 +1,4 @@
-/** Who should lead: nobody on a node that is leaving, short of disk, stalled or has a clock in doubt; otherwise the first
+/** Who should lead: nobody on a node that is leaving, short of disk, stalled, slow or has a clock in doubt; otherwise the first
  *  replica of a group's descriptor, so that leaders stay spread after restarts. Only asks; a transfer that fails leaves all as
  *  it was. */
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
@@ -70,7 +70,7 @@ export class Leadership {
       if (isPlacement(replica.group) && driving.driver.isOperating) continue;
       const node = this.#preferred(replica);
       if (node === undefined || node === config.nodeId) continue;
-      if (!liveness.responds(node, replica.group)) continue;
+      if (!liveness.responds(node, replica.group) || liveness.isSlow(node)) continue;
       const { group, term } = replica;
       const sinceMs = this.#strays.get(group) ?? nowMs;
       strays.set(group, sinceMs);

@@ -3,6 +3,7 @@
 import type { Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import { leaveWithoutTheGone } from '../membership/leave-joint.js';
+import { Patience } from '../peers/patience.js';
 import { deposeWithout, replaceLeadersOn, wakeGroupsOf } from '../replica/waking.js';
 import type { NodeCore } from './node-core.js';
 
@@ -18,8 +19,11 @@ export class NodeTicker {
   #nextSweepMs = 0;
   #nextSpreadMs: number;
   #sequence = 0;
+  readonly #diskPatience: Patience;
 
   constructor(private readonly core: NodeCore) {
+    const { tickMs, electionTicks } = core.config.limits;
+    this.#diskPatience = new Patience(tickMs * electionTicks);
     this.#nextSpreadMs = core.env.clock.monotonicMs() + SPREAD_MS;
   }
 
@@ -59,7 +63,8 @@ export class NodeTicker {
     for (const node of liveness.lasting()) replaceLeadersOn(host.replicas(), node, liveness);
     deposeWithout(host.replicas(), liveness.lost());
     deadlines.tick(host.awake);
-    host.tick();
+    this.#diskPatience.saw(host.log.stalledMs, nowMs);
+    host.tick(this.#diskPatience.factor);
     leadershipLog.tell();
     digests.tick();
     changes.tick();
@@ -82,6 +87,7 @@ export class NodeTicker {
       placementRevision: view.revision,
       damagedGroups: [...damaged.keys()],
       sentMs: Math.max(1, Math.floor(nowMs)),
+      quick: liveness.isQuick(),
     };
     for (const node of neighbours.peers)
       versions.send(node, { heartbeat: { ...heartbeat, ...liveness.echoTo(node) } });
@@ -95,7 +101,7 @@ export class NodeTicker {
     leaveWithoutTheGone(this.core.host.replicas(), this.core.view);
     checkpoints.sweep();
     checkpoints.scrubStep();
-    const unfit = disk.low || store.log.stalledMs > STALL_MS;
+    const unfit = disk.low || store.log.stalledMs > STALL_MS || liveness.isSlowAlone();
     if (unfit || liveness.clockSuspect()) leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
       this.#nextSpreadMs = nowMs + SPREAD_MS;

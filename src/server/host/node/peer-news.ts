@@ -80,6 +80,7 @@ function takeFrame(
           wallMs: heartbeat.wallClockMs ?? 0,
           damagedGroups: heartbeat.damagedGroups ?? [],
           sentMs: heartbeat.sentMs ?? 0,
+          quick: heartbeat.quick ?? false,
           echoMs:
             heartbeat.heardIncarnation === core.store.incarnation ? (heartbeat.heardMs ?? 0) : undefined,
         },

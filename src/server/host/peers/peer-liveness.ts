@@ -6,6 +6,7 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { PeerLife, PeerLives } from '../../../store/peer-lives.js';
 import type { HelloRefusal } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
+import { Patience } from './patience.js';
 
 interface Peer {
   heardMs: number | undefined;
@@ -19,6 +20,14 @@ interface Peer {
   sentMs: number | undefined;
   /** When we sent what it had heard of us when it sent what we hear now. */
   echoMs: number;
+  /** The round trip, as its last heartbeat showed it. */
+  tripMs: number;
+  /** By round trips. */
+  patience: Patience;
+  /** When one last took less than an election timeout. */
+  inTimeMs: number;
+  /** It says that some node answers it in good time. */
+  quick: boolean;
   /** Groups whose replica there has stopped for good, as it last said. */
   damagedGroups: readonly GroupId[];
   /** Peer's wall clock minus our monotonic one, a sample a heartbeat: a step of our own wall clock shows at once, not only
@@ -38,6 +47,7 @@ export interface Heartbeat {
   readonly wallMs: number;
   readonly damagedGroups?: readonly GroupId[];
   readonly sentMs?: number;
+  readonly quick?: boolean;
   /** The newest of our own `sentMs` that it had heard; undefined: none of this process. */
   readonly echoMs?: number | undefined;
 }
@@ -50,7 +60,10 @@ export interface Lives extends PeerLife {
 }
 
 const SAMPLES = 8;
-const LASTING_SILENCES = 2;
+/** The patience from which on a peer is slow, and its silence is borne for longer. */
+const SLOW = 2;
+/** For so many election timeouts a node has to be slow alone until it gives its leaders away. */
+const ALONE_SILENCES = 5;
 /** Far more than an election takes, also on a machine that is busy itself. */
 const LOST_SILENCES = 10;
 
@@ -64,8 +77,10 @@ export class PeerLiveness {
   #lateTurns = 0;
 
   readonly #nodeId: string;
-  /** Ms without a heartbeat until a peer counts as silent. */
+  /** Ms without a heartbeat until a peer that is not slow counts as silent. */
   readonly #silenceMs: number;
+  /** How long a peer may keep what it has heard until its next heartbeat says so. */
+  readonly #echoHeldMs: number;
   readonly #clockOffsetMsMax: number;
 
   constructor(
@@ -76,6 +91,7 @@ export class PeerLiveness {
   ) {
     this.#nodeId = nodeId;
     this.#silenceMs = limits.tickMs * limits.electionTicks;
+    this.#echoHeldMs = limits.peerHeartbeatMs + limits.tickMs;
     this.#clockOffsetMsMax = limits.clockOffsetMsMax;
   }
 
@@ -114,6 +130,8 @@ export class PeerLiveness {
       peer.samples.length = 0;
       peer.sentMs = undefined;
       peer.echoMs = Number.NEGATIVE_INFINITY;
+      peer.tripMs = 0;
+      peer.patience = new Patience(this.#silenceMs);
     }
     peer.incarnation = incarnation;
     peer.heardMs = nowMs;
@@ -122,12 +140,53 @@ export class PeerLiveness {
     if (heartbeat) {
       peer.damagedGroups = heartbeat.damagedGroups ?? [];
       peer.sentMs = heartbeat.sentMs ?? 0;
-      peer.echoMs = Math.max(peer.echoMs, heartbeat.echoMs ?? Number.NEGATIVE_INFINITY);
+      peer.quick = heartbeat.quick ?? false;
+      this.#echoed(peer, heartbeat.echoMs ?? Number.NEGATIVE_INFINITY, nowMs);
       peer.samples.push(heartbeat.wallMs - nowMs);
       if (peer.samples.length > SAMPLES) peer.samples.shift();
       this.#aheadMs = this.clock.wallMs() - nowMs;
     }
     return news;
+  }
+
+  /** An echo waits in both event loops and behind the frames of both directions, as every answer does. That none came for a while
+   *  counts once one does come: a peer that does not hear us is not slow. */
+  #echoed(peer: Peer, echoMs: number, nowMs: number): void {
+    const isNew = echoMs > peer.echoMs;
+    if (isNew) peer.echoMs = echoMs;
+    const tripMs = Number.isFinite(peer.echoMs) ? nowMs - peer.echoMs - this.#echoHeldMs : 0;
+    const waitedMs = Math.max(tripMs, peer.tripMs);
+    peer.tripMs = tripMs;
+    peer.patience.saw(isNew ? waitedMs : 0, nowMs);
+    if (waitedMs < this.#silenceMs) peer.inTimeMs = nowMs;
+  }
+
+  /** For how long a peer has been missed; below 0 it counts as heard. */
+  #missedMs({ heardMs, patience }: Peer, nowMs: number): number {
+    if (heardMs === undefined) return Number.POSITIVE_INFINITY;
+    return nowMs - heardMs - this.#silenceMs * Math.max(1, patience.factor / SLOW);
+  }
+
+  /** How many times as long as configured a peer is waited for; undefined: it is silent, or this node. */
+  patienceWith(nodeId: string): number | undefined {
+    const peer = this.#peers.get(nodeId);
+    return peer?.heardMs === undefined || peer.silent ? undefined : peer.patience.factor;
+  }
+
+  isSlow(nodeId: string): boolean {
+    return (this.patienceWith(nodeId) ?? 1) >= SLOW;
+  }
+
+  /** Whether some peer answers in good time. */
+  isQuick(): boolean {
+    return [...this.#peers.keys()].some((nodeId) => this.patienceWith(nodeId) === 1);
+  }
+
+  /** Whether every peer has long been answering later than an election timeout, and is quick with others: they would lead better. */
+  isSlowAlone(): boolean {
+    const sinceMs = this.clock.monotonicMs() - ALONE_SILENCES * this.#silenceMs;
+    const heard = [...this.#peers.values()].filter(({ heardMs, silent }) => heardMs !== undefined && !silent);
+    return heard.length > 0 && heard.every(({ quick, inTimeMs }) => quick && inTimeMs < sinceMs);
   }
 
   /** At every turn. After one that came late, frames that arrived meanwhile are still unread: it was we who were away, so
@@ -141,7 +200,7 @@ export class PeerLiveness {
     if (this.#lateTurns === 1) return [];
     const fallen: string[] = [];
     for (const [nodeId, peer] of this.#peers) {
-      if (peer.silent || peer.heardMs === undefined || nowMs - peer.heardMs < this.#silenceMs) continue;
+      if (peer.silent || peer.heardMs === undefined || this.#missedMs(peer, nowMs) < 0) continue;
       peer.silent = true;
       fallen.push(nodeId);
     }
@@ -154,12 +213,7 @@ export class PeerLiveness {
     const nowMs = this.clock.monotonicMs();
     const lasting: string[] = [];
     for (const [nodeId, peer] of this.#peers) {
-      if (
-        !peer.silent ||
-        peer.lasting ||
-        nowMs - (peer.heardMs ?? nowMs) < LASTING_SILENCES * this.#silenceMs
-      )
-        continue;
+      if (!peer.silent || peer.lasting || this.#missedMs(peer, nowMs) < this.#silenceMs) continue;
       peer.lasting = true;
       lasting.push(nodeId);
     }
@@ -185,7 +239,9 @@ export class PeerLiveness {
 
   /** This node always is. */
   isHeard(nodeId: string): boolean {
-    return this.silentMs(nodeId) < this.#silenceMs;
+    if (nodeId === this.#nodeId) return true;
+    const peer = this.#peers.get(nodeId);
+    return peer !== undefined && this.#missedMs(peer, this.clock.monotonicMs()) < 0;
   }
 
   /** Whether the replica of a group on a node could hold a sale now: the node is heard, and has not said that it is damaged. */
@@ -198,13 +254,6 @@ export class PeerLiveness {
   isAway(nodeId: string, group: GroupId): boolean {
     const peer = this.#peers.get(nodeId);
     return peer?.heardMs === undefined || peer.silent || peer.damagedGroups.includes(group);
-  }
-
-  /** Since it was heard last: Infinity when never, 0 for this node. */
-  silentMs(nodeId: string): number {
-    if (nodeId === this.#nodeId) return 0;
-    const heardMs = this.#peers.get(nodeId)?.heardMs;
-    return heardMs === undefined ? Number.POSITIVE_INFINITY : this.clock.monotonicMs() - heardMs;
   }
 
   /** What is heard of a node now was sent after this, monotonic ms: it may have been held up on the way. Long ago when nobody can
@@ -234,8 +283,7 @@ export class PeerLiveness {
     let heard = 0;
     let far = 0;
     for (const peer of this.#peers.values()) {
-      if (peer.samples.length === 0 || peer.heardMs === undefined || nowMs - peer.heardMs >= this.#silenceMs)
-        continue;
+      if (peer.samples.length === 0 || this.#missedMs(peer, nowMs) >= 0) continue;
       heard += 1;
       if (Math.abs(offsetOf(peer, nowMs, wallMs)) > this.#clockOffsetMsMax) far += 1;
     }
@@ -262,8 +310,8 @@ export class PeerLiveness {
     const offsetMs = offsetOf(peer, nowMs, wallMs);
     let heard = 1;
     let far = Math.abs(offsetMs) > this.#clockOffsetMsMax ? 1 : 0;
-    for (const [other, { samples, heardMs }] of this.#peers) {
-      if (other === nodeId || samples.length === 0 || nowMs - (heardMs ?? 0) >= this.#silenceMs) continue;
+    for (const [other, { samples }] of this.#peers) {
+      if (other === nodeId || samples.length === 0 || !this.isHeard(other)) continue;
       heard += 1;
       const between = offsetOf({ samples }, nowMs, wallMs) - offsetMs;
       if (Math.abs(between) > this.#clockOffsetMsMax) far += 1;
@@ -277,7 +325,7 @@ export class PeerLiveness {
     return [...this.#peers]
       .map(([nodeId, peer]) => ({
         nodeId,
-        heard: peer.heardMs !== undefined && nowMs - peer.heardMs < this.#silenceMs,
+        heard: this.#missedMs(peer, nowMs) < 0,
         silentMs: peer.heardMs === undefined ? 0 : Math.round(nowMs - peer.heardMs),
         incarnation: peer.incarnation,
         clockOffsetMs: Math.round(offsetOf(peer, nowMs, wallMs)),
@@ -300,6 +348,10 @@ export class PeerLiveness {
         lasting: false,
         sentMs: undefined,
         echoMs: Number.NEGATIVE_INFINITY,
+        patience: new Patience(this.#silenceMs),
+        tripMs: 0,
+        inTimeMs: 0,
+        quick: false,
         damagedGroups: [],
         samples: [],
       };

@@ -11,6 +11,7 @@ import type { LogStore } from '../../../store/log-store.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { LoadQueue } from './load-queue.js';
+import { paceOf } from './pace.js';
 import { encodeMessage, messageBytes } from './raft-codec.js';
 import type { ReplicaHost, ReplicaNode } from './replica-host.js';
 
@@ -72,10 +73,10 @@ export class GroupHost implements ReplicaHost {
   }
 
   /** Every `tickMs`: moves the clocks of those awake and gives up who waited too long. */
-  tick(): void {
+  tick(diskPatience: number): void {
     const nowMs = this.node.env.clock.monotonicMs();
     for (const replica of [...this.#awake]) {
-      replica.tick();
+      replica.tick(paceOf(replica, this.node, diskPatience));
       replica.expire(nowMs);
       if (replica.asleep || replica.closed) this.#awake.delete(replica);
     }

@@ -5,6 +5,7 @@ import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
 import type { ConfChange, Message } from '../../../raft/message.js';
 import type { ConfChangeResult, RawNode, TransferRefusal } from '../../../raft/raw-node.js';
 import type { Role } from '../../../raft/ready.js';
+import type { Pace } from '../../../raft/tick.js';
 import type { GroupLog } from '../../../store/group-log.js';
 import { encodeMembers, type GroupMeta, type Member } from '../../../store/group-meta.js';
 import type { GroupState } from '../../../store/group-state.js';
@@ -49,7 +50,7 @@ export interface HostedReplica {
   /** @param sentMs it was sent after this, monotonic */
   receive(message: Message, sentMs: number): void;
   strangerSpoke(id: ReplicaId, node: string): void;
-  tick(): void;
+  tick(pace: Pace): void;
   pump(): void;
   stir(): void;
   campaign(): void;

@@ -66,10 +66,10 @@ export class ReadRounds {
     if (this.#round?.requestId === requestId) this.#giveBack(this.#round);
   }
 
-  /** @returns whether any read waits. */
-  tick(): boolean {
+  /** @param part of a tick that passes  @returns whether any read waits */
+  tick(part = 1): boolean {
     if (this.#round !== undefined) {
-      this.#round.ticks += 1;
+      this.#round.ticks += part;
       if (this.#round.ticks > this.limits.electionTicks) this.#giveBack(this.#round);
     }
     return this.size > 0;

@@ -18,9 +18,11 @@ import type { LoadQueue } from './load-queue.js';
 export interface ReplicaNode {
   readonly config: NodeConfig;
   readonly env: Env;
-  /** Whether no replica of a group could answer from a node: it is silent, or its replica has stopped for good. */
   readonly liveness: {
+    /** Whether no replica of a group could answer from a node: it is silent, or its replica has stopped for good. */
     isAway(node: string, group: GroupId): boolean;
+    /** How many times as long as configured a peer is waited for; undefined: it is not heard. */
+    patienceWith(node: string): number | undefined;
   };
   readonly roster: {
     halted(replica: HostedReplica, reason: string): void;

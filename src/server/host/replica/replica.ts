@@ -12,6 +12,7 @@ import type { ConfChange, Entry, HardState, Message } from '../../../raft/messag
 import type { Hearing } from '../../../raft/quiescence.js';
 import { type ConfChangeResult, RawNode, type TransferRefusal } from '../../../raft/raw-node.js';
 import type { AppendRequest, Ready, Role, StorageResponse } from '../../../raft/ready.js';
+import type { Pace } from '../../../raft/tick.js';
 import type { BucketId } from '../../../store/bucket.js';
 import type { GroupLog } from '../../../store/group-log.js';
 import type { GroupMeta, Member } from '../../../store/group-meta.js';
@@ -170,13 +171,18 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#members.strangerSpoke(id, node);
   }
 
-  tick(): void {
+  tick(pace: Pace): void {
     if (this.closed || this.raft.asleep) return;
     this.idleTicks += 1;
-    this.raft.tick();
-    if (this.#reads.tick()) this.idleTicks = 0;
+    this.raft.tick(pace);
+    if (this.#reads.tick(pace.election)) this.idleTicks = 0;
     if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) this.idleTicks = 0;
-    this.#host.wake(this);
+    if (this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
+  }
+
+  /** Commands and reads. */
+  get #waiting(): number {
+    return (this.source?.size ?? 0) + this.#reads.size;
   }
 
   /** Nothing to do and nobody waiting. The core checks that its followers hold everything. */
@@ -186,8 +192,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
       this.dispute === undefined &&
       this.idleTicks >= this.#host.node.config.limits.quiesceAfterTicks &&
       this.inFlight.size === 0 &&
-      (this.source?.size ?? 0) === 0 &&
-      this.#reads.size === 0 &&
+      this.#waiting === 0 &&
       this.#applying.size === 0
     );
   }
@@ -292,8 +297,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#pumping = false;
     this.#applying.runWaiters();
     // What was applied made room for those who wait.
-    if (this.#applying.applied !== applied && (this.source?.size ?? 0) + this.#reads.size > 0)
-      this.#host.wake(this);
+    if (this.#applying.applied !== applied && this.#waiting > 0) this.#host.wake(this);
     if (this.log.wish !== undefined && !this.#fetching) this.#fetch(this.log.wish);
   }
 

@@ -1,0 +1,94 @@
+/** Nodes that answer late are not nodes that are gone: elections would take the time that is missing already. */
+import { afterEach, expect, it } from 'vitest';
+import { Cluster, type SimNode } from '../sim/cluster.js';
+import { CALM } from '../sim/network.js';
+import { lineEntry } from '../sim/sample-commands.js';
+
+const LINES = 12;
+const GROUPS = Array.from({ length: LINES }, (_, at) => at + 1);
+
+let cluster: Cluster;
+let isOver = false;
+
+afterEach(() => {
+  isOver = true;
+  return cluster.shutDown();
+});
+
+const allLed = (): boolean => GROUPS.every((group) => cluster.leaderOf(group) !== undefined);
+const ledBy = (node: SimNode): number[] => GROUPS.filter((group) => node.replica(group)?.isLeader === true);
+const terms = (): unknown[] => GROUPS.map((group) => cluster.leaderOf(group)?.replica(group)?.term);
+
+/** No group sleeps, as in a sale. @returns a node that leads some */
+async function start(): Promise<SimNode> {
+  isOver = false;
+  cluster = await Cluster.start({ seed: 11, limits: { quiesceAfterTicks: 1_000_000 } });
+  await cluster.registerLines(GROUPS.map((at) => lineEntry(`line-${at}`)));
+  await cluster.until(allLed, 'all are led');
+  return await cluster.waitForLeader(LINES);
+}
+
+/** It gets a processor for a moment, then none for so long, again and again. */
+function starve({ clock }: SimNode, leastMs: number, mostMs: number): void {
+  const { time, random } = cluster;
+  const stall = (): void => {
+    if (isOver) return;
+    clock.gate.pause();
+    time.at(time.nowMs + random.between(leastMs, mostMs), () => {
+      clock.gate.resume();
+      time.at(time.nowMs + 150, stall);
+    });
+  };
+  stall();
+}
+
+const SLOWNESS = {
+  processors: () => {
+    for (const node of cluster.nodes) starve(node, 100, 2_400);
+  },
+  links: () => {
+    cluster.network.weather = { ...CALM, delayMsMin: 1_000, delayMsMax: 1_400 };
+  },
+  disks: () => {
+    for (const { store } of cluster.nodes)
+      store.weather = { syncMsMin: 1_500, syncMsMax: 2_000, readMsMax: 0 };
+  },
+};
+
+it.each(Object.entries(SLOWNESS))(
+  'slow %s elect leaders for those of a dead node, and keep them',
+  async (_, slow) => {
+    const node = await start();
+    slow();
+    await cluster.run(10_000);
+    node.kill();
+    await cluster.until(allLed, 'all are led again', 60_000);
+    const before = terms();
+    await cluster.run(60_000);
+    expect(terms()).toEqual(before);
+  },
+);
+
+it('a node that is slow alone hands its leaders to the others, and gets them back once it is quick', async () => {
+  const node = await start();
+  const led = ledBy(node);
+  starve(node, 1_500, 1_800);
+  await cluster.until(() => ledBy(node).length === 0 && allLed(), 'others lead');
+  const before = terms();
+  await cluster.run(60_000);
+  expect(terms()).toEqual(before);
+  isOver = true;
+  await cluster.until(() => ledBy(node).length >= led.length, 'it leads again', 120_000);
+});
+
+it('a silent node is followed as soon as ever once the slowness is over', async () => {
+  const node = await start();
+  SLOWNESS.links();
+  await cluster.run(10_000);
+  cluster.network.weather = CALM;
+  await cluster.run(60_000);
+  expect(ledBy(node)).not.toEqual([]);
+  cluster.network.silentDeaths = 1;
+  node.kill();
+  await cluster.until(allLed, 'all are led again', 2_600);
+});
