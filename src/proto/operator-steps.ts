@@ -7,12 +7,12 @@ export type OperatorStep =
   | { readonly kind: 'catchUp'; readonly node: string }
   /** One joint change: the learner on `add` votes, the voter on `remove` leaves. Either may be ''. */
   | { readonly kind: 'joint'; readonly add: string; readonly remove: string }
-  | { readonly kind: 'transfer'; readonly node: string }
+  | { readonly kind: 'transferLeader'; readonly node: string }
   /** Of a learner. */
   | { readonly kind: 'remove'; readonly node: string }
   /** `child` is 0: the group's leader has its id reserved when it begins. */
   | { readonly kind: 'split'; readonly key: Uint8Array; readonly child: number }
-  | { readonly kind: 'ackQuorum'; readonly ackQuorum: number };
+  | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number };
 
 /** For people. Group 0 writes these words into its rows: another wording is a change of what its entries do, and of
  *  PLACEMENT_FORMAT. */
@@ -26,13 +26,13 @@ export function sayStep(step: OperatorStep): string {
       if (step.remove === '') return `the copy on ${step.add} becomes a voter`;
       if (step.add === '') return `${step.remove} leaves the group`;
       return `${step.add} becomes a voter and ${step.remove} leaves, in one change`;
-    case 'transfer':
+    case 'transferLeader':
       return `${step.node} takes over as leader`;
     case 'remove':
       return `the copy on ${step.node}, which does not vote, goes`;
     case 'split':
       return 'the group is split, and a new one gets the upper half';
-    case 'ackQuorum':
+    case 'setAckQuorum':
       return `the ack quorum becomes ${step.ackQuorum}`;
   }
 }
@@ -45,13 +45,13 @@ export function stepToWire(step: OperatorStep): pb.OperatorStep.$Properties {
       return { catchUp: { nodeId: step.node } };
     case 'joint':
       return { joint: { addNodeId: step.add, removeNodeId: step.remove } };
-    case 'transfer':
+    case 'transferLeader':
       return { transferLeader: { nodeId: step.node } };
     case 'remove':
       return { remove: { nodeId: step.node } };
     case 'split':
       return { split: { key: step.key, childGroup: step.child } };
-    case 'ackQuorum':
+    case 'setAckQuorum':
       return { setAckQuorum: { ackQuorum: step.ackQuorum } };
   }
 }
@@ -62,7 +62,7 @@ export function stepFromWire(wire: pb.OperatorStep.$Properties): OperatorStep | 
   if (wire.catchUp) return { kind: 'catchUp', node: wire.catchUp.nodeId ?? '' };
   if (wire.joint)
     return { kind: 'joint', add: wire.joint.addNodeId ?? '', remove: wire.joint.removeNodeId ?? '' };
-  if (wire.transferLeader) return { kind: 'transfer', node: wire.transferLeader.nodeId ?? '' };
+  if (wire.transferLeader) return { kind: 'transferLeader', node: wire.transferLeader.nodeId ?? '' };
   if (wire.remove) return { kind: 'remove', node: wire.remove.nodeId ?? '' };
   if (wire.split)
     return {
@@ -70,6 +70,6 @@ export function stepFromWire(wire: pb.OperatorStep.$Properties): OperatorStep | 
       key: Uint8Array.from(wire.split.key ?? []),
       child: wire.split.childGroup ?? 0,
     };
-  if (wire.setAckQuorum) return { kind: 'ackQuorum', ackQuorum: wire.setAckQuorum.ackQuorum ?? 0 };
+  if (wire.setAckQuorum) return { kind: 'setAckQuorum', ackQuorum: wire.setAckQuorum.ackQuorum ?? 0 };
   return undefined;
 }

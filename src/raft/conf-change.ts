@@ -79,7 +79,7 @@ export function changeConfiguration(from: Configuration, change: ConfChange): Ch
   return { ok: true, configuration };
 }
 
-/** Who decided before is gone for good: the half that is left of a joint configuration could not leave it either. */
+/** Who decided before is lost for good: the half that is left of a joint configuration could not leave it either. */
 function beginAnew({ changes, ackQuorum }: ConfChange): ChangeResult {
   const voters = changes.map(({ replica }) => replica).sort((a, b) => a - b);
   if (voters.length === 0 || changes.some(({ type }) => type !== 'addVoter'))

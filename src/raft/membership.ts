@@ -86,7 +86,7 @@ export function maybeLeaveJoint(raft: Raft): void {
   if (mayLeave(raft) && enteringIsDurable(raft)) leaveJoint(raft);
 }
 
-/** For a host that knows incoming voters to be gone for good: where those that are left are fewer than d, but enough to commit,
+/** For a host that knows incoming voters to be lost for good: where those that are left are fewer than d, but enough to commit,
  *  they would wait for ever. All of them hold the entry that entered, so whoever is elected afterwards, or survives what
  *  survives of them, holds all that was answered before; and no answer comes from fewer than d. */
 export function leaveJointWithout(raft: Raft, isGone: (id: ReplicaId) => boolean): void {

@@ -66,7 +66,7 @@ describe('an automatic leave', () => {
     expect(solo.node.status()).toMatchObject({ pendingConfIndex: 4, lastIndex: 4 });
   });
 
-  test('would never come while one of d voters is gone for good', () => {
+  test('would never come while one of d voters is lost for good', () => {
     const solo = entered();
     solo.node.leaveJointWithout(() => false);
     solo.node.leaveJointWithout((id) => id === 2);

@@ -246,7 +246,7 @@ export class RawNode {
     maybeLeaveJoint(this.#raft);
   }
 
-  /** Some voters are gone for good: a joint configuration that waits for them is left once all others hold it. */
+  /** Some voters are lost for good: a joint configuration that waits for them is left once all others hold it. */
   leaveJointWithout(isGone: (id: ReplicaId) => boolean): void {
     leaveJointWithout(this.#raft, isGone);
   }

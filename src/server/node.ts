@@ -1,4 +1,4 @@
-/** A node, from its data directory to its services. `serve` runs it on sockets and LevelDB, the simulator on neither.
+/** A node, from its data directory to its API. `serve` runs it on sockets and LevelDB, the simulator on neither.
  *  Starts in the order store, replicas, peers, time; stops in the order leaders, peers, checkpoints, store. */
 
 import { endProcess } from '../env/end-process.js';
@@ -14,7 +14,6 @@ import { NodeKvService } from './api/kv.js';
 import { NodeOperationsService } from './api/operations.js';
 import { NodeOwedService } from './api/owed.js';
 import { NodePlacementService } from './api/placement.js';
-import type { Services } from './api/service.js';
 import { SharedAnswers } from './api/shared-answers.js';
 import { NodeTicketsService } from './api/tickets.js';
 import type { ClusterMemory } from './host/cluster-memory.js';
@@ -22,6 +21,7 @@ import { firstMeta } from './host/new-group.js';
 import { NodeCore, type NodeRef } from './host/node/node-core.js';
 import { peerHandlers } from './host/node/peer-news.js';
 import type { NodeConfig, Vitals } from './host/node-config.js';
+import type { Services } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
 import { MeteredTickets } from './traffic/metered-tickets.js';
 import { Traffic } from './traffic/traffic.js';
@@ -123,7 +123,7 @@ export class RailNode implements NodeRef {
     }
   }
 
-  /** What the host itself sees; for services and tests. */
+  /** What the host itself sees; for the API and tests. */
   get core(): NodeCore {
     if (this.#core === undefined)
       throw new RailkvError('NO_LEADER', 'the node is starting: try again shortly', { retryAfterMs: 500 });

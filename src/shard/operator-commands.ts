@@ -124,7 +124,7 @@ export function goesOnInMaintenance(
 ): boolean {
   if (kind === 'admin') return true;
   if (kind === 'repair') return repairs;
-  return kind === 'drain' && steps.every((step) => step.kind === 'transfer');
+  return kind === 'drain' && steps.every((step) => step.kind === 'transferLeader');
 }
 
 function checkNodes(state: PlacementState, steps: readonly OperatorStep[]): PlacementRefusal | undefined {
@@ -163,7 +163,7 @@ function checkSplit(
  *  restart too. */
 function prefer(state: PlacementState, id: number, step: OperatorStep): void {
   const group = state.view.group(id);
-  if (step.kind !== 'transfer' || group === undefined) return;
+  if (step.kind !== 'transferLeader' || group === undefined) return;
   const voter = group.replicas.find((replica) => replica.node === step.node && !replica.learner);
   const replicas = preferring(group.replicas, voter?.replica ?? 0);
   if (replicas !== group.replicas) state.putGroup({ ...group, replicas, revision: state.touch() });

@@ -71,13 +71,13 @@ function named(step: OperatorStep): string[] {
   switch (step.kind) {
     case 'addLearner':
     case 'catchUp':
-    case 'transfer':
+    case 'transferLeader':
     case 'remove':
       return [step.node];
     case 'joint':
       return [step.add, step.remove].filter((node) => node !== '');
     case 'split':
-    case 'ackQuorum':
+    case 'setAckQuorum':
       return [];
   }
 }

@@ -67,10 +67,6 @@ export class PlacementView {
     return [...this.#nodes.values()].sort((a, b) => compareText(a.node, b.node));
   }
 
-  get groupCount(): number {
-    return this.#groups.size;
-  }
-
   node(id: string): PlacedNode | undefined {
     return this.#nodes.get(id);
   }

@@ -102,7 +102,7 @@ describe('the child of a split', () => {
     const wrong = cluster.live().find((node) => node !== leader)!;
     hosted(wrong, child)!.state.put(bucket, 'planted', new TextEncoder().encode('planted'));
     await buy('order-2');
-    const disputed = (): boolean => cluster.leaderOf(child)?.replica(child)?.dispute !== undefined;
+    const disputed = (): boolean => cluster.leaderOf(child)?.replica(child)?.divergence !== undefined;
     await cluster.until(disputed, 'a dispute');
     await cluster.finish(behind.start());
     await cluster.run(60_000);

@@ -98,7 +98,7 @@ describe('digests', () => {
     await cluster.run(2_000);
     plant(wrong!, group);
     await buy(group, 'order-2');
-    await cluster.until(() => cluster.leaderOf(group)?.replica(group)?.dispute !== undefined, 'a dispute');
+    await cluster.until(() => cluster.leaderOf(group)?.replica(group)?.divergence !== undefined, 'a dispute');
     const leader = cluster.leaderOf(group)!;
     const refused = await buy(group, 'order-3');
     expect(refused.failure?.reason).toBe('REPLICA_DAMAGED');
@@ -107,7 +107,7 @@ describe('digests', () => {
     expect(status.groups?.find((each) => each.group === group)?.dispute).toContain('no majority');
     await cluster.finish(away!.start());
     await cluster.until(() => damage(wrong!, group) !== '', 'the wrong one stops');
-    await cluster.until(() => leader.replica(group)?.dispute === undefined, 'the dispute ends');
+    await cluster.until(() => leader.replica(group)?.divergence === undefined, 'the dispute ends');
     await sell(group, 3, 1);
   });
 
@@ -123,7 +123,7 @@ describe('digests', () => {
     await cluster.run(3_000); // the log does not reach back to where the third one was
     plant(wrong!, group);
     await buy(group, 'order-4');
-    const disputed = (): boolean => cluster.leaderOf(group)?.replica(group)?.dispute !== undefined;
+    const disputed = (): boolean => cluster.leaderOf(group)?.replica(group)?.divergence !== undefined;
     await cluster.until(disputed, 'a dispute');
     await cluster.finish(late!.start());
     await cluster.run(60_000);
@@ -139,6 +139,6 @@ describe('digests', () => {
     await changeGroup(cluster, group, { setAckQuorum: { ackQuorum: 2 } });
     await changeGroup(cluster, group, { addReplica: { nodeId: wrong!.id } });
     await sell(group, 5, 1);
-    expect(wrong!.replica(group)?.dispute).toBeUndefined();
+    expect(wrong!.replica(group)?.divergence).toBeUndefined();
   });
 });

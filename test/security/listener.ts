@@ -13,9 +13,9 @@ import type { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { TICKETS } from '../../src/proto/services.js';
-import type { Services } from '../../src/server/api/service.js';
 import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import { ClientServer } from '../../src/server/grpc/client-server.js';
+import type { Services } from '../../src/server/node-api.js';
 import { until } from '../until.js';
 import { ChangingTls, TestAuthority } from './certificates.js';
 

@@ -15,7 +15,7 @@ import {
   TICKETS,
 } from '../../src/proto/services.js';
 import { errorFromFailure, failureFromError } from '../../src/proto/status-details.js';
-import type { Services } from '../../src/server/api/service.js';
+import type { Services } from '../../src/server/node-api.js';
 import type { SimNode } from './sim-node.js';
 
 /** Kept back from the caller's deadline, so that a typed answer is there before the call's own. */

@@ -1,7 +1,7 @@
 /** What an operator asks of the placement driver: of whoever leads group 0, again while nobody does. */
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Caller } from '../../src/proto/principal.js';
-import type { OperationsService } from '../../src/server/api/service.js';
+import type { OperationsService } from '../../src/server/node-api.js';
 import type { Cluster } from './cluster.js';
 
 const OPERATOR: Caller = { id: 'operator', role: 'operator' };

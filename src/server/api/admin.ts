@@ -11,13 +11,13 @@ import { owedFigures } from '../host/node/node-figures.js';
 import type { Vitals } from '../host/node-config.js';
 import { reach } from '../host/peers/reach.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
+import type { AdminService } from '../node-api.js';
 import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../recovery/lost-nodes.js';
 import { recoverReplicas } from '../recovery/recover-replicas.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { changeGroup } from './group-change.js';
 import { confirm } from './reads.js';
 import { scrub } from './scrub.js';
-import type { AdminService } from './service.js';
 
 function owedStatus(core: NodeCore): pb.OwedFigures.$Properties {
   const figures = owedFigures(core);
@@ -176,7 +176,7 @@ function groupStatus(replica: HostedReplica): pb.GroupStatus.$Properties {
     configuration: encodeConfiguration(meta.configuration),
     replicas: encodeMembers(meta.members),
     asleep: replica.asleep,
-    dispute: replica.dispute ?? '',
+    dispute: replica.divergence ?? '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,
     timeMs: replica.machine.timeMs,
     checkpointIndex: checkpoint,

@@ -3,8 +3,8 @@ import type { pb } from '../../proto/index.js';
 import { kvScan, missingKvScan, PLAIN_BUCKET_IDS } from '../../store/tickets/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import type { KvService } from '../node-api.js';
 import { readResponse } from './reads.js';
-import type { KvService } from './service.js';
 
 export class NodeKvService implements KvService {
   constructor(private readonly node: NodeRef) {}

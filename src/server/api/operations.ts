@@ -14,8 +14,8 @@ import { nodesOf, operatorToWire, type PlacedOperator } from '../../shard/operat
 import type { PlacementMachine } from '../../shard/placement-machine.js';
 import { settingsToWire } from '../../shard/placement-settings.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import type { OperationsService } from '../node-api.js';
 import { changePlacement, placementLeader } from './placement-leader.js';
-import type { OperationsService } from './service.js';
 
 const LEAVING_MAX = 64;
 const LISTED = 100;

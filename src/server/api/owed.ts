@@ -6,7 +6,7 @@ import { type OwedOrder, owedOfRun, runsThatOwe } from '../../store/tickets/owed
 import { limitOf } from '../../store/tickets/reads.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
-import type { OwedService, OwedStream } from './service.js';
+import type { OwedService, OwedStream } from '../node-api.js';
 
 /** By the kind of the wire: what waits for a service, and what for a person. */
 const KINDS: readonly { readonly wire: number; readonly waits: OwedKind; readonly givenUp: OwedKind }[] = [

@@ -10,9 +10,9 @@ import { nodeToWire } from '../../shard/descriptor.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
 import { withoutFurtherNames } from '../../shard/placement-entry.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
 import { readAt } from './reads.js';
-import type { PlacementService } from './service.js';
 import type { SharedAnswers } from './shared-answers.js';
 
 export class NodePlacementService implements PlacementService {

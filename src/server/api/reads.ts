@@ -89,7 +89,7 @@ export async function readAt<Value>(
   const level = options?.level ?? pb.ReadLevel.READ_LEVEL_STALE;
   const isConfirmed = level === pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
   if (isConfirmed) {
-    if (replica.dispute !== undefined) throw new RailkvError('REPLICA_DAMAGED', replica.dispute);
+    if (replica.divergence !== undefined) throw new RailkvError('REPLICA_DAMAGED', replica.divergence);
     const waitsUntilMs = env.clock.monotonicMs() + CONFIRM_MS_MAX;
     await confirm(replica, Math.min(waitsUntilMs, monotonicDeadline(env.clock, deadlineMs)));
   } else if (level === pb.ReadLevel.READ_LEVEL_SESSION) {

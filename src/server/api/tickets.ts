@@ -7,9 +7,9 @@ import type { Caller } from '../../proto/principal.js';
 import { listRuns, missingListRuns, searchQuestion } from '../../store/tickets/line-reads.js';
 import { getOrder, missingOrder, runQuestion } from '../../store/tickets/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import type { Reply, TicketsService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
-import type { Reply, TicketsService } from './service.js';
 import type { SharedAnswers } from './shared-answers.js';
 
 export class NodeTicketsService implements TicketsService {

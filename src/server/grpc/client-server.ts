@@ -17,8 +17,8 @@ import {
   TICKETS,
 } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
-import type { Services } from '../api/service.js';
 import type { Limits } from '../config/limits.js';
+import type { Services } from '../node-api.js';
 import { BatchStreams } from './batch-streams.js';
 import { takeCommands } from './execute-stream.js';
 import { takeFollowers } from './follow-stream.js';

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { pb } from '../../proto/index.js';
-import type { Reply } from '../api/service.js';
 import type { Limits } from '../config/limits.js';
+import type { Reply } from '../node-api.js';
 import { openStream, TestServer } from './testing.js';
 
 let server: TestServer | undefined;

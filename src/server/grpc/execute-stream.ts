@@ -6,7 +6,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
-import type { TicketsService } from '../api/service.js';
+import type { TicketsService } from '../node-api.js';
 import type { BatchStream, TakeBatch } from './batch-streams.js';
 import { countCommands, refuseBeyond } from './refused-commands.js';
 

@@ -3,7 +3,7 @@ import { until } from '../../../test/until.js';
 import { callerMetadata } from '../../edge/grpc/testing.js';
 import type { pb } from '../../proto/index.js';
 import { OWED } from '../../proto/services.js';
-import type { OwedService } from '../api/service.js';
+import type { OwedService } from '../node-api.js';
 import { TestServer } from './testing.js';
 
 let server: TestServer | undefined;

@@ -1,7 +1,7 @@
 /** Follow: what a service says on its stream, and the orders that it is given. */
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { OWED } from '../../proto/services.js';
-import type { OwedService } from '../api/service.js';
+import type { OwedService } from '../node-api.js';
 import type { BatchStream, TakeBatch } from './batch-streams.js';
 
 export const takeFollowers =

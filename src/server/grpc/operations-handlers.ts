@@ -3,7 +3,7 @@
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import { type HandlerParts, handlersOf } from '../../edge/grpc/method-handlers.js';
 import { PLACEMENT } from '../../proto/services.js';
-import type { Services } from '../api/service.js';
+import type { Services } from '../node-api.js';
 
 export function operationsHandlers(
   parts: HandlerParts,

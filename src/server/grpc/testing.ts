@@ -5,8 +5,8 @@ import { callerMetadata, railkvError, testEnv } from '../../edge/grpc/testing.js
 import type { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
-import type { Services } from '../api/service.js';
 import { DEFAULT_LIMITS, type Limits } from '../config/limits.js';
+import type { Services } from '../node-api.js';
 import { ClientServer } from './client-server.js';
 
 type Partly<T> = { readonly [K in keyof T]?: Partial<T[K]> };

@@ -18,7 +18,7 @@ export interface NodeView {
   /** Groups whose replica here has stopped for good, and why. */
   readonly damaged: ReadonlyMap<GroupId, string>;
   /** Which nodes are heard, which of them respond, and whose clocks agree with ours. */
-  readonly liveness: PeerLiveness;
+  readonly liveness: Omit<PeerLiveness, 'expect' | 'greet' | 'heard' | 'ended' | 'sweep' | 'lasting'>;
   /** What placement says, as far as this node has heard of it. */
   readonly view: PlacementView;
   readonly stopping: boolean;

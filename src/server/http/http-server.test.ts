@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { HttpServer } from '../../edge/http/http-server.js';
-import { FIGURE_METRICS, type NodeFigures, NodeMetrics } from './metrics.js';
+import { FIGURE_METRICS, NodeMetrics, type ScrapedFigures } from './metrics.js';
 
 let server: HttpServer | undefined;
 afterEach(async () => {
@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 async function start(
-  figures: NodeFigures = {},
+  figures: ScrapedFigures = {},
   notReady?: string,
 ): Promise<{ url: string; metrics: NodeMetrics }> {
   const metrics = new NodeMetrics(() => figures);

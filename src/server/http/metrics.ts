@@ -2,33 +2,12 @@
  *  when somebody scrapes. The names are part of the interface: docs/metrics.md lists them. */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { pb } from '../../proto/index.js';
+import type { NodeFigures } from '../host/node/node-figures.js';
 
 /** Read at a scrape; a field that is absent is not exported. */
-export interface NodeFigures {
-  readonly groupsHosted?: number;
-  readonly groupsLed?: number;
-  readonly groupsAsleep?: number;
-  readonly groupsDamaged?: number;
-  readonly queuedCommands?: number;
-  readonly queuedBytes?: number;
-  readonly proposals?: number;
-  readonly checkpoints?: number;
-  readonly groupsDisputed?: number;
-  readonly digests?: number;
-  readonly digestDifferences?: number;
-  readonly cacheBytes?: number;
+export interface ScrapedFigures extends Partial<NodeFigures> {
   readonly diskFreeBytes?: number;
   readonly lowOnDisk?: number;
-  readonly logDiskBytes?: number;
-  readonly stateDiskBytes?: number;
-  readonly reclaimedBytes?: number;
-  readonly owedMoney?: number;
-  readonly owedMessages?: number;
-  readonly owedFailedMoney?: number;
-  readonly owedUntold?: number;
-  readonly owedMoneyMs?: number;
-  readonly owedMessagesMs?: number;
-  readonly followers?: number;
   readonly inFlight?: number;
   readonly inFlightLimit?: number;
   readonly clientConnections?: number;
@@ -43,7 +22,7 @@ export interface NodeFigures {
 
 type Figure = readonly [metric: string, help: string, type?: 'counter'];
 
-const FIGURES: { readonly [name in keyof Required<NodeFigures>]: Figure } = {
+const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: Figure } = {
   groupsHosted: ['railkv_groups_hosted', 'Groups with a replica on this node'],
   groupsLed: ['railkv_groups_led', 'Groups whose leader is on this node'],
   groupsAsleep: ['railkv_groups_asleep', 'Groups that are quiet and cost nothing'],
@@ -164,7 +143,7 @@ export class NodeMetrics {
   readonly #commands = new Map<string, number>();
   readonly #orders = new Map<string, number>();
 
-  constructor(private readonly figures: () => Promise<NodeFigures> | NodeFigures) {
+  constructor(private readonly figures: () => Promise<ScrapedFigures> | ScrapedFigures) {
     const registers = [this.#registry];
     collectDefaultMetrics({
       register: this.#registry,
@@ -253,13 +232,13 @@ export class NodeMetrics {
   }
 }
 
-/** Names of all metrics that `NodeFigures` gives. */
+/** Names of all metrics that `ScrapedFigures` gives. */
 export const FIGURE_METRICS: readonly string[] = Object.values(FIGURES).map(([metric]) => metric);
 
-function figuresText(figures: NodeFigures): string {
+function figuresText(figures: ScrapedFigures): string {
   const lines: string[] = [];
   for (const [name, [metric, help, type = 'gauge']] of Object.entries(FIGURES)) {
-    const value = figures[name as keyof NodeFigures];
+    const value = figures[name as keyof ScrapedFigures];
     if (value !== undefined)
       lines.push(`# HELP ${metric} ${help}`, `# TYPE ${metric} ${type}`, `${metric} ${value}`);
   }

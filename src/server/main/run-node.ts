@@ -7,12 +7,12 @@ import type { Env, Timer } from '../../env/env.js';
 import { VERSIONS } from '../../proto/versions.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
-import type { Services } from '../api/service.js';
 import { type ClusterConfig, type ConfiguredNode, findNode } from '../config/cluster-config.js';
 import { ClientServer } from '../grpc/client-server.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
 import type { NodeConfig, Vitals } from '../host/node-config.js';
-import { type NodeFigures, NodeMetrics } from '../http/metrics.js';
+import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
+import type { Services } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
 import { AuditLog } from './audit-log.js';
@@ -52,7 +52,7 @@ export interface ServedNode {
   stop(): Promise<void>;
   /** @returns why it cannot serve yet, or undefined */
   notReady(): string | undefined;
-  figures?(): NodeFigures | undefined;
+  figures?(): ScrapedFigures | undefined;
 }
 
 export type NodeFactory = (parts: {
@@ -240,7 +240,7 @@ class NodeRun {
     return this.#phase === 'running' ? this.#node.notReady() : `the node is ${this.#phase}`;
   }
 
-  async #figures(): Promise<NodeFigures> {
+  async #figures(): Promise<ScrapedFigures> {
     const { admin } = this.#node.services;
     const status = this.#phase === 'running' ? await admin.nodeStatus({}) : {};
     const admission = this.#admission.figures();
@@ -268,7 +268,7 @@ class NodeRun {
 }
 
 /** Negative: expired so long ago. */
-function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): NodeFigures {
+function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedFigures {
   const ends = credentials?.ends() ?? [];
   return Object.fromEntries(
     ends.map(({ use, notAfterMs }) => [

@@ -2,7 +2,7 @@
 import type { Clock } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
-import type { Reply, TicketsService } from '../api/service.js';
+import type { Reply, TicketsService } from '../node-api.js';
 import type { Traffic } from './traffic.js';
 
 export class MeteredTickets implements TicketsService {

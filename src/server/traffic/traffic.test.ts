@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
-import type { Reply, TicketsService } from '../api/service.js';
+import type { Reply, TicketsService } from '../node-api.js';
 import { MeteredTickets } from './metered-tickets.js';
 import { LATENCY_BOUNDS_MS, Latencies, Traffic } from './traffic.js';
 

@@ -132,7 +132,7 @@ function chainTo(
     const hop = came.get(node);
     const group = hop === undefined ? undefined : picture.group(hop.group);
     if (hop === undefined || group === undefined) return [];
-    const steps = [{ kind: 'transfer', node }] as const;
+    const steps = [{ kind: 'transferLeader', node }] as const;
     chain.push({ group: group.group, confVersion: group.confVersion, kind: 'balance-leader', steps, reason });
     node = hop.from;
   }

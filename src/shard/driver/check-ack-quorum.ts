@@ -24,7 +24,7 @@ export function checkAckQuorum(
   return wants(
     'repair',
     group,
-    [{ kind: 'ackQuorum', ackQuorum: kept }],
+    [{ kind: 'setAckQuorum', ackQuorum: kept }],
     `the group was recovered from lost quorum and has ${voters.length} copies again: a sale is answered once ${kept} hold it, as before`,
   );
 }

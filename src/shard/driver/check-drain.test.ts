@@ -32,7 +32,7 @@ describe('draining', () => {
     expect(sim.agenda.waiting.size).toBe(4);
     sim.putNode(simNode('n2', { state: 'draining' }));
     expect(sim.decide().map(({ kind, steps }) => [kind, ...steps])).toEqual(
-      groups.map(() => ['drain', { kind: 'transfer', node: 'n1' }]),
+      groups.map(() => ['drain', { kind: 'transferLeader', node: 'n1' }]),
     );
     sim.settle(10);
     expect(sim.picture.node('n2')?.led.size).toBe(0);

@@ -82,5 +82,10 @@ function handOver(
   }
   const busy = [from, next].find((node) => (picture.node(node)?.transfers ?? 0) >= settings.transfersMax);
   if (busy !== undefined) return waits(`${busy} takes part in as many leader transfers as at once`);
-  return wants('drain', group, [{ kind: 'transfer', node: next }], `${from} drains: ${next} takes over`);
+  return wants(
+    'drain',
+    group,
+    [{ kind: 'transferLeader', node: next }],
+    `${from} drains: ${next} takes over`,
+  );
 }

@@ -55,7 +55,7 @@ function leaderGoesFirst(
   settings: PlacementSettings,
 ): Word | undefined {
   const word = withinLimits(picture, checkDrain(picture, group, settings), settings);
-  if (word.verdict !== 'wants' || word.proposal.steps.some(({ kind }) => kind !== 'transfer'))
+  if (word.verdict !== 'wants' || word.proposal.steps.some(({ kind }) => kind !== 'transferLeader'))
     return undefined;
   return couldElect(picture, group) ? word : undefined;
 }

@@ -153,7 +153,7 @@ describe('repair', () => {
       kinds.push(...sim.decide().map(({ steps }) => steps.map(({ kind }) => kind).join(' ')));
       sim.finish(1);
     }
-    expect(kinds).toEqual(['addLearner catchUp joint', 'ackQuorum', 'addLearner catchUp joint']);
+    expect(kinds).toEqual(['addLearner catchUp joint', 'setAckQuorum', 'addLearner catchUp joint']);
     expect(sim.picture.group(1)).toMatchObject({ ackQuorum: 2 });
     expect(voters(sim.picture.group(1))).toHaveLength(3);
   });
@@ -164,7 +164,7 @@ describe('repair', () => {
     expect(clusterOf(five, [{ ...group, members: lagging }]).decide()).toEqual([]);
     expect(clusterOf(five, [{ ...group, leader: '' }]).decide()).toEqual([]);
     expect(clusterOf(five, [group]).decide()).toMatchObject([
-      { kind: 'repair', steps: [{ kind: 'ackQuorum', ackQuorum: 3 }] },
+      { kind: 'repair', steps: [{ kind: 'setAckQuorum', ackQuorum: 3 }] },
     ]);
   });
 

@@ -123,10 +123,6 @@ export class ClusterPicture {
     return this.#repairs;
   }
 
-  get groupCount(): number {
-    return this.#groups.size;
-  }
-
   /** By id. The sums of an entry change while one goes through the list; the list does not. */
   nodes(): readonly NodeEntry[] {
     this.#sorted ??= [...this.#nodes.values()].sort((a, b) => compareText(a.node.node, b.node.node));
@@ -212,7 +208,7 @@ export class ClusterPicture {
     for (const node of arrivals(steps)) add(node, 'arriving');
     for (const node of departures(steps)) add(node, 'leaving');
     for (const step of steps) {
-      if (step.kind !== 'transfer') continue;
+      if (step.kind !== 'transferLeader') continue;
       add(step.node, 'transfers');
       add(leader, 'transfers');
     }
@@ -275,7 +271,7 @@ function plannedVoters(group: PictureGroup): string[] {
 }
 
 function plannedLead(group: PictureGroup, copies: readonly string[]): string {
-  const transfer = group.operator?.steps.findLast((step) => step.kind === 'transfer');
+  const transfer = group.operator?.steps.findLast((step) => step.kind === 'transferLeader');
   if (transfer !== undefined && copies.includes(transfer.node)) return transfer.node;
   return copies.includes(group.preferred) ? group.preferred : (copies[0] ?? '');
 }

@@ -85,7 +85,7 @@ function isDone(step: OperatorStep, group: PictureGroup, parts: ProgressParts, s
       const removed = step.remove === '' || step.remove === step.add || member(step.remove) === undefined;
       return added && removed && !group.joint;
     }
-    case 'transfer':
+    case 'transferLeader':
       return group.leader === step.node;
     case 'remove':
       return member(step.node) === undefined;
@@ -93,7 +93,7 @@ function isDone(step: OperatorStep, group: PictureGroup, parts: ProgressParts, s
       const holder = parts.groupForKey(step.key);
       return holder !== undefined && compareKeys(holder.range.start, step.key) === 0;
     }
-    case 'ackQuorum':
+    case 'setAckQuorum':
       return group.ackQuorum === step.ackQuorum && !group.joint;
   }
 }
@@ -108,7 +108,7 @@ function whySenseless(operator: PlacedOperator, at: number, { picture, group }: 
       if (entry.node.state === 'decommissioning') return `${step.node} is decommissioned`;
       if (entry.node.health === 'down') return `${step.node} is down`;
     }
-    if (step.kind === 'transfer') {
+    if (step.kind === 'transferLeader') {
       const entry = picture.node(step.node);
       if (entry === undefined || entry.node.state !== 'active' || entry.node.health === 'down')
         return `${step.node} should not lead any more`;

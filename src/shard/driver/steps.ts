@@ -14,7 +14,7 @@ export function moveSteps(
 ): OperatorStep[] {
   const steps: OperatorStep[] = also.begun === true ? [] : [{ kind: 'addLearner', node: to }];
   steps.push({ kind: 'catchUp', node: to });
-  if (also.leader !== undefined) steps.push({ kind: 'transfer', node: also.leader });
+  if (also.leader !== undefined) steps.push({ kind: 'transferLeader', node: also.leader });
   steps.push({ kind: 'joint', add: to, remove: from });
   return steps;
 }
@@ -44,7 +44,7 @@ export function leavingSteps(
   const leave: OperatorStep = { kind: 'joint', add: '', remove: node };
   if (!leads(group, node)) return [leave];
   const next = successor(picture, group, node);
-  if (next !== undefined) return [{ kind: 'transfer', node: next }, leave];
+  if (next !== undefined) return [{ kind: 'transferLeader', node: next }, leave];
   return ledElsewhere(group, node) ? [leave] : undefined;
 }
 

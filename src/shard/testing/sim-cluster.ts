@@ -83,13 +83,13 @@ function afterStep(group: PictureGroup, step: OperatorStep): PictureGroup {
       const leader = stays ? group.leader : (members.find(({ learner }) => !learner)?.node ?? '');
       return { ...group, confVersion, members, begun, leader, preferred: leader };
     }
-    case 'transfer':
+    case 'transferLeader':
       return { ...group, leader: step.node, preferred: step.node };
     case 'remove': {
       const begun = group.begun.filter((node) => node !== step.node);
       return { ...group, confVersion, begun, members: without(step.node) };
     }
-    case 'ackQuorum':
+    case 'setAckQuorum':
       return { ...group, confVersion, ackQuorum: step.ackQuorum };
     case 'split':
       return group;
@@ -125,7 +125,7 @@ export class SimCluster {
       this.running.set(proposal.group, proposal);
       for (const { kind } of proposal.steps) {
         if (kind === 'addLearner') this.moves += 1;
-        if (kind === 'transfer') this.transfers += 1;
+        if (kind === 'transferLeader') this.transfers += 1;
       }
     }
     return decided;

@@ -91,7 +91,7 @@ export interface DecodedCommand {
 }
 
 /** @returns undefined when it is not a CommandEntry: the same on every replica */
-export function decodeEntry(data: Uint8Array): DecodedEntry | undefined {
+export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
   try {
     const entry = pb.CommandEntry.decode(data);
     const { format, timeMs, latestMs, commands, nameDigest, notes, split, purchases } = entry;

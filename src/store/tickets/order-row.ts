@@ -13,14 +13,14 @@ import {
   OWED,
   UNPAID,
 } from './money.js';
-import { addsUp, isTicketState, type Order } from './order.js';
+import { addsUp, isTicketStatus, type Order } from './order.js';
 import { type Change, changeKind, isGivenUp, type News } from './order-news.js';
 
 export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   const states = [...(row.states ?? [])];
   const passengers = row.passengers ?? [];
   const seats = row.seats ?? [];
-  if (!states.every(isTicketState)) throw damage('an order row with an unknown ticket state');
+  if (!states.every(isTicketStatus)) throw damage('an order row with an unknown ticket state');
   if (states.length === 0 || passengers.length !== states.length || seats.length !== states.length)
     throw damage('an order row whose passengers, seats and states do not match');
   const order: Order = {

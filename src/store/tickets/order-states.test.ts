@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { MONEY_WORDS, type MoneyState, NO_PRICE } from './money.js';
-import { TICKET_WORDS, type TicketState } from './order.js';
+import { TICKET_WORDS, type TicketStatus } from './order.js';
 import { CHANGES } from './order-news.js';
 import { RULES, type Rule } from './order-states.js';
 
@@ -12,7 +12,7 @@ const table = (head: readonly string[], rows: readonly (readonly string[])[]): s
   [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 
 const moneyWord = (state: MoneyState): string => (state === NO_PRICE ? 'no price' : MONEY_WORDS[state]);
-const ticketWords = (states: readonly TicketState[]): string =>
+const ticketWords = (states: readonly TicketStatus[]): string =>
   states.map((state) => TICKET_WORDS[state]).join(', ');
 const happenings = ({ on }: Rule): string =>
   on.map((each) => (each.includes(' ') ? each : `\`${each}\``)).join(', ');

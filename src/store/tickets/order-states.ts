@@ -1,7 +1,7 @@
 /** What may become of an order, as data: apply reads it, and so does docs/orders.md. An order is at one state of its tickets and one
  *  of its money; what has no row here changes nothing, and is answered with the order as it is. */
 import { CLOSING, DUE, type MoneyState, NO_PRICE, OPEN, PAID, UNPAID } from './money.js';
-import { CANCELLED, EXPIRED, HELD, type Order, REFUNDED, SOLD, type TicketState } from './order.js';
+import { CANCELLED, EXPIRED, HELD, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
 import { CHANGES, type ChangeKind } from './order-news.js';
 import type { RefusalReason } from './refusals.js';
 
@@ -17,14 +17,14 @@ export type Happening =
 
 export interface Step {
   /** Absent: they stay. */
-  readonly tickets?: TicketState;
+  readonly tickets?: TicketStatus;
   readonly money?: MoneyState;
   readonly change: ChangeKind;
 }
 
 export interface Rule {
   readonly on: readonly Happening[];
-  readonly tickets: readonly TicketState[];
+  readonly tickets: readonly TicketStatus[];
   readonly money: readonly MoneyState[];
   readonly next: Step | RefusalReason;
 }
@@ -99,7 +99,7 @@ export const RULES: readonly Rule[] = [
   { on: ['OpenPayment'], tickets: [HELD, SOLD], money: [NO_PRICE], next: 'NO_PRICE' },
 ];
 
-const stateOf = (tickets: TicketState, money: MoneyState): number => tickets * 8 + money;
+const stateOf = (tickets: TicketStatus, money: MoneyState): number => tickets * 8 + money;
 const BY_STATE = new Map<Happening, Map<number, Rule['next']>>();
 
 for (const { on, tickets, money, next } of RULES)
@@ -113,7 +113,7 @@ for (const { on, tickets, money, next } of RULES)
 /** @param tickets of the order, sold while any is  @returns undefined: nothing changes */
 export function whatFollows(
   { money }: Order,
-  tickets: TicketState,
+  tickets: TicketStatus,
   on: Happening,
 ): Step | RefusalReason | undefined {
   return BY_STATE.get(on)?.get(stateOf(tickets, money?.state ?? NO_PRICE));

@@ -4,7 +4,7 @@ import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import type { Applying } from './applying.js';
 import { CLOSING, type MoneyState, OPEN } from './money.js';
-import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketState } from './order.js';
+import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
 import { type ChangeKind, newsOf, note } from './order-news.js';
 import type { Step } from './order-states.js';
 import type { OrderRecord, Run } from './run.js';
@@ -17,7 +17,7 @@ interface Details {
 }
 
 /** By what the tickets of a hold or an order have become. */
-function eventOf(tickets: TicketState): pb.EventKind {
+function eventOf(tickets: TicketStatus): pb.EventKind {
   if (tickets === SOLD) return pb.EventKind.EVENT_KIND_CONFIRMED;
   if (tickets === EXPIRED) return pb.EventKind.EVENT_KIND_EXPIRED;
   return tickets === REFUNDED ? pb.EventKind.EVENT_KIND_REFUNDED : pb.EventKind.EVENT_KIND_CANCELLED;

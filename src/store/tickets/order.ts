@@ -14,9 +14,9 @@ export const SOLD = 2;
 export const EXPIRED = 3;
 export const CANCELLED = 4;
 export const REFUNDED = 5;
-export type TicketState = typeof HELD | typeof SOLD | typeof EXPIRED | typeof CANCELLED | typeof REFUNDED;
+export type TicketStatus = typeof HELD | typeof SOLD | typeof EXPIRED | typeof CANCELLED | typeof REFUNDED;
 
-export const TICKET_WORDS: Readonly<Record<TicketState, string>> = {
+export const TICKET_WORDS: Readonly<Record<TicketStatus, string>> = {
   [HELD]: 'held',
   [SOLD]: 'sold',
   [EXPIRED]: 'expired',
@@ -34,17 +34,17 @@ export interface Order {
   readonly passengers: readonly string[];
   readonly seats: readonly number[];
   /** All HELD; or all EXPIRED; or all CANCELLED; or each SOLD or REFUNDED. */
-  readonly states: TicketState[];
+  readonly states: TicketStatus[];
   /** Undefined: it has no price, and nobody paid for it. */
   money: Money | undefined;
   /** Undefined: nobody is to be told of it. */
   news: News | undefined;
 }
 
-export const isLive = (state: TicketState): boolean => state === HELD || state === SOLD;
+export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
 
 /** Of the whole order: sold while any ticket is. */
-export function orderState(order: Order): TicketState {
+export function orderState(order: Order): TicketStatus {
   if (order.states.includes(SOLD)) return SOLD;
   return order.states[0] ?? fail('an order without tickets');
 }
@@ -77,12 +77,12 @@ export function beginAnew(order: Order, nowMs: number): boolean {
   return true;
 }
 
-export function isTicketState(value: number): value is TicketState {
+export function isTicketStatus(value: number): value is TicketStatus {
   return value >= HELD && value <= REFUNDED;
 }
 
 /** Asserts that no ticket comes back to life and no ending happens twice. */
-export function moveTicket(order: Order, at: number, to: TicketState): void {
+export function moveTicket(order: Order, at: number, to: TicketStatus): void {
   const from = order.states[at];
   const allowed =
     (from === HELD && (to === SOLD || to === EXPIRED || to === CANCELLED)) ||
@@ -99,7 +99,7 @@ export function describeOrder(
   plan: RunPlan,
   when: 'now' | 'bought',
 ): pb.Order.$Properties {
-  const bought: TicketState = order.deadlineMs > 0 ? HELD : SOLD;
+  const bought: TicketStatus = order.deadlineMs > 0 ? HELD : SOLD;
   const layout = plan.layouts.get(order.className) ?? fail('an order of a class the run does not have');
   const from = plan.stops[order.fromStop] ?? fail('an order from a stop the run does not have');
   const to = plan.stops[order.toStop] ?? fail('an order to a stop the run does not have');

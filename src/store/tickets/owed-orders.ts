@@ -3,6 +3,7 @@
  *
  *  Whoever hands them out (`owed-reads.ts`) asks for those behind the last number that it saw. An order gets a new number with each
  *  change while it owes something, so it comes again then. */
+import { partitionPoint } from '../../env/sorted.js';
 import type { LogIndex } from '../../raft/ids.js';
 import type { BucketId, RowKey } from '../bucket.js';
 import { FAILED, OWED } from './money.js';
@@ -222,13 +223,7 @@ export class GroupOwes {
   /** Those of a kind behind a number, in order. */
   *after(number: number, kind: OwedKind): Generator<Owing> {
     const orders = this.#orders;
-    let at = 0;
-    for (let end = orders.length; at < end; ) {
-      const middle = (at + end) >> 1;
-      if (orders[middle]!.number <= number) at = middle + 1;
-      else end = middle;
-    }
-    for (; at < orders.length; at += 1) {
+    for (let at = partitionPoint(orders, (each) => each.number <= number); at < orders.length; at += 1) {
       const owing = orders[at]!;
       if (!owing.isOver && (owing.owes & OWES[kind]) !== 0) yield owing;
     }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { COLUMNS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../proto/versions.js';
 import { commandProblem } from './command.js';
-import { CommandEntry, decodeEntry } from './command-entry.js';
+import { CommandEntry, decodeCommandEntry } from './command-entry.js';
 import { RUN, STATIONS, setSale, T0 } from './testing/commands.js';
 
 const text = fc.oneof(
@@ -63,7 +63,7 @@ function read(
     entry.add({ caller, seller }, bytes, maybeDone, isPurchase ? whole : undefined);
   }
   const data = entry.encode({ timeMs: T0, latestMs: T0 + 5, nameDigest: true });
-  const { commands, ...more } = decodeEntry(data)!;
+  const { commands, ...more } = decodeCommandEntry(data)!;
   const told = commands.map(({ command, ...rest }) => ({
     ...rest,
     command: command && Buffer.from(pb.Command.encode(command).finish()).toString('hex'),
@@ -94,7 +94,7 @@ describe('purchases in columns', () => {
     const command = { requestId: 'r', notAfterMs: T0, purchase: { run: RUN, class: 'second' } };
     const entry = new CommandEntry(COLUMNS_ENTRY_FORMAT, 1);
     entry.add({ caller: 'x'.repeat(129), seller: '' }, pb.Command.encode(command).finish(), false, command);
-    const read = decodeEntry(entry.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));
+    const read = decodeCommandEntry(entry.encode({ timeMs: T0, latestMs: 0, nameDigest: false }));
     expect(read?.commands.map((each) => each.command)).toEqual([undefined]);
   });
 
@@ -114,7 +114,7 @@ describe('purchases in columns', () => {
     const isRead = (change: pb.Purchases.$Properties): boolean => {
       const purchases = { ...good, ...change };
       const data = pb.CommandEntry.encode({ format: LEDGER_ENTRY_FORMAT, timeMs: T0, purchases }).finish();
-      return decodeEntry(data) !== undefined;
+      return decodeCommandEntry(data) !== undefined;
     };
     expect(isRead({})).toBe(true);
     for (const change of [

@@ -20,7 +20,7 @@ import {
   moveTicket,
   type Order,
   SOLD,
-  type TicketState,
+  type TicketStatus,
 } from './order.js';
 import { OWES, owesOf, RunOwes } from './owed-orders.js';
 import { type RequestRecord, RequestTable } from './request-table.js';
@@ -164,7 +164,7 @@ export class Run {
   }
 
   /** Ends some tickets and frees their seats. */
-  end(record: OrderRecord, tickets: Iterable<number>, as: TicketState): void {
+  end(record: OrderRecord, tickets: Iterable<number>, as: TicketStatus): void {
     const { order } = record.outcome;
     const inventory = this.classOf(order);
     for (const at of tickets) {

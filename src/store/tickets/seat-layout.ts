@@ -72,10 +72,6 @@ export class SeatLayout {
     return seats;
   }
 
-  sameRow(a: number, b: number): boolean {
-    return this.coach[a] === this.coach[b] && this.row[a] === this.row[b];
-  }
-
   /** How far apart two seats are, for keeping a party together: coaches weigh most, then rows, then places.
    *  Orders pairs; not a length. */
   distance(a: number, b: number): number {

@@ -21,7 +21,7 @@ import { applyCommand } from './apply-command.js';
 import type { Applying } from './applying.js';
 import { lineBucket, plainBucket, plainRouteKey, requestRow } from './buckets.js';
 import { commandPlainKey, commandRun } from './command.js';
-import { type DecodedCommand, type DecodedEntry, decodeEntry } from './command-entry.js';
+import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './command-entry.js';
 import { EntryEvents } from './entry-events.js';
 import { expireDue } from './holds.js';
 import { ENTRY_DUE_RUNS_MAX } from './limits.js';
@@ -184,7 +184,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   /** Decoded once for `missing` and `apply`. */
   #decode(data: Uint8Array): DecodedEntry | undefined {
     if (this.#decoded?.data !== data) {
-      const entry = decodeEntry(data);
+      const entry = decodeCommandEntry(data);
       if (entry === undefined) return undefined;
       this.#decoded = { data, entry };
     }

@@ -34,7 +34,7 @@ export interface ReplicaRows {
   readonly runs: ReadonlyMap<string, FoundRun>;
 }
 
-/** By TicketState of the rows. */
+/** By TicketStatus of the rows. */
 const STATES = ['?', 'held', 'sold', 'expired', 'cancelled', 'refunded'];
 /** A row's key begins with its table, then with the space of its bucket. */
 const ROWS_TABLE = 0x03;

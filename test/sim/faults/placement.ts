@@ -2,7 +2,7 @@
  *  back after its time, calm or not: nobody leaves a node drained or a cluster in maintenance. */
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
-import type { OperationsService } from '../../../src/server/api/service.js';
+import type { OperationsService } from '../../../src/server/node-api.js';
 import type { Cluster } from '../cluster.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 

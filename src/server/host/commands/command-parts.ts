@@ -2,7 +2,7 @@
  *  object per command. A part is cut into shares where an entry ends in the middle of it. */
 import type { pb } from '../../../proto/index.js';
 import type { Sender } from '../../../store/tickets/command-entry.js';
-import type { Reply } from '../../api/service.js';
+import type { Reply } from '../../node-api.js';
 
 /** Whose commands they are, until when, and how they are answered. */
 export interface Asker extends Sender {

@@ -26,8 +26,8 @@ export class Gates {
   obstacle(replica: HostedReplica): RailkvError | undefined {
     const { stopping, liveness, config } = this.node;
     if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another');
-    if (replica.dispute !== undefined)
-      return new RailkvError('REPLICA_DAMAGED', `${replica.dispute}: nothing was done`);
+    if (replica.divergence !== undefined)
+      return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
     const { group, members, raft } = replica;
     const { configuration } = raft;
     let responding = 0;

@@ -16,7 +16,7 @@ import { CommandEntry } from '../../../store/tickets/command-entry.js';
 import { isOfLedger } from '../../../store/tickets/ledger-rules.js';
 import { isOfLongRun } from '../../../store/tickets/plan-rules.js';
 import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
-import type { Reply } from '../../api/service.js';
+import type { Reply } from '../../node-api.js';
 import type { HostLimits } from '../node-config.js';
 import type { Waiter } from '../replica/in-flight.js';
 import { LoadSample } from '../replica/load-sample.js';

@@ -1,5 +1,5 @@
 /** The parts of a running node, made in order. Each has the node itself, and looks up there what it needs of the others. Lives from
- *  an opened store until it is closed; services look at it, node.ts starts and stops it. */
+ *  an opened store until it is closed; the API looks at it, node.ts starts and stops it. */
 import type { Env } from '../../../env/env.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
@@ -41,7 +41,7 @@ export interface NodeCoreParts {
   readonly memory: ClusterMemory;
 }
 
-/** What services hold of a node: it has no core before it is started. */
+/** What the API holds of a node: it has no core before it is started. */
 export interface NodeRef {
   /** @throws RailkvError while the node is starting */
   readonly core: NodeCore;

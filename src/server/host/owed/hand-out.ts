@@ -67,7 +67,7 @@ export class HandOut {
   /** Gives away what it can, up to a turn's share. */
   advance(): Rest {
     const { replica, kind, followers } = this;
-    if (!replica.isCurrentLeader || replica.dispute !== undefined) {
+    if (!replica.isCurrentLeader || replica.divergence !== undefined) {
       this.end();
       return 'nothing to do';
     }

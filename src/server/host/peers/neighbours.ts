@@ -14,10 +14,11 @@ import type { ClusterMemory } from '../cluster-memory.js';
 import type { NodeAddress } from '../node-config.js';
 import type { NodeView } from '../node-view.js';
 import { listensAt, PeerAddresses } from './peer-addresses.js';
-import type { Lives } from './peer-liveness.js';
+import type { Lives, PeerLiveness } from './peer-liveness.js';
 import type { PeerVersions } from './peer-versions.js';
 
 export interface NeighbouringNode extends NodeView {
+  readonly liveness: PeerLiveness;
   readonly versions: PeerVersions;
   readonly store: Pick<NodeStore, 'recoveries'>;
   /** Asks those who carry group 0 what it says. */

@@ -28,7 +28,7 @@ export interface ApplyingReplica<Answer> extends HostedReplica {
 /** What an entry costs in the log besides its data, about. */
 const ENTRY_BYTES = 32;
 
-export class Applying<Answer> {
+export class Applier<Answer> {
   applied: Readonly<{ index: LogIndex; term: Term }>;
   /** Of the log, since the last checkpoint. */
   logBytes = 0;

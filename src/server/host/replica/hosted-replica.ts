@@ -33,7 +33,7 @@ export interface HostedReplica {
   readonly idleTicks: number;
   readonly closed: boolean;
   /** Replicas have different rows and nobody can tell whose are right: nothing that counts is served. */
-  dispute: string | undefined;
+  divergence: string | undefined;
   readonly logBytesSinceCheckpoint: number;
   readonly dirtySinceMs: number | undefined;
   readonly inFlight: { readonly size: number; readonly unapplied: number };

@@ -3,7 +3,7 @@
 import type { RawNode } from '../../../raft/raw-node.js';
 import type { ReadState } from '../../../raft/ready.js';
 import type { HostLimits } from '../node-config.js';
-import type { Applying } from './applying.js';
+import type { Applier } from './applying.js';
 
 export interface ReadRequest {
   /** Monotonic. */
@@ -29,7 +29,7 @@ export class ReadRounds {
 
   constructor(
     private readonly raft: Pick<RawNode, 'readIndex'>,
-    private readonly applying: Pick<Applying<unknown>, 'whenApplied'>,
+    private readonly applying: Pick<Applier<unknown>, 'whenApplied'>,
     private readonly limits: Pick<HostLimits, 'electionTicks'>,
   ) {}
 

@@ -18,7 +18,7 @@ import type { GroupLog } from '../../../store/group-log.js';
 import type { GroupMeta, Member } from '../../../store/group-meta.js';
 import type { GroupState } from '../../../store/group-state.js';
 import type { StateMachine } from '../../../store/state-machine.js';
-import { Applying } from './applying.js';
+import { Applier } from './applying.js';
 import { BucketLoads } from './bucket-loads.js';
 import { DigestTurn } from './digest-turn.js';
 import { Freshness } from './freshness.js';
@@ -44,7 +44,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   readonly digestTurn: DigestTurn;
   readonly buckets: BucketLoads<Answer>;
   source: ProposalSource | undefined;
-  dispute: string | undefined;
+  divergence: string | undefined;
 
   /** Another one after a split: do not keep it. */
   machine: Machine;
@@ -60,7 +60,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   readonly #epochChanged: (machine: Machine, meta: GroupMeta) => void;
   readonly #members: GroupMembers;
   readonly #reads: ReadRounds;
-  readonly #applying: Applying<Answer>;
+  readonly #applying: Applier<Answer>;
   readonly #freshness: Freshness;
   #inbox: Message[] = [];
   /** All that waits there was sent after this, monotonic ms. */
@@ -108,7 +108,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.digestTurn = new DigestTurn(env.clock, limits);
     this.#freshness = new Freshness(env.clock);
     this.buckets = new BucketLoads(this, host.loads, env.clock);
-    this.#applying = new Applying(this, host, meta.applied);
+    this.#applying = new Applier(this, host, meta.applied);
     this.#reads = new ReadRounds(this.raft, this.#applying, limits);
   }
 
@@ -189,7 +189,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   #mayRest(): boolean {
     return (
       this.group !== 0 &&
-      this.dispute === undefined &&
+      this.divergence === undefined &&
       this.idleTicks >= this.#host.node.config.limits.quiesceAfterTicks &&
       this.inFlight.size === 0 &&
       this.#waiting === 0 &&

@@ -20,7 +20,7 @@ interface Compared {
   readonly convicted: Set<ReplicaId>;
 }
 
-/** In a dispute the leader names a position this often: reports may be lost, and a replica that was away can decide. */
+/** In a divergence the leader names a position this often: reports may be lost, and a replica that was away can decide. */
 const DISPUTE_NAME_MS = 5_000;
 
 export class Digests {
@@ -42,7 +42,7 @@ export class Digests {
   /** Groups without a majority now. */
   get disputed(): number {
     let count = 0;
-    for (const { replica } of this.#groups.values()) if (replica.dispute !== undefined) count += 1;
+    for (const { replica } of this.#groups.values()) if (replica.divergence !== undefined) count += 1;
     return count;
   }
 
@@ -83,7 +83,7 @@ export class Digests {
     for (const group of fresh) this.#judge(group);
   }
 
-  /** About once a second: what no command brought into the log for a while is compared by an entry of its own, and a dispute
+  /** About once a second: what no command brought into the log for a while is compared by an entry of its own, and a divergence
    *  does not end by itself. */
   sweep(): void {
     for (const replica of this.node.host.replicas())
@@ -95,7 +95,7 @@ export class Digests {
     for (const [group, compared] of this.#groups) {
       const { replica } = compared;
       if (replica.closed) this.#groups.delete(group);
-      if (replica.closed || replica.dispute === undefined) continue;
+      if (replica.closed || replica.divergence === undefined) continue;
       this.#fresh.add(group);
       this.#tell(compared);
       if (name && replica.isLeader) this.#name(replica);
@@ -142,7 +142,7 @@ export class Digests {
         this.#settle(compared, verdict);
         return;
       case 'disputed':
-        this.#dispute(compared, verdict);
+        this.#divergence(compared, verdict);
         return;
       case 'wrong':
         this.differences += 1;
@@ -165,22 +165,22 @@ export class Digests {
         'a replica has other rows than the majority',
       );
     }
-    if (replica.dispute === undefined) return;
-    replica.dispute = undefined;
+    if (replica.divergence === undefined) return;
+    replica.divergence = undefined;
     this.node.env.log.warn({ group }, 'a majority of the replicas has the same rows again');
   }
 
-  #dispute({ replica, last }: Compared, verdict: DigestVerdict & { kind: 'disputed' }): void {
+  #divergence({ replica, last }: Compared, verdict: DigestVerdict & { kind: 'disputed' }): void {
     const others = verdict.with
       .map((id) => `${id} on ${replica.members.get(id)?.node ?? 'no node'}`)
       .join(', ');
-    const dispute = `as of entry ${verdict.index} replicas of group ${replica.group} have different rows (this one not those of ${others}), and no majority says whose are right`;
-    if (replica.dispute === undefined) {
+    const divergence = `as of entry ${verdict.index} replicas of group ${replica.group} have different rows (this one not those of ${others}), and no majority says whose are right`;
+    if (replica.divergence === undefined) {
       this.differences += 1;
       const own =
         last === undefined ? '' : formatDigest({ high: last.digestHigh ?? 0, low: last.digestLow ?? 0 });
-      this.node.env.log.error({ group: replica.group, dispute, digest: own }, 'replicas differ');
+      this.node.env.log.error({ group: replica.group, divergence, digest: own }, 'replicas differ');
     }
-    replica.dispute = dispute;
+    replica.divergence = divergence;
   }
 }

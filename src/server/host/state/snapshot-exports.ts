@@ -21,8 +21,8 @@ export class SnapshotExports {
     const replica = this.node.host.get(group);
     if (replica === undefined || replica.closed)
       throw new RailkvError('GROUP_NOT_FOUND', `group ${group} has no running replica on this node`);
-    if (replica.dispute !== undefined && to > 0)
-      throw new RailkvError('REPLICA_DAMAGED', `${replica.dispute}: no snapshot is taken of it`);
+    if (replica.divergence !== undefined && to > 0)
+      throw new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: no snapshot is taken of it`);
     if (replica.applied.index < minIndex)
       throw new RailkvError('READ_TOO_OLD', `group ${group} is applied up to ${replica.applied.index} here`);
     if (to > 0 && replica.isRemoved(to))

@@ -1,8 +1,8 @@
-/** The services of a node as functions: what grpc/ adapts and the simulator calls. Free of transport, certificates and
+/** The API of a node as functions: what grpc/ adapts and the simulator calls. Free of transport, certificates and
  *  status codes. Calls fail with a `RailkvError`. */
-import type { pb } from '../../proto/index.js';
-import type { Caller } from '../../proto/principal.js';
-import type { PLACEMENT, Served, ServedAll, TICKETS } from '../../proto/services.js';
+import type { pb } from '../proto/index.js';
+import type { Caller } from '../proto/principal.js';
+import type { PLACEMENT, Served, ServedAll, TICKETS } from '../proto/services.js';
 
 /** May be called several times, as parts of a batch finish, each outcome exactly once. Never called synchronously. */
 export type Reply = (outcomes: pb.Outcome.$Properties[]) => void;
