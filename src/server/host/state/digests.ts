@@ -142,7 +142,7 @@ export class Digests {
         this.#settle(compared, verdict);
         return;
       case 'disputed':
-        this.#divergence(compared, verdict);
+        this.#diverged(compared, verdict);
         return;
       case 'wrong':
         this.differences += 1;
@@ -170,7 +170,7 @@ export class Digests {
     this.node.env.log.warn({ group }, 'a majority of the replicas has the same rows again');
   }
 
-  #divergence({ replica, last }: Compared, verdict: DigestVerdict & { kind: 'disputed' }): void {
+  #diverged({ replica, last }: Compared, verdict: DigestVerdict & { kind: 'disputed' }): void {
     const others = verdict.with
       .map((id) => `${id} on ${replica.members.get(id)?.node ?? 'no node'}`)
       .join(', ');
@@ -179,7 +179,7 @@ export class Digests {
       this.differences += 1;
       const own =
         last === undefined ? '' : formatDigest({ high: last.digestHigh ?? 0, low: last.digestLow ?? 0 });
-      this.node.env.log.error({ group: replica.group, divergence, digest: own }, 'replicas differ');
+      this.node.env.log.error({ group: replica.group, dispute: divergence, digest: own }, 'replicas differ');
     }
     replica.divergence = divergence;
   }
