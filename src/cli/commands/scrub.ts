@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { type RailkvClient, RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
 import { EXIT } from '../exit-codes.js';
+import { unknownGroup } from '../group-number.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, parseCount } from '../options.js';
 import type { Colours } from '../output/colour.js';
@@ -12,7 +13,6 @@ import { formatBytes, plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { renderTable, right } from '../output/table.js';
 import { throwWhereAllRefuse } from '../status/caller-refused.js';
-import { unknownGroup } from './group/change.js';
 
 const NOTES = `The cluster does the same by itself, slowly. A replica that is damaged stops, keeps its bytes, and its group goes on with the
 others. Logs are checked at every start of a node, and by railkv store audit on nodes that do not run.`;

@@ -20,8 +20,7 @@ import { CommandFailed } from '../output/errors.js';
 import { shellWord } from '../output/shell-word.js';
 import { onParentGone, PARENT_PIPE_ENV } from '../parent-pipe.js';
 import { UsageError } from '../usage-error.js';
-import { enterCluster } from './join/enter-cluster.js';
-import { joinsByFile, noDirectory, readFileJoin } from './join/file-node.js';
+import { joinCluster } from './join/join-cluster.js';
 import {
   connectorOf,
   JOIN_ONLY,
@@ -33,6 +32,7 @@ import {
 import { configOf, type JoinedNode, storeOf } from './join/joined-node.js';
 import { type ClusterFile, nodeOf, readClusterFile } from './start/cluster-file.js';
 import { restoreUnfinished } from './start/create-nodes.js';
+import { joinsByFile, noDirectory, readFileJoin } from './start/file-node.js';
 import { unfinishedIn } from './start/half-made.js';
 import { addressesOf, checkPortsFree } from './start/ports.js';
 
@@ -136,7 +136,7 @@ async function serveJoined(
   file: ClusterFile | undefined,
 ): Promise<ExitCode> {
   const { data } = request;
-  const { node, peers } = await enterCluster({
+  const { node, peers } = await joinCluster({
     ...request,
     connect: connectorOf(request, host),
     version: host.version,

@@ -10,20 +10,20 @@ import { shellWord } from '../output/shell-word.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { type AheadGroup, aheadGroups } from '../status/ahead-groups.js';
 import {
+  type AskedNode,
   type ClusterView,
   clusterLevel,
   type GroupView,
-  type NodeView,
   replicaJson,
   viewCluster,
 } from '../status/cluster-view.js';
 import { nodeJson, renderNodes } from '../status/node-table.js';
+import { stateOf } from '../status/node-words.js';
 import { owedOf, sayOwed } from '../status/owed.js';
 import { askPlacement, type PlacementSays, type PlacementSilence } from '../status/placement.js';
 import { type Problem, problemsOf } from '../status/problems.js';
 import { askUnseen } from '../status/unseen-groups.js';
 import { type WeakerGroup, weakerGroups } from '../status/weaker-groups.js';
-import { stateOf } from './node/words.js';
 import { sayUnderWay } from './operator/words.js';
 
 export function addStatus(parent: Command, cli: Cli): void {
@@ -130,7 +130,7 @@ function renderProblems(problems: readonly Problem[], colours: Colours, width: n
 }
 
 /** Where the nodes run different ones, each has its own in the table. */
-function versionsOf(nodes: readonly NodeView[]): string {
+function versionsOf(nodes: readonly AskedNode[]): string {
   const [version, ...others] = new Set(nodes.flatMap(({ status }) => status?.version ?? []));
   const one = version !== undefined && others.length === 0 ? `, version ${version}` : '';
   return `level ${clusterLevel(nodes) ?? 'unknown'}${one}`;

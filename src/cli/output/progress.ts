@@ -3,7 +3,7 @@
 import cliProgress from 'cli-progress';
 import type { Terminal } from '../terminal.js';
 
-export interface Progress {
+export interface ProgressMeter {
   /** `done` of the total; `note` says what is going on right now. */
   update(done: number, note?: string): void;
   /** Takes the bar away, or writes the last line. */
@@ -13,14 +13,14 @@ export interface Progress {
 const LINE_EVERY_MS = 2_000;
 const ENDING = ['SIGINT', 'SIGTERM'] as const;
 
-export function startProgress(terminal: Terminal, label: string, total: number): Progress {
+export function startProgress(terminal: Terminal, label: string, total: number): ProgressMeter {
   return terminal.errIsTty ? bar(label, total, terminal.columns ?? 80) : lines(terminal, label, total);
 }
 
 /** Count, total, time and the gaps between them. */
 const beside = (label: string, total: number): number => label.length + 2 * String(total).length + 14;
 
-function bar(label: string, total: number, columns: number): Progress {
+function bar(label: string, total: number, columns: number): ProgressMeter {
   const barsize = columns < 100 ? 15 : 30;
   // A line that is too long for the terminal could not be removed completely.
   const room = Math.max(0, columns - barsize - beside(label, total));
@@ -50,7 +50,7 @@ function bar(label: string, total: number, columns: number): Progress {
   return { update: (done, note = '') => drawn.update(done, { note: cut(note) }), stop };
 }
 
-function lines(terminal: Terminal, label: string, total: number): Progress {
+function lines(terminal: Terminal, label: string, total: number): ProgressMeter {
   let saidAt = terminal.now();
   let said = 0;
   let reached = 0;
@@ -71,4 +71,4 @@ function lines(terminal: Terminal, label: string, total: number): Progress {
 }
 
 /** For programs that run an import silently. */
-export const noProgress: Progress = { update() {}, stop() {} };
+export const noProgress: ProgressMeter = { update() {}, stop() {} };

@@ -1,15 +1,15 @@
 /** The nodes in `railkv status`: a row each, and a column only where there is something to say. Pure. */
 import type { NodePicture } from '../../client/index.js';
-import { describeState, healthOf, movingOf, sayCertificate, stateOf } from '../commands/node/words.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
 import { formatBytes, formatSpan } from '../output/quantities.js';
 import { type Column, renderTable } from '../output/table.js';
-import { certificateDaysLeft, type NodeView } from './cluster-view.js';
+import { type AskedNode, certificateDaysLeft } from './cluster-view.js';
+import { describeState, healthOf, movingOf, sayCertificate, stateOf } from './node-words.js';
 import type { PlacementSays } from './placement.js';
 
 interface Row {
-  readonly view: NodeView;
+  readonly view: AskedNode;
   /** As the placement driver has it, if it answered. */
   readonly driver: NodePicture | undefined;
 }
@@ -23,7 +23,7 @@ interface NodeColumn extends Column {
 const right = 'right' as const;
 const NOTHING = '-';
 
-type Status = NonNullable<NodeView['status']>;
+type Status = NonNullable<AskedNode['status']>;
 
 const told =
   (say: (status: Status) => string) =>
@@ -82,7 +82,7 @@ const COLUMNS: readonly NodeColumn[] = [
 ];
 
 export function renderNodes(
-  nodes: readonly NodeView[],
+  nodes: readonly AskedNode[],
   placement: PlacementSays | undefined,
   colours: Colours,
   width: number | undefined,
@@ -119,7 +119,7 @@ function certificateCell({ view: { status } }: Row, colours: Colours): string {
 }
 
 export function nodeJson(
-  { node, status, silence }: NodeView,
+  { node, status, silence }: AskedNode,
   placement: PlacementSays | undefined,
 ): { readonly [name: string]: Json } {
   const driver = placement?.nodes.get(node.nodeId);

@@ -4,11 +4,11 @@ import { plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { isCallerRefused } from './caller-refused.js';
 import {
+  type AskedNode,
   type ClusterView,
   certificateDaysLeft,
   clusterLevel,
   type GroupView,
-  type NodeView,
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
 import { declaredLost, nextForAway } from './lost-nodes.js';
@@ -136,7 +136,7 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
   ];
 }
 
-function unreachableNode({ node, status, silence }: NodeView, lost: Lost): Problem[] {
+function unreachableNode({ node, status, silence }: AskedNode, lost: Lost): Problem[] {
   if (status !== undefined) return [];
   const epoch = lost.get(node.nodeId);
   if (epoch !== undefined)
@@ -160,7 +160,7 @@ function unreachableNode({ node, status, silence }: NodeView, lost: Lost): Probl
   ];
 }
 
-function lowDisk({ node, status }: NodeView): Problem[] {
+function lowDisk({ node, status }: AskedNode): Problem[] {
   if (status?.lowOnDisk !== true) return [];
   return [
     {
@@ -172,7 +172,7 @@ function lowDisk({ node, status }: NodeView): Problem[] {
   ];
 }
 
-function clocks({ node, status }: NodeView): Problem[] {
+function clocks({ node, status }: AskedNode): Problem[] {
   const offsets = (status?.peers ?? []).filter(
     (peer) => peer.heard && Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS,
   );
@@ -188,7 +188,7 @@ function clocks({ node, status }: NodeView): Problem[] {
   ];
 }
 
-function certificates({ node, status }: NodeView): Problem[] {
+function certificates({ node, status }: AskedNode): Problem[] {
   const days = status && certificateDaysLeft(status);
   if (days === undefined || days >= CERTIFICATE_DAYS) return [];
   const { nodeId } = node;
@@ -205,7 +205,7 @@ function certificates({ node, status }: NodeView): Problem[] {
   ];
 }
 
-function versions(nodes: readonly NodeView[]): Problem[] {
+function versions(nodes: readonly AskedNode[]): Problem[] {
   const up = nodes.flatMap(({ node, status }) => (status === undefined ? [] : [{ node, status }]));
   const found = [...new Set(up.map(({ status }) => status.version))].sort();
   const newest = Math.max(...up.map(({ status }) => status.level));

@@ -51,7 +51,7 @@ export class MailClient implements Mailer {
       });
       return undefined;
     } catch (error) {
-      return failureOf(error);
+      return mailFailureOf(error);
     }
   }
 
@@ -60,7 +60,7 @@ export class MailClient implements Mailer {
   }
 }
 
-function failureOf(error: unknown): Failure {
+function mailFailureOf(error: unknown): Failure {
   const { permanent, command = '' } = error as NodemailerError;
   const final = permanent === true && OF_ONE_MAIL.includes(command);
   return { why: describe(error), ...(final && { final }) };

@@ -4,7 +4,7 @@ import type { Cluster, NodePicture } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import type { ClusterConfig } from '../../../server/config/cluster-config.js';
 import { shellWord } from '../../output/shell-word.js';
-import { type Descriptor, labelsOf, sayLabels, stateOf } from '../node/words.js';
+import { type Descriptor, labelsOf, sayLabels, stateOf } from '../../status/node-words.js';
 
 export interface Difference {
   /** What it is about: `node n4`, `cluster.replicas`. */

@@ -10,6 +10,7 @@ import {
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { confirmWorse } from '../../confirm.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
+import { groupNumber, unknownGroup } from '../../group-number.js';
 import { inParallel } from '../../in-parallel.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed, type Complaint, complaintOf } from '../../output/errors.js';
@@ -17,7 +18,7 @@ import { startProgress } from '../../output/progress.js';
 import { plural } from '../../output/quantities.js';
 import { UsageError } from '../../usage-error.js';
 import { describeVotes, losses, survivalOf } from './arithmetic.js';
-import { ackQuorumOf, type ChangeValues, groupNumber, runChange, unknownGroup } from './change.js';
+import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
 
 export interface AckQuorumValues extends ChangeValues {
   readonly all?: true;

@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import { type GroupChange, type GroupChangeProgress, RailkvError } from '../../../client/index.js';
 import { confirmWorse } from '../../confirm.js';
+import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed } from '../../output/errors.js';
 import { UsageError } from '../../usage-error.js';
 import { describeVotes, losses, survivalOf } from './arithmetic.js';
 import { leaderOf } from './route-words.js';
@@ -22,20 +22,6 @@ export function changeOptions(command: Command): Command {
     .option('--dry-run', 'only say what it would do, or why it is refused')
     .option('-y, --yes', 'do not ask, whatever gets worse');
 }
-
-/** @throws UsageError */
-export function groupNumber(text: string): number {
-  if (!/^\d{1,15}$/.test(text))
-    throw new UsageError(
-      `'${text}' is no group`,
-      'give its number: railkv group list, or railkv group locate KEY',
-    );
-  return Number(text);
-}
-
-/** For a group that a person named. Unlike GROUP_NOT_FOUND it is not worth asking again. */
-export const unknownGroup = (group: number): CommandFailed =>
-  new CommandFailed('NO_SUCH_GROUP', `the cluster has no group ${group}`);
 
 /** A whole number; what does not fit the group is refused by the cluster, which knows it. @throws UsageError */
 export function ackQuorumOf(text: string): number {

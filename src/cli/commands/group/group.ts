@@ -1,9 +1,10 @@
 /** `railkv group ...`: who carries which keys, and changes of that. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
+import { groupNumber } from '../../group-number.js';
 import { clusterOptions } from '../../options.js';
 import { type AckQuorumValues, setAckQuorum } from './ack-quorum.js';
-import { ackQuorumOf, type ChangeValues, changeOptions, groupNumber, runChange } from './change.js';
+import { ackQuorumOf, type ChangeValues, changeOptions, runChange } from './change.js';
 import { listGroups, locateKey, showGroup } from './show.js';
 import { addSplit } from './split.js';
 import { explainGroup } from './why.js';

@@ -3,13 +3,13 @@ import type { Route } from '../../../client/index.js';
 import { parseOrderReference } from '../../../client/index.js';
 import { compareKeys, inRange, lineKey, plainKey } from '../../../proto/keys.js';
 import { contentOf } from '../../group-content.js';
+import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
 import { plural } from '../../output/quantities.js';
 import { renderFacts, renderTable, right } from '../../output/table.js';
 import { type GroupView, replicaJson, viewCluster } from '../../status/cluster-view.js';
 import { describeVotes, survivalOf } from './arithmetic.js';
-import { unknownGroup } from './change.js';
 import { leaderOf, nodesOf, votersOf } from './route-words.js';
 
 const routeJson = (route: Route) => ({

@@ -16,7 +16,7 @@ import { findSecurity } from '../../security.js';
 import { splitSeeds } from '../../seeds.js';
 import { UsageError } from '../../usage-error.js';
 import { labelOf } from '../node/look.js';
-import type { NodeWishes } from './enter-cluster.js';
+import type { NodeWishes } from './join-cluster.js';
 import type { JoinedNode } from './joined-node.js';
 
 export interface JoinValues {

@@ -7,9 +7,9 @@ import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
+import { type GroupSum, healthOf, labelsOf, stateOf, sumJson } from '../../status/node-words.js';
 import { describeVotes } from '../group/arithmetic.js';
 import { follow, requireDone } from '../operator/follow.js';
-import { type GroupSum, healthOf, labelsOf, stateOf, sumJson } from './words.js';
 
 export type Verb = 'drain' | 'undrain' | 'decommission' | 'recommission';
 type Answer = Awaited<ReturnType<RailkvClient['operations']['drain']>>;

@@ -6,9 +6,6 @@ import { formatBytes, formatSpan, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../status/cluster-view.js';
-import { OPERATORS_COUNTED } from '../../status/placement.js';
-import { UsageError } from '../../usage-error.js';
-import { describeProgress, operatorJson, sayUnderWay, subjectOf } from '../operator/words.js';
 import {
   describeState,
   healthOf,
@@ -20,7 +17,10 @@ import {
   sayLabels,
   stateOf,
   sumJson,
-} from './words.js';
+} from '../../status/node-words.js';
+import { OPERATORS_COUNTED } from '../../status/placement.js';
+import { UsageError } from '../../usage-error.js';
+import { describeProgress, operatorJson, sayUnderWay, subjectOf } from '../operator/words.js';
 
 export interface ListValues {
   readonly removed?: true;

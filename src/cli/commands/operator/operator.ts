@@ -3,13 +3,13 @@ import type { Command } from 'commander';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
 import { isoIn } from '../../dates.js';
+import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { formatSpan, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 import { UsageError } from '../../usage-error.js';
-import { groupNumber, unknownGroup } from '../group/change.js';
 import { follow, requireDone, watch } from './follow.js';
 import {
   describeProgress,

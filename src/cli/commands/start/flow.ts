@@ -10,9 +10,9 @@ import { CommandFailed, complaintOf, renderComplaint } from '../../output/errors
 import { shellWord } from '../../output/shell-word.js';
 import { nodeProblems, problemsOf } from '../../status/problems.js';
 import type { Terminal } from '../../terminal.js';
-import { newInFile, othersOf } from '../join/file-node.js';
 import type { AroundStore } from './around.js';
 import type { ClusterFile } from './cluster-file.js';
+import { newInFile, othersOf } from './file-node.js';
 import { unfinishedIn } from './half-made.js';
 import { lastLogLine } from './last-log-line.js';
 import { holdsAnything, inspectDirectories } from './node-directories.js';

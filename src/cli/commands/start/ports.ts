@@ -3,14 +3,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { parseAddress } from '../../../edge/address.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
+import type { ListeningNode } from '../../listening-node.js';
 import { CommandFailed } from '../../output/errors.js';
-
-export interface ListeningNode {
-  readonly id: string;
-  readonly peer: string;
-  readonly client: string;
-  readonly http: string;
-}
 
 export interface Address {
   readonly node: string;

@@ -8,9 +8,9 @@ import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { NodeAddress } from '../../../server/host/node-config.js';
 import { EXIT, exitCodeOfReason } from '../../exit-codes.js';
+import type { ListeningNode } from '../../listening-node.js';
 import { CommandFailed } from '../../output/errors.js';
 import { UsageError } from '../../usage-error.js';
-import type { ListeningNode } from '../start/ports.js';
 import {
   forgetJoinedNode,
   type JoinedNode,
@@ -34,7 +34,7 @@ export interface NodeWishes {
   readonly clusterFile?: string;
 }
 
-export interface EnterParts {
+export interface JoinParts {
   /** --data */
   readonly data: string;
   readonly wishes: NodeWishes;
@@ -65,7 +65,7 @@ const PATIENCE = { timeoutMs: 60_000 };
 
 /** @returns the node, whole, as it may be served
  *  @throws UsageError, CommandFailed or RailkvError, with nothing half done that the same command would not finish */
-export async function enterCluster(parts: EnterParts): Promise<Entered> {
+export async function joinCluster(parts: JoinParts): Promise<Entered> {
   const held = readJoinedNode(parts.data);
   if (held !== undefined) checkWishes(parts, held);
   if (held?.phase === 'made') {
@@ -105,7 +105,7 @@ export async function enterCluster(parts: EnterParts): Promise<Entered> {
 }
 
 /** Draws the node's identity and writes it down, before anybody hears of it. */
-async function begin({ data, wishes }: EnterParts, client: RailkvClient): Promise<JoinedNode> {
+async function begin({ data, wishes }: JoinParts, client: RailkvClient): Promise<JoinedNode> {
   const { peer, client: clientAddress } = wishes;
   if (peer === undefined || clientAddress === undefined)
     throw new UsageError(
@@ -134,7 +134,7 @@ async function begin({ data, wishes }: EnterParts, client: RailkvClient): Promis
 /** Asks the cluster to enter the node. The join id makes it safe to ask again when an answer was lost. Where the node's name
  *  was not asked for and somebody else took it meanwhile, it gets another. */
 async function enter(
-  { data, wishes, version, say, wait }: EnterParts,
+  { data, wishes, version, say, wait }: JoinParts,
   client: RailkvClient,
   begun: JoinedNode,
 ): Promise<{ node: JoinedNode; peers: readonly NodeAddress[] }> {
@@ -200,7 +200,7 @@ async function freeId(client: RailkvClient, taken: ReadonlySet<string>): Promise
 }
 
 /** Refuses options that contradict what the node joined with. Where it listens may change; who it is may not. */
-function checkWishes({ data, wishes }: EnterParts, held: JoinedNode): void {
+function checkWishes({ data, wishes }: JoinParts, held: JoinedNode): void {
   if (held.clusterFile !== undefined && wishes.clusterFile === undefined)
     throw new UsageError(
       `node ${held.nodeId} in ${data} goes by the cluster file ${held.clusterFile}`,
@@ -223,7 +223,7 @@ function checkWishes({ data, wishes }: EnterParts, held: JoinedNode): void {
 }
 
 /** Takes over where the node listens from now on. It tells the cluster itself. */
-function asWished({ data, wishes }: EnterParts, held: JoinedNode): JoinedNode {
+function asWished({ data, wishes }: JoinParts, held: JoinedNode): JoinedNode {
   const { peer, client, http, labels, logLevel, clusterFile } = wishes;
   const node: JoinedNode = {
     ...held,
@@ -239,7 +239,7 @@ function asWished({ data, wishes }: EnterParts, held: JoinedNode): JoinedNode {
 }
 
 /** Refuses a --join that names another cluster than the node's own. When nobody answers there, the node starts all the same. */
-async function checkSameCluster({ connect, data }: EnterParts, held: JoinedNode): Promise<Entered['peers']> {
+async function checkSameCluster({ connect, data }: JoinParts, held: JoinedNode): Promise<Entered['peers']> {
   if (connect === undefined) return new Map();
   let client: RailkvClient;
   try {

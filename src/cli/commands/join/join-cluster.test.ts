@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type CallOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { CommandFailed } from '../../output/errors.js';
-import { type EnterParts, enterCluster } from './enter-cluster.js';
+import { type JoinParts, joinCluster } from './join-cluster.js';
 
 const directories: string[] = [];
 afterEach(() => {
@@ -29,7 +29,7 @@ function clusterThatTakes(answerMs: number): RailkvClient {
   return client as unknown as RailkvClient;
 }
 
-function partsOf(client: RailkvClient): EnterParts {
+function partsOf(client: RailkvClient): JoinParts {
   const data = mkdtempSync(join(tmpdir(), 'railkv-join-'));
   directories.push(data);
   return {
@@ -49,7 +49,7 @@ function partsOf(client: RailkvClient): EnterParts {
 
 describe('a machine that joins', () => {
   it('waits for a cluster that is busy moving copies to those that came before it', async () => {
-    const { node } = await enterCluster(partsOf(clusterThatTakes(45_000)));
+    const { node } = await joinCluster(partsOf(clusterThatTakes(45_000)));
     expect(node).toMatchObject({ phase: 'made', nodeId: 'n1', clusterId: 'c-1' });
   });
 
@@ -66,9 +66,9 @@ describe('a machine that joins', () => {
       },
     });
     const parts = partsOf(client);
-    await expect(enterCluster(parts)).rejects.toMatchObject({ reason: 'ADDRESS_IN_USE' });
+    await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'ADDRESS_IN_USE' });
     const other = { ...parts, wishes: { ...parts.wishes, id: 'n7', peer: '127.0.0.1:3' } };
-    expect(await enterCluster(other)).toMatchObject({
+    expect(await joinCluster(other)).toMatchObject({
       node: { phase: 'made', nodeId: 'n7', peer: '127.0.0.1:3' },
     });
     expect([...new Set(asked)]).toEqual(['127.0.0.1:1', '127.0.0.1:3']);
@@ -88,7 +88,7 @@ describe('a machine that joins', () => {
       },
     });
     const parts = { ...partsOf(client), say: (text: string) => void said.push(text) };
-    expect(await enterCluster(parts)).toMatchObject({ node: { phase: 'made', peer: '127.0.0.1:1' } });
+    expect(await joinCluster(parts)).toMatchObject({ node: { phase: 'made', peer: '127.0.0.1:1' } });
     expect(said).toEqual([expect.stringContaining('n3 has not been silent'), 'node n1 joined cluster c-1']);
   });
 
@@ -102,14 +102,14 @@ describe('a machine that joins', () => {
         return enter(...call);
       },
     });
-    const parts: EnterParts = {
+    const parts: JoinParts = {
       ...partsOf(client),
       checkPorts: ({ peer }) =>
         peer.endsWith(':1') ? Promise.reject(new CommandFailed('PORT_IN_USE', 'taken')) : Promise.resolve(),
     };
-    await expect(enterCluster(parts)).rejects.toMatchObject({ reason: 'PORT_IN_USE' });
+    await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'PORT_IN_USE' });
     expect(asked).toEqual([]);
-    await enterCluster({ ...parts, wishes: { ...parts.wishes, peer: '127.0.0.1:3' } });
+    await joinCluster({ ...parts, wishes: { ...parts.wishes, peer: '127.0.0.1:3' } });
     expect(asked).toEqual(['127.0.0.1:3']);
   });
 
@@ -119,8 +119,8 @@ describe('a machine that joins', () => {
       join: () => Promise.reject(new RailkvError('UNKNOWN', 'no answer came')),
     });
     const parts = partsOf(client);
-    await expect(enterCluster(parts)).rejects.toMatchObject({ reason: 'UNKNOWN' });
+    await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'UNKNOWN' });
     const other = { ...parts, wishes: { ...parts.wishes, peer: '127.0.0.1:3' } };
-    await expect(enterCluster(other)).rejects.toThrow('has --peer 127.0.0.1:1, not 127.0.0.1:3');
+    await expect(joinCluster(other)).rejects.toThrow('has --peer 127.0.0.1:1, not 127.0.0.1:3');
   });
 });

@@ -6,12 +6,12 @@ import { nodesKnownAt } from '../../../server/main/known-cluster.js';
 import { CommandFailed } from '../../output/errors.js';
 import { shellWord } from '../../output/shell-word.js';
 import { splitSeeds } from '../../seeds.js';
-import type { ClusterFile } from '../start/cluster-file.js';
-import { holdsAnything } from '../start/node-directories.js';
-import { operatorSecurity } from '../start/secure-cluster.js';
-import type { JoinRequest, JoinValues } from './join-options.js';
-import { holdsJoinedNode } from './joined-node.js';
-import { nextId } from './next-id.js';
+import type { JoinRequest, JoinValues } from '../join/join-options.js';
+import { holdsJoinedNode } from '../join/joined-node.js';
+import { nextId } from '../join/next-id.js';
+import type { ClusterFile } from './cluster-file.js';
+import { holdsAnything } from './node-directories.js';
+import { operatorSecurity } from './secure-cluster.js';
 
 /** Whether the node's directory is, or is to become, that of a node that joined. */
 export function joinsByFile({ places }: ClusterFile, id: string, asked: boolean): boolean {
