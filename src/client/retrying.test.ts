@@ -178,3 +178,9 @@ describe('a spent retry budget', () => {
     expect((await called([failure('NO_LEADER'), 'ok'])).attempts[1]?.atMs).toBeLessThan(20);
   });
 });
+
+test('a node that did not answer in time is given longer when it is asked again', async () => {
+  const late = new RailkvError('DEADLINE_EXCEEDED', 'no answer');
+  const { attempts } = await called([...Array<Error>(6).fill(late), 'ok'], { timeoutMs: 60_000 });
+  expect(attempts.map(({ timeoutMs }) => timeoutMs / 1_000)).toEqual([2, 2, 4, 4, 8, 8, 8]);
+});

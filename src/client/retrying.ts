@@ -17,7 +17,7 @@ export interface Destination<R> {
 }
 
 export interface CallPlan<R> {
-  /** An attempt at a node that does not answer is given up after this, ms. */
+  /** An attempt at a node that does not answer is given up after this, ms; the next one there after twice as long. */
   readonly attemptTimeoutMs: number;
   /** Where to next; prefers an address not `tried` in this round. */
   choose(tried: ReadonlySet<string>): Promise<Destination<R>>;
@@ -30,6 +30,7 @@ export interface FailedAttempt {
 }
 
 const RESOURCE_EXHAUSTED = 8;
+const PATIENCE_MAX = 4;
 
 /** @param first the attempt that failed already
  *  @throws RailkvError the last attempt's, when the deadline, the retry budget or the table ends the call */
@@ -44,7 +45,8 @@ export async function callUntilAnswered<R>(
   for (;;) {
     const destination = await rounds.begin(plan);
     try {
-      const answer = await destination.send(deadline.attempt(context.metadata, plan.attemptTimeoutMs));
+      const timeoutMs = plan.attemptTimeoutMs * rounds.patienceWith(destination.address);
+      const answer = await destination.send(deadline.attempt(context.metadata, timeoutMs));
       context.directory.markWell(destination.address);
       return answer;
     } catch (error) {
@@ -67,6 +69,8 @@ function attemptError(error: RailkvError, address: string): RailkvError {
 /** Rounds of attempts, with waits between them. */
 class Rounds {
   readonly #tried = new Set<string>();
+  /** Of those who did not answer in time: they may only be slow, and would be too late again. */
+  #patience: Map<string, number> | undefined;
   #backoff: Backoff | undefined;
   #last: RailkvError | undefined;
   #waitFirst = false;
@@ -75,6 +79,10 @@ class Rounds {
     private readonly context: ClientContext,
     private readonly deadline: Deadline,
   ) {}
+
+  patienceWith(address: string): number {
+    return this.#patience?.get(address) ?? 1;
+  }
 
   /** The next destination, after a wait when one is due. */
   async begin<R>(plan: CallPlan<R>): Promise<Destination<R>> {
@@ -92,6 +100,10 @@ class Rounds {
   async failed({ error: thrown, destination }: FailedAttempt): Promise<void> {
     const { address } = destination;
     if (!(thrown instanceof RailkvError)) throw thrown;
+    if (thrown.reason === 'DEADLINE_EXCEEDED') {
+      this.#patience ??= new Map();
+      this.#patience.set(address, Math.min(PATIENCE_MAX, 2 * this.patienceWith(address)));
+    }
     const error = attemptError(thrown, address);
     if (error.reason === 'UNREACHABLE') this.context.directory.markAway(address);
     // Also where the call is over: the next one would ask the same node in vain.
