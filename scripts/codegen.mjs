@@ -25,6 +25,8 @@ const flags = [
   '--no-typeurl',
   '--no-service',
 ];
+// Before a check for the default value it is needless, since a message inherits only defaults; and it costs more than the write.
+const OWN_BEFORE_DEFAULT = /\$Object\.hasOwnProperty\.call\(message, "\w+"\) && /g;
 try {
   execFileSync(process.execPath, [
     bin('pbjs'),
@@ -39,7 +41,8 @@ try {
     js,
     ...protos,
   ]);
-  writeFileSync(js, readFileSync(js, 'utf8').replace('"protobufjs/minimal.js"', '"./protobuf.js"'));
+  const code = readFileSync(js, 'utf8').replace('"protobufjs/minimal.js"', '"./protobuf.js"');
+  writeFileSync(js, code.replaceAll(OWN_BEFORE_DEFAULT, ''));
   execFileSync(process.execPath, [bin('pbts'), '-o', join(out, 'generated.d.ts'), js]);
   for (const name of ['generated.js', 'generated.d.ts']) {
     const made = `// Made by scripts/codegen.mjs from proto/. Not to be edited.\n${readFileSync(join(out, name), 'utf8')}`;

@@ -158,19 +158,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.lastTerm != null && $Object.hasOwnProperty.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
+                if (message.lastTerm != null && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.lastTerm);
-                if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                if (message.lastIndex != null && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.lastIndex);
-                if (message.successor != null && $Object.hasOwnProperty.call(message, "successor") && (typeof message.successor === "object" ? message.successor.low || message.successor.high : message.successor !== 0))
+                if (message.successor != null && (typeof message.successor === "object" ? message.successor.low || message.successor.high : message.successor !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.successor);
-                if (message.takeOver != null && $Object.hasOwnProperty.call(message, "takeOver") && message.takeOver !== false)
+                if (message.takeOver != null && message.takeOver !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.takeOver);
-                if (message.confVersion != null && $Object.hasOwnProperty.call(message, "confVersion") && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
+                if (message.confVersion != null && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.confVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -414,7 +414,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.recoveryEpoch);
                 if (message.lostNodes != null && message.lostNodes.length)
                     for (let i = 0; i < message.lostNodes.length; ++i)
@@ -422,9 +422,9 @@ export const railkv = $root.railkv = (() => {
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
                         $root.railkv.v1.ReplicaRecovery.encode(message.replicas[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.clusterId);
-                if (message.recoveryId != null && $Object.hasOwnProperty.call(message, "recoveryId") && message.recoveryId !== "")
+                if (message.recoveryId != null && message.recoveryId !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.recoveryId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -610,7 +610,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.changed != null && $Object.hasOwnProperty.call(message, "changed") && message.changed !== 0)
+                if (message.changed != null && message.changed !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.changed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -762,7 +762,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.ackQuorum);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -923,9 +923,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.learner != null && $Object.hasOwnProperty.call(message, "learner") && message.learner !== false)
+                if (message.learner != null && message.learner !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.learner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -1086,7 +1086,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -1247,9 +1247,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.fromNodeId != null && $Object.hasOwnProperty.call(message, "fromNodeId") && message.fromNodeId !== "")
+                if (message.fromNodeId != null && message.fromNodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.fromNodeId);
-                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && message.toNodeId !== "")
+                if (message.toNodeId != null && message.toNodeId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.toNodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -1410,7 +1410,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -1571,9 +1571,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-                if (message.childGroup != null && $Object.hasOwnProperty.call(message, "childGroup") && (typeof message.childGroup === "object" ? message.childGroup.low || message.childGroup.high : message.childGroup !== 0))
+                if (message.childGroup != null && (typeof message.childGroup === "object" ? message.childGroup.low || message.childGroup.high : message.childGroup !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.childGroup);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -1844,7 +1844,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.setAckQuorum != null && $Object.hasOwnProperty.call(message, "setAckQuorum"))
                     $root.railkv.v1.SetAckQuorum.encode(message.setAckQuorum, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -1856,13 +1856,13 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.MoveReplica.encode(message.moveReplica, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.transferLeader != null && $Object.hasOwnProperty.call(message, "transferLeader"))
                     $root.railkv.v1.TransferLeader.encode(message.transferLeader, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.ackQuorum);
-                if (message.dryRun != null && $Object.hasOwnProperty.call(message, "dryRun") && message.dryRun !== false)
+                if (message.dryRun != null && message.dryRun !== false)
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.dryRun);
                 if (message.splitGroup != null && $Object.hasOwnProperty.call(message, "splitGroup"))
                     $root.railkv.v1.SplitGroup.encode(message.splitGroup, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
-                if (message.askingId != null && $Object.hasOwnProperty.call(message, "askingId") && message.askingId !== "")
+                if (message.askingId != null && message.askingId !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.askingId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -2092,9 +2092,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.voters != null && $Object.hasOwnProperty.call(message, "voters") && message.voters !== 0)
+                if (message.voters != null && message.voters !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.voters);
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.ackQuorum);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -2309,9 +2309,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                if (message.done != null && message.done !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.done);
-                if (message.doing != null && $Object.hasOwnProperty.call(message, "doing") && message.doing !== "")
+                if (message.doing != null && message.doing !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.doing);
                 if (message.now != null && $Object.hasOwnProperty.call(message, "now"))
                     $root.railkv.v1.Voters.encode(message.now, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -2512,7 +2512,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.groups != null && $Object.hasOwnProperty.call(message, "groups") && message.groups !== false)
+                if (message.groups != null && message.groups !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.groups);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -2854,23 +2854,23 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && message.role !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.role);
-                if (message.leaderReplicaId != null && $Object.hasOwnProperty.call(message, "leaderReplicaId") && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
+                if (message.leaderReplicaId != null && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.leaderReplicaId);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.term);
-                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit") && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
+                if (message.commit != null && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.commit);
-                if (message.applied != null && $Object.hasOwnProperty.call(message, "applied") && (typeof message.applied === "object" ? message.applied.low || message.applied.high : message.applied !== 0))
+                if (message.applied != null && (typeof message.applied === "object" ? message.applied.low || message.applied.high : message.applied !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.applied);
-                if (message.lastIndex != null && $Object.hasOwnProperty.call(message, "lastIndex") && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
+                if (message.lastIndex != null && (typeof message.lastIndex === "object" ? message.lastIndex.low || message.lastIndex.high : message.lastIndex !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.lastIndex);
-                if (message.firstIndex != null && $Object.hasOwnProperty.call(message, "firstIndex") && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
+                if (message.firstIndex != null && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.firstIndex);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
@@ -2881,23 +2881,23 @@ export const railkv = $root.railkv = (() => {
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
                         $root.railkv.v1.Replica.encode(message.replicas[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
-                if (message.asleep != null && $Object.hasOwnProperty.call(message, "asleep") && message.asleep !== false)
+                if (message.asleep != null && message.asleep !== false)
                     writer.uint32(/* id 14, wireType 0 =*/112).bool(message.asleep);
-                if (message.damage != null && $Object.hasOwnProperty.call(message, "damage") && message.damage !== "")
+                if (message.damage != null && message.damage !== "")
                     writer.uint32(/* id 15, wireType 2 =*/122).string(message.damage);
-                if (message.checkpointIndex != null && $Object.hasOwnProperty.call(message, "checkpointIndex") && (typeof message.checkpointIndex === "object" ? message.checkpointIndex.low || message.checkpointIndex.high : message.checkpointIndex !== 0))
+                if (message.checkpointIndex != null && (typeof message.checkpointIndex === "object" ? message.checkpointIndex.low || message.checkpointIndex.high : message.checkpointIndex !== 0))
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.checkpointIndex);
-                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                if (message.digest != null && message.digest !== "")
                     writer.uint32(/* id 17, wireType 2 =*/138).string(message.digest);
-                if (message.dispute != null && $Object.hasOwnProperty.call(message, "dispute") && message.dispute !== "")
+                if (message.dispute != null && message.dispute !== "")
                     writer.uint32(/* id 18, wireType 2 =*/146).string(message.dispute);
-                if (message.nextDeadlineMs != null && $Object.hasOwnProperty.call(message, "nextDeadlineMs") && (typeof message.nextDeadlineMs === "object" ? message.nextDeadlineMs.low || message.nextDeadlineMs.high : message.nextDeadlineMs !== 0))
+                if (message.nextDeadlineMs != null && (typeof message.nextDeadlineMs === "object" ? message.nextDeadlineMs.low || message.nextDeadlineMs.high : message.nextDeadlineMs !== 0))
                     writer.uint32(/* id 19, wireType 0 =*/152).uint64(message.nextDeadlineMs);
-                if (message.lastTerm != null && $Object.hasOwnProperty.call(message, "lastTerm") && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
+                if (message.lastTerm != null && (typeof message.lastTerm === "object" ? message.lastTerm.low || message.lastTerm.high : message.lastTerm !== 0))
                     writer.uint32(/* id 40, wireType 0 =*/320).uint64(message.lastTerm);
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 41, wireType 0 =*/328).uint64(message.recoveryEpoch);
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
+                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
                     writer.uint32(/* id 42, wireType 0 =*/336).uint64(message.timeMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -3255,13 +3255,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.silentMs != null && $Object.hasOwnProperty.call(message, "silentMs") && (typeof message.silentMs === "object" ? message.silentMs.low || message.silentMs.high : message.silentMs !== 0))
+                if (message.silentMs != null && (typeof message.silentMs === "object" ? message.silentMs.low || message.silentMs.high : message.silentMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.silentMs);
-                if (message.heard != null && $Object.hasOwnProperty.call(message, "heard") && message.heard !== false)
+                if (message.heard != null && message.heard !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.heard);
-                if (message.clockOffsetMs != null && $Object.hasOwnProperty.call(message, "clockOffsetMs") && (typeof message.clockOffsetMs === "object" ? message.clockOffsetMs.low || message.clockOffsetMs.high : message.clockOffsetMs !== 0))
+                if (message.clockOffsetMs != null && (typeof message.clockOffsetMs === "object" ? message.clockOffsetMs.low || message.clockOffsetMs.high : message.clockOffsetMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).int64(message.clockOffsetMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -3678,23 +3678,23 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
-                if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                if (message.incarnation != null && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.incarnation);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && message.version !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.version);
-                if (message.uptimeMs != null && $Object.hasOwnProperty.call(message, "uptimeMs") && (typeof message.uptimeMs === "object" ? message.uptimeMs.low || message.uptimeMs.high : message.uptimeMs !== 0))
+                if (message.uptimeMs != null && (typeof message.uptimeMs === "object" ? message.uptimeMs.low || message.uptimeMs.high : message.uptimeMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.uptimeMs);
-                if (message.groupsLed != null && $Object.hasOwnProperty.call(message, "groupsLed") && message.groupsLed !== 0)
+                if (message.groupsLed != null && message.groupsLed !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.groupsLed);
-                if (message.groupsHosted != null && $Object.hasOwnProperty.call(message, "groupsHosted") && message.groupsHosted !== 0)
+                if (message.groupsHosted != null && message.groupsHosted !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.groupsHosted);
-                if (message.groupsAsleep != null && $Object.hasOwnProperty.call(message, "groupsAsleep") && message.groupsAsleep !== 0)
+                if (message.groupsAsleep != null && message.groupsAsleep !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.groupsAsleep);
-                if (message.groupsDamaged != null && $Object.hasOwnProperty.call(message, "groupsDamaged") && message.groupsDamaged !== 0)
+                if (message.groupsDamaged != null && message.groupsDamaged !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.groupsDamaged);
                 if (message.groups != null && message.groups.length)
                     for (let i = 0; i < message.groups.length; ++i)
@@ -3702,34 +3702,34 @@ export const railkv = $root.railkv = (() => {
                 if (message.peers != null && message.peers.length)
                     for (let i = 0; i < message.peers.length; ++i)
                         $root.railkv.v1.PeerStatus.encode(message.peers[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
-                if (message.dataDirectory != null && $Object.hasOwnProperty.call(message, "dataDirectory") && message.dataDirectory !== "")
+                if (message.dataDirectory != null && message.dataDirectory !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.dataDirectory);
-                if (message.rssBytes != null && $Object.hasOwnProperty.call(message, "rssBytes") && (typeof message.rssBytes === "object" ? message.rssBytes.low || message.rssBytes.high : message.rssBytes !== 0))
+                if (message.rssBytes != null && (typeof message.rssBytes === "object" ? message.rssBytes.low || message.rssBytes.high : message.rssBytes !== 0))
                     writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.rssBytes);
-                if (message.cpuSeconds != null && $Object.hasOwnProperty.call(message, "cpuSeconds") && !$Object.is(message.cpuSeconds, 0))
+                if (message.cpuSeconds != null && !$Object.is(message.cpuSeconds, 0))
                     writer.uint32(/* id 14, wireType 1 =*/113).double(message.cpuSeconds);
-                if (message.lowOnDisk != null && $Object.hasOwnProperty.call(message, "lowOnDisk") && message.lowOnDisk !== false)
+                if (message.lowOnDisk != null && message.lowOnDisk !== false)
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.lowOnDisk);
                 if (message.descriptor != null && $Object.hasOwnProperty.call(message, "descriptor"))
                     $root.railkv.v1.NodeDescriptor.encode(message.descriptor, writer.uint32(/* id 16, wireType 2 =*/130).fork(), _depth + 1).ldelim();
-                if (message.diskFreeBytes != null && $Object.hasOwnProperty.call(message, "diskFreeBytes") && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
+                if (message.diskFreeBytes != null && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.diskFreeBytes);
-                if (message.wallClockMs != null && $Object.hasOwnProperty.call(message, "wallClockMs") && (typeof message.wallClockMs === "object" ? message.wallClockMs.low || message.wallClockMs.high : message.wallClockMs !== 0))
+                if (message.wallClockMs != null && (typeof message.wallClockMs === "object" ? message.wallClockMs.low || message.wallClockMs.high : message.wallClockMs !== 0))
                     writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.wallClockMs);
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 40, wireType 0 =*/320).uint64(message.recoveryEpoch);
                 if (message.lostNodes != null && message.lostNodes.length)
                     for (let i = 0; i < message.lostNodes.length; ++i)
                         writer.uint32(/* id 41, wireType 2 =*/330).string(message.lostNodes[i]);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 42, wireType 0 =*/336).uint32(message.level);
-                if (message.clusterLevel != null && $Object.hasOwnProperty.call(message, "clusterLevel") && message.clusterLevel !== 0)
+                if (message.clusterLevel != null && message.clusterLevel !== 0)
                     writer.uint32(/* id 43, wireType 0 =*/344).uint32(message.clusterLevel);
-                if (message.protocolMin != null && $Object.hasOwnProperty.call(message, "protocolMin") && message.protocolMin !== 0)
+                if (message.protocolMin != null && message.protocolMin !== 0)
                     writer.uint32(/* id 44, wireType 0 =*/352).uint32(message.protocolMin);
-                if (message.protocolMax != null && $Object.hasOwnProperty.call(message, "protocolMax") && message.protocolMax !== 0)
+                if (message.protocolMax != null && message.protocolMax !== 0)
                     writer.uint32(/* id 45, wireType 0 =*/360).uint32(message.protocolMax);
-                if (message.certificateUntilMs != null && $Object.hasOwnProperty.call(message, "certificateUntilMs") && (typeof message.certificateUntilMs === "object" ? message.certificateUntilMs.low || message.certificateUntilMs.high : message.certificateUntilMs !== 0))
+                if (message.certificateUntilMs != null && (typeof message.certificateUntilMs === "object" ? message.certificateUntilMs.low || message.certificateUntilMs.high : message.certificateUntilMs !== 0))
                     writer.uint32(/* id 50, wireType 0 =*/400).uint64(message.certificateUntilMs);
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
@@ -4164,19 +4164,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.money != null && $Object.hasOwnProperty.call(message, "money") && (typeof message.money === "object" ? message.money.low || message.money.high : message.money !== 0))
+                if (message.money != null && (typeof message.money === "object" ? message.money.low || message.money.high : message.money !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.money);
-                if (message.messages != null && $Object.hasOwnProperty.call(message, "messages") && (typeof message.messages === "object" ? message.messages.low || message.messages.high : message.messages !== 0))
+                if (message.messages != null && (typeof message.messages === "object" ? message.messages.low || message.messages.high : message.messages !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.messages);
-                if (message.failedMoney != null && $Object.hasOwnProperty.call(message, "failedMoney") && (typeof message.failedMoney === "object" ? message.failedMoney.low || message.failedMoney.high : message.failedMoney !== 0))
+                if (message.failedMoney != null && (typeof message.failedMoney === "object" ? message.failedMoney.low || message.failedMoney.high : message.failedMoney !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.failedMoney);
-                if (message.untold != null && $Object.hasOwnProperty.call(message, "untold") && (typeof message.untold === "object" ? message.untold.low || message.untold.high : message.untold !== 0))
+                if (message.untold != null && (typeof message.untold === "object" ? message.untold.low || message.untold.high : message.untold !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.untold);
-                if (message.moneyWaitsMs != null && $Object.hasOwnProperty.call(message, "moneyWaitsMs") && (typeof message.moneyWaitsMs === "object" ? message.moneyWaitsMs.low || message.moneyWaitsMs.high : message.moneyWaitsMs !== 0))
+                if (message.moneyWaitsMs != null && (typeof message.moneyWaitsMs === "object" ? message.moneyWaitsMs.low || message.moneyWaitsMs.high : message.moneyWaitsMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.moneyWaitsMs);
-                if (message.messagesWaitMs != null && $Object.hasOwnProperty.call(message, "messagesWaitMs") && (typeof message.messagesWaitMs === "object" ? message.messagesWaitMs.low || message.messagesWaitMs.high : message.messagesWaitMs !== 0))
+                if (message.messagesWaitMs != null && (typeof message.messagesWaitMs === "object" ? message.messagesWaitMs.low || message.messagesWaitMs.high : message.messagesWaitMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.messagesWaitMs);
-                if (message.followers != null && $Object.hasOwnProperty.call(message, "followers") && message.followers !== 0)
+                if (message.followers != null && message.followers !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.followers);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -4400,11 +4400,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.minIndex != null && $Object.hasOwnProperty.call(message, "minIndex") && (typeof message.minIndex === "object" ? message.minIndex.low || message.minIndex.high : message.minIndex !== 0))
+                if (message.minIndex != null && (typeof message.minIndex === "object" ? message.minIndex.low || message.minIndex.high : message.minIndex !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.minIndex);
-                if (message.confirmed != null && $Object.hasOwnProperty.call(message, "confirmed") && message.confirmed !== false)
+                if (message.confirmed != null && message.confirmed !== false)
                     writer.uint32(/* id 40, wireType 0 =*/320).bool(message.confirmed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -4712,9 +4712,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
-                if (message.milliPerSecond != null && $Object.hasOwnProperty.call(message, "milliPerSecond") && (typeof message.milliPerSecond === "object" ? message.milliPerSecond.low || message.milliPerSecond.high : message.milliPerSecond !== 0))
+                if (message.milliPerSecond != null && (typeof message.milliPerSecond === "object" ? message.milliPerSecond.low || message.milliPerSecond.high : message.milliPerSecond !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.milliPerSecond);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -5034,22 +5034,22 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                if (message.incarnation != null && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.incarnation);
-                if (message.monotonicMs != null && $Object.hasOwnProperty.call(message, "monotonicMs") && (typeof message.monotonicMs === "object" ? message.monotonicMs.low || message.monotonicMs.high : message.monotonicMs !== 0))
+                if (message.monotonicMs != null && (typeof message.monotonicMs === "object" ? message.monotonicMs.low || message.monotonicMs.high : message.monotonicMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.monotonicMs);
                 if (message.outcomes != null && $Object.hasOwnProperty.call(message, "outcomes"))
                     for (let keys = $Object.keys(message.outcomes), i = 0; i < keys.length; ++i)
                         writer.uint32(/* id 4, wireType 2 =*/34).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 0 =*/16).uint64(message.outcomes[keys[i]]).ldelim();
-                if (message.orders != null && $Object.hasOwnProperty.call(message, "orders") && (typeof message.orders === "object" ? message.orders.low || message.orders.high : message.orders !== 0))
+                if (message.orders != null && (typeof message.orders === "object" ? message.orders.low || message.orders.high : message.orders !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.orders);
-                if (message.tickets != null && $Object.hasOwnProperty.call(message, "tickets") && (typeof message.tickets === "object" ? message.tickets.low || message.tickets.high : message.tickets !== 0))
+                if (message.tickets != null && (typeof message.tickets === "object" ? message.tickets.low || message.tickets.high : message.tickets !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.tickets);
-                if (message.queries != null && $Object.hasOwnProperty.call(message, "queries") && (typeof message.queries === "object" ? message.queries.low || message.queries.high : message.queries !== 0))
+                if (message.queries != null && (typeof message.queries === "object" ? message.queries.low || message.queries.high : message.queries !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.queries);
-                if (message.queriesFailed != null && $Object.hasOwnProperty.call(message, "queriesFailed") && (typeof message.queriesFailed === "object" ? message.queriesFailed.low || message.queriesFailed.high : message.queriesFailed !== 0))
+                if (message.queriesFailed != null && (typeof message.queriesFailed === "object" ? message.queriesFailed.low || message.queriesFailed.high : message.queriesFailed !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.queriesFailed);
                 if (message.commandLatency != null && message.commandLatency.length)
                     writer.uint32(/* id 9, wireType 2 =*/74).uint64s(message.commandLatency);
@@ -5064,15 +5064,15 @@ export const railkv = $root.railkv = (() => {
                 if (message.callers != null && message.callers.length)
                     for (let i = 0; i < message.callers.length; ++i)
                         $root.railkv.v1.HotName.encode(message.callers[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
-                if (message.groupsLed != null && $Object.hasOwnProperty.call(message, "groupsLed") && message.groupsLed !== 0)
+                if (message.groupsLed != null && message.groupsLed !== 0)
                     writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.groupsLed);
-                if (message.groupsHosted != null && $Object.hasOwnProperty.call(message, "groupsHosted") && message.groupsHosted !== 0)
+                if (message.groupsHosted != null && message.groupsHosted !== 0)
                     writer.uint32(/* id 15, wireType 0 =*/120).uint32(message.groupsHosted);
-                if (message.behindMost != null && $Object.hasOwnProperty.call(message, "behindMost") && (typeof message.behindMost === "object" ? message.behindMost.low || message.behindMost.high : message.behindMost !== 0))
+                if (message.behindMost != null && (typeof message.behindMost === "object" ? message.behindMost.low || message.behindMost.high : message.behindMost !== 0))
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.behindMost);
-                if (message.rssBytes != null && $Object.hasOwnProperty.call(message, "rssBytes") && (typeof message.rssBytes === "object" ? message.rssBytes.low || message.rssBytes.high : message.rssBytes !== 0))
+                if (message.rssBytes != null && (typeof message.rssBytes === "object" ? message.rssBytes.low || message.rssBytes.high : message.rssBytes !== 0))
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.rssBytes);
-                if (message.cpuSeconds != null && $Object.hasOwnProperty.call(message, "cpuSeconds") && !$Object.is(message.cpuSeconds, 0))
+                if (message.cpuSeconds != null && !$Object.is(message.cpuSeconds, 0))
                     writer.uint32(/* id 18, wireType 1 =*/145).double(message.cpuSeconds);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -5632,21 +5632,21 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.rows != null && $Object.hasOwnProperty.call(message, "rows") && (typeof message.rows === "object" ? message.rows.low || message.rows.high : message.rows !== 0))
+                if (message.rows != null && (typeof message.rows === "object" ? message.rows.low || message.rows.high : message.rows !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.rows);
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
+                if (message.bytes != null && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.bytes);
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                if (message.done != null && message.done !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.done);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.index);
-                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                if (message.digest != null && message.digest !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.digest);
-                if (message.damage != null && $Object.hasOwnProperty.call(message, "damage") && message.damage !== "")
+                if (message.damage != null && message.damage !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.damage);
-                if (message.skipped != null && $Object.hasOwnProperty.call(message, "skipped") && message.skipped !== "")
+                if (message.skipped != null && message.skipped !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.skipped);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -5870,9 +5870,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.index);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -6042,9 +6042,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.confVersion != null && $Object.hasOwnProperty.call(message, "confVersion") && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
+                if (message.confVersion != null && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.confVersion);
-                if (message.rangeVersion != null && $Object.hasOwnProperty.call(message, "rangeVersion") && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.rangeVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -6214,9 +6214,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.start != null && $Object.hasOwnProperty.call(message, "start") && message.start.length)
+                if (message.start != null && message.start.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.start);
-                if (message.end != null && $Object.hasOwnProperty.call(message, "end") && message.end.length)
+                if (message.end != null && message.end.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.end);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -6395,11 +6395,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.replicaId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
-                if (message.learner != null && $Object.hasOwnProperty.call(message, "learner") && message.learner !== false)
+                if (message.learner != null && message.learner !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.learner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -6615,7 +6615,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -6624,9 +6624,9 @@ export const railkv = $root.railkv = (() => {
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
                         $root.railkv.v1.Replica.encode(message.replicas[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.leaderReplicaId != null && $Object.hasOwnProperty.call(message, "leaderReplicaId") && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
+                if (message.leaderReplicaId != null && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.leaderReplicaId);
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.ackQuorum);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -6854,14 +6854,14 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.message);
                 if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata"))
                     for (let keys = $Object.keys(message.metadata), i = 0; i < keys.length; ++i)
                         writer.uint32(/* id 3, wireType 2 =*/26).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).string(message.metadata[keys[i]]).ldelim();
-                if (message.retryAfterMs != null && $Object.hasOwnProperty.call(message, "retryAfterMs") && message.retryAfterMs !== 0)
+                if (message.retryAfterMs != null && message.retryAfterMs !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.retryAfterMs);
                 if (message.routes != null && message.routes.length)
                     for (let i = 0; i < message.routes.length; ++i)
@@ -7135,13 +7135,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.index);
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== 0)
+                if (message.type != null && message.type !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).int32(message.type);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && message.data.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.data);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -7338,11 +7338,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
-                if (message.vote != null && $Object.hasOwnProperty.call(message, "vote") && (typeof message.vote === "object" ? message.vote.low || message.vote.high : message.vote !== 0))
+                if (message.vote != null && (typeof message.vote === "object" ? message.vote.low || message.vote.high : message.vote !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.vote);
-                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit") && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
+                if (message.commit != null && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.commit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -7572,17 +7572,17 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.voters != null && message.voters.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).uint64s(message.voters);
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.ackQuorum);
                 if (message.votersOutgoing != null && message.votersOutgoing.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).uint64s(message.votersOutgoing);
-                if (message.ackQuorumOutgoing != null && $Object.hasOwnProperty.call(message, "ackQuorumOutgoing") && message.ackQuorumOutgoing !== 0)
+                if (message.ackQuorumOutgoing != null && message.ackQuorumOutgoing !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.ackQuorumOutgoing);
                 if (message.learners != null && message.learners.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.learners);
                 if (message.learnersNext != null && message.learnersNext.length)
                     writer.uint32(/* id 6, wireType 2 =*/50).uint64s(message.learnersNext);
-                if (message.autoLeave != null && $Object.hasOwnProperty.call(message, "autoLeave") && message.autoLeave !== false)
+                if (message.autoLeave != null && message.autoLeave !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.autoLeave);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -7826,9 +7826,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.term);
                 if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
                     $root.railkv.v1.Configuration.encode(message.configuration, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -8022,9 +8022,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== 0)
+                if (message.type != null && message.type !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.type);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -8229,14 +8229,14 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.transition != null && $Object.hasOwnProperty.call(message, "transition") && message.transition !== 0)
+                if (message.transition != null && message.transition !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.transition);
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.railkv.v1.ConfChangeSingle.encode(message.changes[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.ackQuorum);
-                if (message.context != null && $Object.hasOwnProperty.call(message, "context") && message.context.length)
+                if (message.context != null && message.context.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.context);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -8565,32 +8565,32 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== 0)
+                if (message.type != null && message.type !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.type);
-                if (message.to != null && $Object.hasOwnProperty.call(message, "to") && (typeof message.to === "object" ? message.to.low || message.to.high : message.to !== 0))
+                if (message.to != null && (typeof message.to === "object" ? message.to.low || message.to.high : message.to !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.to);
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from") && (typeof message.from === "object" ? message.from.low || message.from.high : message.from !== 0))
+                if (message.from != null && (typeof message.from === "object" ? message.from.low || message.from.high : message.from !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.from);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.term);
-                if (message.logTerm != null && $Object.hasOwnProperty.call(message, "logTerm") && (typeof message.logTerm === "object" ? message.logTerm.low || message.logTerm.high : message.logTerm !== 0))
+                if (message.logTerm != null && (typeof message.logTerm === "object" ? message.logTerm.low || message.logTerm.high : message.logTerm !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.logTerm);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.index);
                 if (message.entries != null && message.entries.length)
                     for (let i = 0; i < message.entries.length; ++i)
                         $root.railkv.v1.Entry.encode(message.entries[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit") && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
+                if (message.commit != null && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.commit);
                 if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
                     $root.railkv.v1.SnapshotMetadata.encode(message.snapshot, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
-                if (message.reject != null && $Object.hasOwnProperty.call(message, "reject") && message.reject !== false)
+                if (message.reject != null && message.reject !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.reject);
-                if (message.rejectHint != null && $Object.hasOwnProperty.call(message, "rejectHint") && (typeof message.rejectHint === "object" ? message.rejectHint.low || message.rejectHint.high : message.rejectHint !== 0))
+                if (message.rejectHint != null && (typeof message.rejectHint === "object" ? message.rejectHint.low || message.rejectHint.high : message.rejectHint !== 0))
                     writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.rejectHint);
-                if (message.readPosition != null && $Object.hasOwnProperty.call(message, "readPosition") && (typeof message.readPosition === "object" ? message.readPosition.low || message.readPosition.high : message.readPosition !== 0))
+                if (message.readPosition != null && (typeof message.readPosition === "object" ? message.readPosition.low || message.readPosition.high : message.readPosition !== 0))
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.readPosition);
-                if (message.transfer != null && $Object.hasOwnProperty.call(message, "transfer") && message.transfer !== false)
+                if (message.transfer != null && message.transfer !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.transfer);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -8947,30 +8947,30 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
-                if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                if (message.incarnation != null && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.incarnation);
-                if (message.protocolMin != null && $Object.hasOwnProperty.call(message, "protocolMin") && message.protocolMin !== 0)
+                if (message.protocolMin != null && message.protocolMin !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.protocolMin);
-                if (message.protocolMax != null && $Object.hasOwnProperty.call(message, "protocolMax") && message.protocolMax !== 0)
+                if (message.protocolMax != null && message.protocolMax !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.protocolMax);
-                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && message.toNodeId !== "")
+                if (message.toNodeId != null && message.toNodeId !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.toNodeId);
-                if (message.life != null && $Object.hasOwnProperty.call(message, "life") && (typeof message.life === "object" ? message.life.low || message.life.high : message.life !== 0))
+                if (message.life != null && (typeof message.life === "object" ? message.life.low || message.life.high : message.life !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.life);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.level);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && message.version !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.version);
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.pastLives != null && message.pastLives.length)
                     writer.uint32(/* id 11, wireType 2 =*/90).uint64s(message.pastLives);
-                if (message.peerAddress != null && $Object.hasOwnProperty.call(message, "peerAddress") && message.peerAddress !== "")
+                if (message.peerAddress != null && message.peerAddress !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.peerAddress);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -9298,23 +9298,23 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                if (message.incarnation != null && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.incarnation);
-                if (message.wallClockMs != null && $Object.hasOwnProperty.call(message, "wallClockMs") && (typeof message.wallClockMs === "object" ? message.wallClockMs.low || message.wallClockMs.high : message.wallClockMs !== 0))
+                if (message.wallClockMs != null && (typeof message.wallClockMs === "object" ? message.wallClockMs.low || message.wallClockMs.high : message.wallClockMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.wallClockMs);
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.sequence);
-                if (message.placementRevision != null && $Object.hasOwnProperty.call(message, "placementRevision") && (typeof message.placementRevision === "object" ? message.placementRevision.low || message.placementRevision.high : message.placementRevision !== 0))
+                if (message.placementRevision != null && (typeof message.placementRevision === "object" ? message.placementRevision.low || message.placementRevision.high : message.placementRevision !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.placementRevision);
                 if (message.damagedGroups != null && message.damagedGroups.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.damagedGroups);
-                if (message.sentMs != null && $Object.hasOwnProperty.call(message, "sentMs") && (typeof message.sentMs === "object" ? message.sentMs.low || message.sentMs.high : message.sentMs !== 0))
+                if (message.sentMs != null && (typeof message.sentMs === "object" ? message.sentMs.low || message.sentMs.high : message.sentMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.sentMs);
-                if (message.heardMs != null && $Object.hasOwnProperty.call(message, "heardMs") && (typeof message.heardMs === "object" ? message.heardMs.low || message.heardMs.high : message.heardMs !== 0))
+                if (message.heardMs != null && (typeof message.heardMs === "object" ? message.heardMs.low || message.heardMs.high : message.heardMs !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.heardMs);
-                if (message.heardIncarnation != null && $Object.hasOwnProperty.call(message, "heardIncarnation") && (typeof message.heardIncarnation === "object" ? message.heardIncarnation.low || message.heardIncarnation.high : message.heardIncarnation !== 0))
+                if (message.heardIncarnation != null && (typeof message.heardIncarnation === "object" ? message.heardIncarnation.low || message.heardIncarnation.high : message.heardIncarnation !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.heardIncarnation);
-                if (message.quick != null && $Object.hasOwnProperty.call(message, "quick") && message.quick !== false)
+                if (message.quick != null && message.quick !== false)
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.quick);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -9552,7 +9552,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
                     $root.railkv.v1.RaftMessage.encode(message.message, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -9721,9 +9721,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -10271,17 +10271,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.index);
-                if (message.digestHigh != null && $Object.hasOwnProperty.call(message, "digestHigh") && message.digestHigh !== 0)
+                if (message.digestHigh != null && message.digestHigh !== 0)
                     writer.uint32(/* id 4, wireType 5 =*/37).fixed32(message.digestHigh);
-                if (message.digestLow != null && $Object.hasOwnProperty.call(message, "digestLow") && message.digestLow !== 0)
+                if (message.digestLow != null && message.digestLow !== 0)
                     writer.uint32(/* id 5, wireType 5 =*/45).fixed32(message.digestLow);
-                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                if (message.format != null && message.format !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.format);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -10496,11 +10496,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.minIndex != null && $Object.hasOwnProperty.call(message, "minIndex") && (typeof message.minIndex === "object" ? message.minIndex.low || message.minIndex.high : message.minIndex !== 0))
+                if (message.minIndex != null && (typeof message.minIndex === "object" ? message.minIndex.low || message.minIndex.high : message.minIndex !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.minIndex);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -10939,7 +10939,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata"))
                     $root.railkv.v1.SnapshotMetadata.encode(message.metadata, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -10947,18 +10947,18 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                if (message.format != null && message.format !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.format);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.railkv.v1.Replica.encode(message.members[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.replicaCounter != null && $Object.hasOwnProperty.call(message, "replicaCounter") && (typeof message.replicaCounter === "object" ? message.replicaCounter.low || message.replicaCounter.high : message.replicaCounter !== 0))
+                if (message.replicaCounter != null && (typeof message.replicaCounter === "object" ? message.replicaCounter.low || message.replicaCounter.high : message.replicaCounter !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.replicaCounter);
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.recoveryEpoch);
-                if (message.host != null && $Object.hasOwnProperty.call(message, "host") && message.host.length)
+                if (message.host != null && message.host.length)
                     writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.host);
-                if (message.chain != null && $Object.hasOwnProperty.call(message, "chain") && message.chain !== 0)
+                if (message.chain != null && message.chain !== 0)
                     writer.uint32(/* id 10, wireType 5 =*/85).fixed32(message.chain);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -11190,9 +11190,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -11389,15 +11389,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.rows != null && $Object.hasOwnProperty.call(message, "rows") && (typeof message.rows === "object" ? message.rows.low || message.rows.high : message.rows !== 0))
+                if (message.rows != null && (typeof message.rows === "object" ? message.rows.low || message.rows.high : message.rows !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rows);
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
+                if (message.bytes != null && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.bytes);
-                if (message.digestHigh != null && $Object.hasOwnProperty.call(message, "digestHigh") && message.digestHigh !== 0)
+                if (message.digestHigh != null && message.digestHigh !== 0)
                     writer.uint32(/* id 3, wireType 5 =*/29).fixed32(message.digestHigh);
-                if (message.digestLow != null && $Object.hasOwnProperty.call(message, "digestLow") && message.digestLow !== 0)
+                if (message.digestLow != null && message.digestLow !== 0)
                     writer.uint32(/* id 4, wireType 5 =*/37).fixed32(message.digestLow);
-                if (message.checksum != null && $Object.hasOwnProperty.call(message, "checksum") && message.checksum !== 0)
+                if (message.checksum != null && message.checksum !== 0)
                     writer.uint32(/* id 5, wireType 5 =*/45).fixed32(message.checksum);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -11594,9 +11594,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.sinceRevision != null && $Object.hasOwnProperty.call(message, "sinceRevision") && (typeof message.sinceRevision === "object" ? message.sinceRevision.low || message.sinceRevision.high : message.sinceRevision !== 0))
+                if (message.sinceRevision != null && (typeof message.sinceRevision === "object" ? message.sinceRevision.low || message.sinceRevision.high : message.sinceRevision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.sinceRevision);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -11814,7 +11814,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
                 if (message.groups != null && message.groups.length)
                     for (let i = 0; i < message.groups.length; ++i)
@@ -11822,14 +11822,14 @@ export const railkv = $root.railkv = (() => {
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
                         $root.railkv.v1.NodeDescriptor.encode(message.nodes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.level);
-                if (message.whole != null && $Object.hasOwnProperty.call(message, "whole") && message.whole !== false)
+                if (message.whole != null && message.whole !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.whole);
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.sales != null && $Object.hasOwnProperty.call(message, "sales") && message.sales !== 0)
+                if (message.sales != null && message.sales !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).int32(message.sales);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -12141,32 +12141,32 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.peerAddress != null && $Object.hasOwnProperty.call(message, "peerAddress") && message.peerAddress !== "")
+                if (message.peerAddress != null && message.peerAddress !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.peerAddress);
-                if (message.clientAddress != null && $Object.hasOwnProperty.call(message, "clientAddress") && message.clientAddress !== "")
+                if (message.clientAddress != null && message.clientAddress !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.clientAddress);
                 if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(/* id 4, wireType 2 =*/34).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).string(message.labels[keys[i]]).ldelim();
-                if (message.placement != null && $Object.hasOwnProperty.call(message, "placement") && message.placement !== false)
+                if (message.placement != null && message.placement !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.placement);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.revision);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                if (message.state != null && message.state !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).int32(message.state);
-                if (message.health != null && $Object.hasOwnProperty.call(message, "health") && message.health !== 0)
+                if (message.health != null && message.health !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).int32(message.health);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && message.version !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.version);
-                if (message.joinId != null && $Object.hasOwnProperty.call(message, "joinId") && message.joinId !== "")
+                if (message.joinId != null && message.joinId !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.joinId);
-                if (message.healthSinceMs != null && $Object.hasOwnProperty.call(message, "healthSinceMs") && (typeof message.healthSinceMs === "object" ? message.healthSinceMs.low || message.healthSinceMs.high : message.healthSinceMs !== 0))
+                if (message.healthSinceMs != null && (typeof message.healthSinceMs === "object" ? message.healthSinceMs.low || message.healthSinceMs.high : message.healthSinceMs !== 0))
                     writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.healthSinceMs);
-                if (message.stateSinceMs != null && $Object.hasOwnProperty.call(message, "stateSinceMs") && (typeof message.stateSinceMs === "object" ? message.stateSinceMs.low || message.stateSinceMs.high : message.stateSinceMs !== 0))
+                if (message.stateSinceMs != null && (typeof message.stateSinceMs === "object" ? message.stateSinceMs.low || message.stateSinceMs.high : message.stateSinceMs !== 0))
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.stateSinceMs);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 13, wireType 0 =*/104).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -12597,7 +12597,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -12606,22 +12606,22 @@ export const railkv = $root.railkv = (() => {
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
                         $root.railkv.v1.Replica.encode(message.replicas[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.ackQuorum);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.revision);
-                if (message.createdAtMs != null && $Object.hasOwnProperty.call(message, "createdAtMs") && (typeof message.createdAtMs === "object" ? message.createdAtMs.low || message.createdAtMs.high : message.createdAtMs !== 0))
+                if (message.createdAtMs != null && (typeof message.createdAtMs === "object" ? message.createdAtMs.low || message.createdAtMs.high : message.createdAtMs !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.createdAtMs);
-                if (message.leaderReplicaId != null && $Object.hasOwnProperty.call(message, "leaderReplicaId") && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
+                if (message.leaderReplicaId != null && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.leaderReplicaId);
-                if (message.leaderTerm != null && $Object.hasOwnProperty.call(message, "leaderTerm") && (typeof message.leaderTerm === "object" ? message.leaderTerm.low || message.leaderTerm.high : message.leaderTerm !== 0))
+                if (message.leaderTerm != null && (typeof message.leaderTerm === "object" ? message.leaderTerm.low || message.leaderTerm.high : message.leaderTerm !== 0))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.leaderTerm);
-                if (message.wantedReplicas != null && $Object.hasOwnProperty.call(message, "wantedReplicas") && message.wantedReplicas !== 0)
+                if (message.wantedReplicas != null && message.wantedReplicas !== 0)
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.wantedReplicas);
                 if (message.placementLearners != null && message.placementLearners.length)
                     for (let i = 0; i < message.placementLearners.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.placementLearners[i]);
-                if (message.keptAckQuorum != null && $Object.hasOwnProperty.call(message, "keptAckQuorum") && message.keptAckQuorum !== 0)
+                if (message.keptAckQuorum != null && message.keptAckQuorum !== 0)
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.keptAckQuorum);
                 if (message.split != null && $Object.hasOwnProperty.call(message, "split"))
                     $root.railkv.v1.SplitReservation.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
@@ -12972,30 +12972,30 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
                         $root.railkv.v1.Replica.encode(message.replicas[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.ackQuorum);
-                if (message.leaderReplicaId != null && $Object.hasOwnProperty.call(message, "leaderReplicaId") && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
+                if (message.leaderReplicaId != null && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.leaderReplicaId);
-                if (message.leaderTerm != null && $Object.hasOwnProperty.call(message, "leaderTerm") && (typeof message.leaderTerm === "object" ? message.leaderTerm.low || message.leaderTerm.high : message.leaderTerm !== 0))
+                if (message.leaderTerm != null && (typeof message.leaderTerm === "object" ? message.leaderTerm.low || message.leaderTerm.high : message.leaderTerm !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.leaderTerm);
-                if (message.preferredReplicaId != null && $Object.hasOwnProperty.call(message, "preferredReplicaId") && (typeof message.preferredReplicaId === "object" ? message.preferredReplicaId.low || message.preferredReplicaId.high : message.preferredReplicaId !== 0))
+                if (message.preferredReplicaId != null && (typeof message.preferredReplicaId === "object" ? message.preferredReplicaId.low || message.preferredReplicaId.high : message.preferredReplicaId !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.preferredReplicaId);
-                if (message.wantedReplicas != null && $Object.hasOwnProperty.call(message, "wantedReplicas") && message.wantedReplicas !== 0)
+                if (message.wantedReplicas != null && message.wantedReplicas !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.wantedReplicas);
-                if (message.keptAckQuorum != null && $Object.hasOwnProperty.call(message, "keptAckQuorum") && message.keptAckQuorum !== 0)
+                if (message.keptAckQuorum != null && message.keptAckQuorum !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.keptAckQuorum);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.born != null && $Object.hasOwnProperty.call(message, "born"))
                     $root.railkv.v1.SplitBirth.encode(message.born, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
-                if (message.splitKey != null && $Object.hasOwnProperty.call(message, "splitKey") && message.splitKey.length)
+                if (message.splitKey != null && message.splitKey.length)
                     writer.uint32(/* id 22, wireType 2 =*/178).bytes(message.splitKey);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -13408,9 +13408,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== "")
+                if (message.code != null && message.code !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.code);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
                 if (message.also != null && message.also.length)
                     for (let i = 0; i < message.also.length; ++i)
@@ -13600,11 +13600,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.line);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.group);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -13793,9 +13793,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.line);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
                 if (message.stations != null && message.stations.length)
                     for (let i = 0; i < message.stations.length; ++i)
@@ -14170,25 +14170,25 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
                         $root.railkv.v1.NodeDescriptor.encode(message.nodes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.defaultReplicas != null && $Object.hasOwnProperty.call(message, "defaultReplicas") && message.defaultReplicas !== 0)
+                if (message.defaultReplicas != null && message.defaultReplicas !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.defaultReplicas);
-                if (message.defaultAckQuorum != null && $Object.hasOwnProperty.call(message, "defaultAckQuorum") && message.defaultAckQuorum !== 0)
+                if (message.defaultAckQuorum != null && message.defaultAckQuorum !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.defaultAckQuorum);
-                if (message.answeredBy != null && $Object.hasOwnProperty.call(message, "answeredBy") && message.answeredBy !== "")
+                if (message.answeredBy != null && message.answeredBy !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.answeredBy);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.level);
                 if (message.services != null && message.services.length)
                     for (let i = 0; i < message.services.length; ++i)
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.services[i]);
-                if (message.sales != null && $Object.hasOwnProperty.call(message, "sales") && message.sales !== 0)
+                if (message.sales != null && message.sales !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).int32(message.sales);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -14464,11 +14464,11 @@ export const railkv = $root.railkv = (() => {
                 if (message.keys != null && message.keys.length)
                     for (let i = 0; i < message.keys.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.keys[i]);
-                if (message.all != null && $Object.hasOwnProperty.call(message, "all") && message.all !== false)
+                if (message.all != null && message.all !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.all);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.limit);
-                if (message.pageStart != null && $Object.hasOwnProperty.call(message, "pageStart") && message.pageStart.length)
+                if (message.pageStart != null && message.pageStart.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.pageStart);
                 if (message.groups != null && message.groups.length)
                     writer.uint32(/* id 6, wireType 2 =*/50).uint64s(message.groups);
@@ -14689,12 +14689,12 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
                 if (message.routes != null && message.routes.length)
                     for (let i = 0; i < message.routes.length; ++i)
                         $root.railkv.v1.Route.encode(message.routes[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.next != null && $Object.hasOwnProperty.call(message, "next") && message.next.length)
+                if (message.next != null && message.next.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.next);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -15038,9 +15038,9 @@ export const railkv = $root.railkv = (() => {
                 if (message.lines != null && message.lines.length)
                     for (let i = 0; i < message.lines.length; ++i)
                         $root.railkv.v1.Line.encode(message.lines[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
-                if (message.created != null && $Object.hasOwnProperty.call(message, "created") && message.created !== 0)
+                if (message.created != null && message.created !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.created);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -15231,9 +15231,9 @@ export const railkv = $root.railkv = (() => {
                 if (message.stations != null && message.stations.length)
                     for (let i = 0; i < message.stations.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.stations[i]);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.level);
-                if (message.wider != null && $Object.hasOwnProperty.call(message, "wider") && message.wider !== false)
+                if (message.wider != null && message.wider !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.wider);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -15445,12 +15445,12 @@ export const railkv = $root.railkv = (() => {
                 if (message.lines != null && message.lines.length)
                     for (let i = 0; i < message.lines.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.lines[i]);
-                if (message.asked != null && $Object.hasOwnProperty.call(message, "asked") && message.asked !== "")
+                if (message.asked != null && message.asked !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.asked);
                 if (message.near != null && message.near.length)
                     for (let i = 0; i < message.near.length; ++i)
                         $root.railkv.v1.Station.encode(message.near[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.wider != null && $Object.hasOwnProperty.call(message, "wider") && message.wider !== false)
+                if (message.wider != null && message.wider !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.wider);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -15643,7 +15643,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
                 if (message.stations != null && message.stations.length)
                     for (let i = 0; i < message.stations.length; ++i)
@@ -15945,7 +15945,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
                 if (message.lines != null && message.lines.length)
                     for (let i = 0; i < message.lines.length; ++i)
@@ -16543,11 +16543,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
                 if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.inPlace != null && $Object.hasOwnProperty.call(message, "inPlace") && message.inPlace !== false)
+                if (message.inPlace != null && message.inPlace !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.inPlace);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -16733,9 +16733,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.recoveryEpoch);
-                if (message.recoveryId != null && $Object.hasOwnProperty.call(message, "recoveryId") && message.recoveryId !== "")
+                if (message.recoveryId != null && message.recoveryId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.recoveryId);
                 if (message.lostNodes != null && message.lostNodes.length)
                     for (let i = 0; i < message.lostNodes.length; ++i)
@@ -16920,7 +16920,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.allHeard != null && $Object.hasOwnProperty.call(message, "allHeard") && message.allHeard !== false)
+                if (message.allHeard != null && message.allHeard !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.allHeard);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -17126,17 +17126,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                if (message.state != null && message.state !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.state);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
                 if (message.from != null && message.from.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).int32s(message.from);
-                if (message.lost != null && $Object.hasOwnProperty.call(message, "lost") && message.lost !== false)
+                if (message.lost != null && message.lost !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.lost);
-                if (message.withoutSpare != null && $Object.hasOwnProperty.call(message, "withoutSpare") && message.withoutSpare !== false)
+                if (message.withoutSpare != null && message.withoutSpare !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.withoutSpare);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -17356,11 +17356,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.level);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && message.version !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.version);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -17540,7 +17540,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.level);
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
@@ -17703,7 +17703,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -17891,15 +17891,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.health != null && $Object.hasOwnProperty.call(message, "health") && message.health !== 0)
+                if (message.health != null && message.health !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.health);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && message.version !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.version);
-                if (message.peerAddress != null && $Object.hasOwnProperty.call(message, "peerAddress") && message.peerAddress !== "")
+                if (message.peerAddress != null && message.peerAddress !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.peerAddress);
-                if (message.clientAddress != null && $Object.hasOwnProperty.call(message, "clientAddress") && message.clientAddress !== "")
+                if (message.clientAddress != null && message.clientAddress !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.clientAddress);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -18450,18 +18450,18 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.confVersion != null && $Object.hasOwnProperty.call(message, "confVersion") && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
+                if (message.confVersion != null && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.confVersion);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && message.kind !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).int32(message.kind);
                 if (message.steps != null && message.steps.length)
                     for (let i = 0; i < message.steps.length; ++i)
                         $root.railkv.v1.OperatorStep.encode(message.steps[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.reason);
-                if (message.deadlineMs != null && $Object.hasOwnProperty.call(message, "deadlineMs") && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
+                if (message.deadlineMs != null && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.deadlineMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -18684,13 +18684,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && message.step !== 0)
+                if (message.step != null && message.step !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.step);
-                if (message.doing != null && $Object.hasOwnProperty.call(message, "doing") && message.doing !== "")
+                if (message.doing != null && message.doing !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.doing);
-                if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor") && message.waitsFor !== "")
+                if (message.waitsFor != null && message.waitsFor !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.waitsFor);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -19040,11 +19040,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
-                if (message.result != null && $Object.hasOwnProperty.call(message, "result") && message.result !== 0)
+                if (message.result != null && message.result !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.result);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.message);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -19413,18 +19413,18 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
                         $root.railkv.v1.NodeDescriptor.encode(message.nodes[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.defaultReplicas != null && $Object.hasOwnProperty.call(message, "defaultReplicas") && message.defaultReplicas !== 0)
+                if (message.defaultReplicas != null && message.defaultReplicas !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.defaultReplicas);
-                if (message.defaultAckQuorum != null && $Object.hasOwnProperty.call(message, "defaultAckQuorum") && message.defaultAckQuorum !== 0)
+                if (message.defaultAckQuorum != null && message.defaultAckQuorum !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.defaultAckQuorum);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.level);
-                if (message.sales != null && $Object.hasOwnProperty.call(message, "sales") && message.sales !== 0)
+                if (message.sales != null && message.sales !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).int32(message.sales);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -19673,17 +19673,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                if (message.format != null && message.format !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
+                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.caller);
                 if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
                     $root.railkv.v1.PlacementCommand.encode(message.command, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.nameDigest != null && $Object.hasOwnProperty.call(message, "nameDigest") && message.nameDigest !== false)
+                if (message.nameDigest != null && message.nameDigest !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.nameDigest);
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && message.recoveryEpoch !== 0)
+                if (message.recoveryEpoch != null && message.recoveryEpoch !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.recoveryEpoch);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -19941,22 +19941,22 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
-                if (message.defaultReplicas != null && $Object.hasOwnProperty.call(message, "defaultReplicas") && message.defaultReplicas !== 0)
+                if (message.defaultReplicas != null && message.defaultReplicas !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.defaultReplicas);
-                if (message.defaultAckQuorum != null && $Object.hasOwnProperty.call(message, "defaultAckQuorum") && message.defaultAckQuorum !== 0)
+                if (message.defaultAckQuorum != null && message.defaultAckQuorum !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.defaultAckQuorum);
-                if (message.nextGroup != null && $Object.hasOwnProperty.call(message, "nextGroup") && (typeof message.nextGroup === "object" ? message.nextGroup.low || message.nextGroup.high : message.nextGroup !== 0))
+                if (message.nextGroup != null && (typeof message.nextGroup === "object" ? message.nextGroup.low || message.nextGroup.high : message.nextGroup !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.nextGroup);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.level);
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.reconciledEpoch != null && $Object.hasOwnProperty.call(message, "reconciledEpoch") && (typeof message.reconciledEpoch === "object" ? message.reconciledEpoch.low || message.reconciledEpoch.high : message.reconciledEpoch !== 0))
+                if (message.reconciledEpoch != null && (typeof message.reconciledEpoch === "object" ? message.reconciledEpoch.low || message.reconciledEpoch.high : message.reconciledEpoch !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.reconciledEpoch);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -20179,9 +20179,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nextOperator != null && $Object.hasOwnProperty.call(message, "nextOperator") && (typeof message.nextOperator === "object" ? message.nextOperator.low || message.nextOperator.high : message.nextOperator !== 0))
+                if (message.nextOperator != null && (typeof message.nextOperator === "object" ? message.nextOperator.low || message.nextOperator.high : message.nextOperator !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.nextOperator);
-                if (message.ended != null && $Object.hasOwnProperty.call(message, "ended") && (typeof message.ended === "object" ? message.ended.low || message.ended.high : message.ended !== 0))
+                if (message.ended != null && (typeof message.ended === "object" ? message.ended.low || message.ended.high : message.ended !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.ended);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -20361,9 +20361,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.line);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
                 if (message.stations != null && message.stations.length)
                     for (let i = 0; i < message.stations.length; ++i)
@@ -20655,32 +20655,32 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.replicas != null && $Object.hasOwnProperty.call(message, "replicas") && message.replicas !== 0)
+                if (message.replicas != null && message.replicas !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.replicas);
-                if (message.leaders != null && $Object.hasOwnProperty.call(message, "leaders") && message.leaders !== 0)
+                if (message.leaders != null && message.leaders !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.leaders);
-                if (message.heard != null && $Object.hasOwnProperty.call(message, "heard") && message.heard !== false)
+                if (message.heard != null && message.heard !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.heard);
-                if (message.silentMs != null && $Object.hasOwnProperty.call(message, "silentMs") && (typeof message.silentMs === "object" ? message.silentMs.low || message.silentMs.high : message.silentMs !== 0))
+                if (message.silentMs != null && (typeof message.silentMs === "object" ? message.silentMs.low || message.silentMs.high : message.silentMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.silentMs);
-                if (message.diskFreeBytes != null && $Object.hasOwnProperty.call(message, "diskFreeBytes") && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
+                if (message.diskFreeBytes != null && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.diskFreeBytes);
-                if (message.diskTotalBytes != null && $Object.hasOwnProperty.call(message, "diskTotalBytes") && (typeof message.diskTotalBytes === "object" ? message.diskTotalBytes.low || message.diskTotalBytes.high : message.diskTotalBytes !== 0))
+                if (message.diskTotalBytes != null && (typeof message.diskTotalBytes === "object" ? message.diskTotalBytes.low || message.diskTotalBytes.high : message.diskTotalBytes !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.diskTotalBytes);
-                if (message.lowOnDisk != null && $Object.hasOwnProperty.call(message, "lowOnDisk") && message.lowOnDisk !== false)
+                if (message.lowOnDisk != null && message.lowOnDisk !== false)
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.lowOnDisk);
-                if (message.leftToMove != null && $Object.hasOwnProperty.call(message, "leftToMove") && message.leftToMove !== 0)
+                if (message.leftToMove != null && message.leftToMove !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.leftToMove);
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.operatorId);
                 if (message.notes != null && message.notes.length)
                     for (let i = 0; i < message.notes.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.notes[i]);
-                if (message.copiesArriving != null && $Object.hasOwnProperty.call(message, "copiesArriving") && message.copiesArriving !== 0)
+                if (message.copiesArriving != null && message.copiesArriving !== 0)
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.copiesArriving);
-                if (message.copiesLeaving != null && $Object.hasOwnProperty.call(message, "copiesLeaving") && message.copiesLeaving !== 0)
+                if (message.copiesLeaving != null && message.copiesLeaving !== 0)
                     writer.uint32(/* id 13, wireType 0 =*/104).uint32(message.copiesLeaving);
-                if (message.commandsPerSecond != null && $Object.hasOwnProperty.call(message, "commandsPerSecond") && !$Object.is(message.commandsPerSecond, 0))
+                if (message.commandsPerSecond != null && !$Object.is(message.commandsPerSecond, 0))
                     writer.uint32(/* id 14, wireType 1 =*/113).double(message.commandsPerSecond);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -20945,7 +20945,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.removed != null && $Object.hasOwnProperty.call(message, "removed") && message.removed !== false)
+                if (message.removed != null && message.removed !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.removed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -21125,7 +21125,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
@@ -21331,13 +21331,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.enough != null && $Object.hasOwnProperty.call(message, "enough") && message.enough !== false)
+                if (message.enough != null && message.enough !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.enough);
-                if (message.groupsHeard != null && $Object.hasOwnProperty.call(message, "groupsHeard") && message.groupsHeard !== 0)
+                if (message.groupsHeard != null && message.groupsHeard !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.groupsHeard);
-                if (message.groups != null && $Object.hasOwnProperty.call(message, "groups") && message.groups !== 0)
+                if (message.groups != null && message.groups !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.groups);
-                if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor") && message.waitsFor !== "")
+                if (message.waitsFor != null && message.waitsFor !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.waitsFor);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -21516,7 +21516,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -21873,7 +21873,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
                 if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -22070,16 +22070,16 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
                         $root.railkv.v1.NodeDescriptor.encode(message.nodes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.defaultReplicas != null && $Object.hasOwnProperty.call(message, "defaultReplicas") && message.defaultReplicas !== 0)
+                if (message.defaultReplicas != null && message.defaultReplicas !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.defaultReplicas);
-                if (message.defaultAckQuorum != null && $Object.hasOwnProperty.call(message, "defaultAckQuorum") && message.defaultAckQuorum !== 0)
+                if (message.defaultAckQuorum != null && message.defaultAckQuorum !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.defaultAckQuorum);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -22286,7 +22286,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
@@ -22499,7 +22499,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -22684,13 +22684,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.dryRun != null && $Object.hasOwnProperty.call(message, "dryRun") && message.dryRun !== false)
+                if (message.dryRun != null && message.dryRun !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.dryRun);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
-                if (message.lost != null && $Object.hasOwnProperty.call(message, "lost") && message.lost !== false)
+                if (message.lost != null && message.lost !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.lost);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -22898,11 +22898,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.operatorId);
                 if (message.arithmetic != null && $Object.hasOwnProperty.call(message, "arithmetic"))
                     $root.railkv.v1.QuorumArithmetic.encode(message.arithmetic, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.changed != null && $Object.hasOwnProperty.call(message, "changed") && message.changed !== false)
+                if (message.changed != null && message.changed !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.changed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -23113,11 +23113,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.leaders != null && $Object.hasOwnProperty.call(message, "leaders") && message.leaders !== 0)
+                if (message.leaders != null && message.leaders !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.leaders);
-                if (message.copies != null && $Object.hasOwnProperty.call(message, "copies") && message.copies !== 0)
+                if (message.copies != null && message.copies !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.copies);
-                if (message.blocked != null && $Object.hasOwnProperty.call(message, "blocked") && message.blocked !== 0)
+                if (message.blocked != null && message.blocked !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.blocked);
                 if (message.groups != null && message.groups.length)
                     for (let i = 0; i < message.groups.length; ++i)
@@ -23381,23 +23381,23 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.voters != null && $Object.hasOwnProperty.call(message, "voters") && message.voters !== 0)
+                if (message.voters != null && message.voters !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.voters);
-                if (message.votersAlive != null && $Object.hasOwnProperty.call(message, "votersAlive") && message.votersAlive !== 0)
+                if (message.votersAlive != null && message.votersAlive !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.votersAlive);
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.ackQuorum);
-                if (message.needed != null && $Object.hasOwnProperty.call(message, "needed") && message.needed !== 0)
+                if (message.needed != null && message.needed !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.needed);
-                if (message.goesOn != null && $Object.hasOwnProperty.call(message, "goesOn") && message.goesOn !== false)
+                if (message.goesOn != null && message.goesOn !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.goesOn);
-                if (message.targetNodeId != null && $Object.hasOwnProperty.call(message, "targetNodeId") && message.targetNodeId !== "")
+                if (message.targetNodeId != null && message.targetNodeId !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.targetNodeId);
-                if (message.text != null && $Object.hasOwnProperty.call(message, "text") && message.text !== "")
+                if (message.text != null && message.text !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.text);
-                if (message.wantedAfter != null && $Object.hasOwnProperty.call(message, "wantedAfter") && message.wantedAfter !== 0)
+                if (message.wantedAfter != null && message.wantedAfter !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.wantedAfter);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -23959,7 +23959,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -24111,7 +24111,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -24272,9 +24272,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.addNodeId != null && $Object.hasOwnProperty.call(message, "addNodeId") && message.addNodeId !== "")
+                if (message.addNodeId != null && message.addNodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.addNodeId);
-                if (message.removeNodeId != null && $Object.hasOwnProperty.call(message, "removeNodeId") && message.removeNodeId !== "")
+                if (message.removeNodeId != null && message.removeNodeId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.removeNodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -24435,7 +24435,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -24587,7 +24587,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -24748,9 +24748,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-                if (message.childGroup != null && $Object.hasOwnProperty.call(message, "childGroup") && (typeof message.childGroup === "object" ? message.childGroup.low || message.childGroup.high : message.childGroup !== 0))
+                if (message.childGroup != null && (typeof message.childGroup === "object" ? message.childGroup.low || message.childGroup.high : message.childGroup !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.childGroup);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -24911,7 +24911,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.ackQuorum != null && $Object.hasOwnProperty.call(message, "ackQuorum") && message.ackQuorum !== 0)
+                if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.ackQuorum);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -25247,44 +25247,44 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.group);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.nodeId);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && message.kind !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).int32(message.kind);
                 if (message.steps != null && message.steps.length)
                     for (let i = 0; i < message.steps.length; ++i)
                         $root.railkv.v1.OperatorStep.encode(message.steps[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && message.step !== 0)
+                if (message.step != null && message.step !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.step);
-                if (message.doing != null && $Object.hasOwnProperty.call(message, "doing") && message.doing !== "")
+                if (message.doing != null && message.doing !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.doing);
-                if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor") && message.waitsFor !== "")
+                if (message.waitsFor != null && message.waitsFor !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.waitsFor);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.reason);
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.caller);
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs") && (typeof message.startedMs === "object" ? message.startedMs.low || message.startedMs.high : message.startedMs !== 0))
+                if (message.startedMs != null && (typeof message.startedMs === "object" ? message.startedMs.low || message.startedMs.high : message.startedMs !== 0))
                     writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.startedMs);
-                if (message.deadlineMs != null && $Object.hasOwnProperty.call(message, "deadlineMs") && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
+                if (message.deadlineMs != null && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.deadlineMs);
-                if (message.stepSinceMs != null && $Object.hasOwnProperty.call(message, "stepSinceMs") && (typeof message.stepSinceMs === "object" ? message.stepSinceMs.low || message.stepSinceMs.high : message.stepSinceMs !== 0))
+                if (message.stepSinceMs != null && (typeof message.stepSinceMs === "object" ? message.stepSinceMs.low || message.stepSinceMs.high : message.stepSinceMs !== 0))
                     writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.stepSinceMs);
-                if (message.result != null && $Object.hasOwnProperty.call(message, "result") && message.result !== 0)
+                if (message.result != null && message.result !== 0)
                     writer.uint32(/* id 14, wireType 0 =*/112).int32(message.result);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(/* id 15, wireType 2 =*/122).string(message.message);
-                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs") && (typeof message.endedMs === "object" ? message.endedMs.low || message.endedMs.high : message.endedMs !== 0))
+                if (message.endedMs != null && (typeof message.endedMs === "object" ? message.endedMs.low || message.endedMs.high : message.endedMs !== 0))
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.endedMs);
-                if (message.endedAt != null && $Object.hasOwnProperty.call(message, "endedAt") && (typeof message.endedAt === "object" ? message.endedAt.low || message.endedAt.high : message.endedAt !== 0))
+                if (message.endedAt != null && (typeof message.endedAt === "object" ? message.endedAt.low || message.endedAt.high : message.endedAt !== 0))
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.endedAt);
-                if (message.confVersion != null && $Object.hasOwnProperty.call(message, "confVersion") && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
+                if (message.confVersion != null && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
                     writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.confVersion);
-                if (message.total != null && $Object.hasOwnProperty.call(message, "total") && message.total !== 0)
+                if (message.total != null && message.total !== 0)
                     writer.uint32(/* id 19, wireType 0 =*/152).uint32(message.total);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -25633,15 +25633,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.history != null && $Object.hasOwnProperty.call(message, "history") && message.history !== false)
+                if (message.history != null && message.history !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.history);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.group);
-                if (message.byGroup != null && $Object.hasOwnProperty.call(message, "byGroup") && message.byGroup !== false)
+                if (message.byGroup != null && message.byGroup !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.byGroup);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.nodeId);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.limit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -25846,7 +25846,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.operators != null && message.operators.length)
                     for (let i = 0; i < message.operators.length; ++i)
                         $root.railkv.v1.Operator.encode(message.operators[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && message.more !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.more);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -26006,7 +26006,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -26310,7 +26310,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -26477,7 +26477,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.operator != null && $Object.hasOwnProperty.call(message, "operator"))
                     $root.railkv.v1.Operator.encode(message.operator, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.changed != null && $Object.hasOwnProperty.call(message, "changed") && message.changed !== false)
+                if (message.changed != null && message.changed !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.changed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -26671,15 +26671,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.on != null && $Object.hasOwnProperty.call(message, "on") && message.on !== false)
+                if (message.on != null && message.on !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.on);
-                if (message.repairs != null && $Object.hasOwnProperty.call(message, "repairs") && message.repairs !== false)
+                if (message.repairs != null && message.repairs !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.repairs);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs") && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceMs);
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.caller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -26968,27 +26968,27 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.maintenance != null && $Object.hasOwnProperty.call(message, "maintenance"))
                     $root.railkv.v1.Maintenance.encode(message.maintenance, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.disconnectedAfterMs != null && $Object.hasOwnProperty.call(message, "disconnectedAfterMs") && (typeof message.disconnectedAfterMs === "object" ? message.disconnectedAfterMs.low || message.disconnectedAfterMs.high : message.disconnectedAfterMs !== 0))
+                if (message.disconnectedAfterMs != null && (typeof message.disconnectedAfterMs === "object" ? message.disconnectedAfterMs.low || message.disconnectedAfterMs.high : message.disconnectedAfterMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.disconnectedAfterMs);
-                if (message.downAfterMs != null && $Object.hasOwnProperty.call(message, "downAfterMs") && (typeof message.downAfterMs === "object" ? message.downAfterMs.low || message.downAfterMs.high : message.downAfterMs !== 0))
+                if (message.downAfterMs != null && (typeof message.downAfterMs === "object" ? message.downAfterMs.low || message.downAfterMs.high : message.downAfterMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.downAfterMs);
-                if (message.operatorsMax != null && $Object.hasOwnProperty.call(message, "operatorsMax") && message.operatorsMax !== 0)
+                if (message.operatorsMax != null && message.operatorsMax !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.operatorsMax);
-                if (message.arrivingMax != null && $Object.hasOwnProperty.call(message, "arrivingMax") && message.arrivingMax !== 0)
+                if (message.arrivingMax != null && message.arrivingMax !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.arrivingMax);
-                if (message.leavingMax != null && $Object.hasOwnProperty.call(message, "leavingMax") && message.leavingMax !== 0)
+                if (message.leavingMax != null && message.leavingMax !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.leavingMax);
-                if (message.repairsMax != null && $Object.hasOwnProperty.call(message, "repairsMax") && message.repairsMax !== 0)
+                if (message.repairsMax != null && message.repairsMax !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.repairsMax);
-                if (message.transfersMax != null && $Object.hasOwnProperty.call(message, "transfersMax") && message.transfersMax !== 0)
+                if (message.transfersMax != null && message.transfersMax !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.transfersMax);
-                if (message.splitCommandsPerSecond != null && $Object.hasOwnProperty.call(message, "splitCommandsPerSecond") && message.splitCommandsPerSecond !== 0)
+                if (message.splitCommandsPerSecond != null && message.splitCommandsPerSecond !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.splitCommandsPerSecond);
-                if (message.splitAfterMs != null && $Object.hasOwnProperty.call(message, "splitAfterMs") && (typeof message.splitAfterMs === "object" ? message.splitAfterMs.low || message.splitAfterMs.high : message.splitAfterMs !== 0))
+                if (message.splitAfterMs != null && (typeof message.splitAfterMs === "object" ? message.splitAfterMs.low || message.splitAfterMs.high : message.splitAfterMs !== 0))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.splitAfterMs);
-                if (message.balancePercent != null && $Object.hasOwnProperty.call(message, "balancePercent") && message.balancePercent !== 0)
+                if (message.balancePercent != null && message.balancePercent !== 0)
                     writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.balancePercent);
-                if (message.sales != null && $Object.hasOwnProperty.call(message, "sales") && message.sales !== 0)
+                if (message.sales != null && message.sales !== 0)
                     writer.uint32(/* id 12, wireType 0 =*/96).int32(message.sales);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -27272,11 +27272,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.on != null && $Object.hasOwnProperty.call(message, "on") && message.on !== false)
+                if (message.on != null && message.on !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.on);
-                if (message.repairs != null && $Object.hasOwnProperty.call(message, "repairs") && message.repairs !== false)
+                if (message.repairs != null && message.repairs !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.repairs);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -27457,7 +27457,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
                     $root.railkv.v1.PlacementSettings.encode(message.settings, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.running != null && $Object.hasOwnProperty.call(message, "running") && message.running !== 0)
+                if (message.running != null && message.running !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.running);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -28191,7 +28191,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -28396,11 +28396,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.checker != null && $Object.hasOwnProperty.call(message, "checker") && message.checker !== "")
+                if (message.checker != null && message.checker !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.checker);
-                if (message.verdict != null && $Object.hasOwnProperty.call(message, "verdict") && message.verdict !== 0)
+                if (message.verdict != null && message.verdict !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.verdict);
-                if (message.text != null && $Object.hasOwnProperty.call(message, "text") && message.text !== "")
+                if (message.text != null && message.text !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.text);
                 if (message.plan != null && $Object.hasOwnProperty.call(message, "plan"))
                     $root.railkv.v1.OperatorPlan.encode(message.plan, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
@@ -28605,13 +28605,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
-                if (message.member != null && $Object.hasOwnProperty.call(message, "member") && message.member !== false)
+                if (message.member != null && message.member !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.member);
-                if (message.couldTake != null && $Object.hasOwnProperty.call(message, "couldTake") && message.couldTake !== false)
+                if (message.couldTake != null && message.couldTake !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.couldTake);
-                if (message.text != null && $Object.hasOwnProperty.call(message, "text") && message.text !== "")
+                if (message.text != null && message.text !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.text);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -28868,9 +28868,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
                     $root.railkv.v1.GroupDescriptor.encode(message.group, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.wantedReplicas != null && $Object.hasOwnProperty.call(message, "wantedReplicas") && message.wantedReplicas !== 0)
+                if (message.wantedReplicas != null && message.wantedReplicas !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.wantedReplicas);
-                if (message.heard != null && $Object.hasOwnProperty.call(message, "heard") && message.heard !== false)
+                if (message.heard != null && message.heard !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.heard);
                 if (message.checkers != null && message.checkers.length)
                     for (let i = 0; i < message.checkers.length; ++i)
@@ -29188,19 +29188,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                if (message.version != null && message.version !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.version);
-                if (message.diskFreeBytes != null && $Object.hasOwnProperty.call(message, "diskFreeBytes") && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
+                if (message.diskFreeBytes != null && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.diskFreeBytes);
-                if (message.diskTotalBytes != null && $Object.hasOwnProperty.call(message, "diskTotalBytes") && (typeof message.diskTotalBytes === "object" ? message.diskTotalBytes.low || message.diskTotalBytes.high : message.diskTotalBytes !== 0))
+                if (message.diskTotalBytes != null && (typeof message.diskTotalBytes === "object" ? message.diskTotalBytes.low || message.diskTotalBytes.high : message.diskTotalBytes !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.diskTotalBytes);
-                if (message.lowOnDisk != null && $Object.hasOwnProperty.call(message, "lowOnDisk") && message.lowOnDisk !== false)
+                if (message.lowOnDisk != null && message.lowOnDisk !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.lowOnDisk);
                 if (message.damagedGroups != null && message.damagedGroups.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.damagedGroups);
-                if (message.snapshotsReceiving != null && $Object.hasOwnProperty.call(message, "snapshotsReceiving") && message.snapshotsReceiving !== 0)
+                if (message.snapshotsReceiving != null && message.snapshotsReceiving !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.snapshotsReceiving);
-                if (message.placementRevision != null && $Object.hasOwnProperty.call(message, "placementRevision") && (typeof message.placementRevision === "object" ? message.placementRevision.low || message.placementRevision.high : message.placementRevision !== 0))
+                if (message.placementRevision != null && (typeof message.placementRevision === "object" ? message.placementRevision.low || message.placementRevision.high : message.placementRevision !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.placementRevision);
                 if (message.unknownGroups != null && message.unknownGroups.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).uint64s(message.unknownGroups);
@@ -29209,9 +29209,9 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.carried != null && $Object.hasOwnProperty.call(message, "carried"))
                     $root.railkv.v1.Carried.encode(message.carried, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
-                if (message.peerAddress != null && $Object.hasOwnProperty.call(message, "peerAddress") && message.peerAddress !== "")
+                if (message.peerAddress != null && message.peerAddress !== "")
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.peerAddress);
-                if (message.clientAddress != null && $Object.hasOwnProperty.call(message, "clientAddress") && message.clientAddress !== "")
+                if (message.clientAddress != null && message.clientAddress !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.clientAddress);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -29699,21 +29699,21 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.leaderReplicaId != null && $Object.hasOwnProperty.call(message, "leaderReplicaId") && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
+                if (message.leaderReplicaId != null && (typeof message.leaderReplicaId === "object" ? message.leaderReplicaId.low || message.leaderReplicaId.high : message.leaderReplicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.leaderReplicaId);
-                if (message.leaderTerm != null && $Object.hasOwnProperty.call(message, "leaderTerm") && (typeof message.leaderTerm === "object" ? message.leaderTerm.low || message.leaderTerm.high : message.leaderTerm !== 0))
+                if (message.leaderTerm != null && (typeof message.leaderTerm === "object" ? message.leaderTerm.low || message.leaderTerm.high : message.leaderTerm !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.leaderTerm);
-                if (message.confVersion != null && $Object.hasOwnProperty.call(message, "confVersion") && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
+                if (message.confVersion != null && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.confVersion);
-                if (message.joint != null && $Object.hasOwnProperty.call(message, "joint") && message.joint !== false)
+                if (message.joint != null && message.joint !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.joint);
                 if (message.notCaughtUp != null && message.notCaughtUp.length)
                     writer.uint32(/* id 6, wireType 2 =*/50).uint64s(message.notCaughtUp);
-                if (message.commandsPerSecond != null && $Object.hasOwnProperty.call(message, "commandsPerSecond") && !$Object.is(message.commandsPerSecond, 0))
+                if (message.commandsPerSecond != null && !$Object.is(message.commandsPerSecond, 0))
                     writer.uint32(/* id 7, wireType 1 =*/57).double(message.commandsPerSecond);
-                if (message.splitKey != null && $Object.hasOwnProperty.call(message, "splitKey") && message.splitKey.length)
+                if (message.splitKey != null && message.splitKey.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.splitKey);
                 if (message.step != null && $Object.hasOwnProperty.call(message, "step"))
                     $root.railkv.v1.StepReport.encode(message.step, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
@@ -29984,15 +29984,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.group);
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && message.step !== 0)
+                if (message.step != null && message.step !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.step);
                 if (message.what != null && $Object.hasOwnProperty.call(message, "what"))
                     $root.railkv.v1.OperatorStep.encode(message.what, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.cancelled != null && $Object.hasOwnProperty.call(message, "cancelled") && message.cancelled !== false)
+                if (message.cancelled != null && message.cancelled !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.cancelled);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -30222,17 +30222,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operatorId != null && $Object.hasOwnProperty.call(message, "operatorId") && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
+                if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.operatorId);
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && message.step !== 0)
+                if (message.step != null && message.step !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.step);
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                if (message.done != null && message.done !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.done);
-                if (message.doing != null && $Object.hasOwnProperty.call(message, "doing") && message.doing !== "")
+                if (message.doing != null && message.doing !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.doing);
-                if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && message.refused !== "")
+                if (message.refused != null && message.refused !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.refused);
-                if (message.refusedReason != null && $Object.hasOwnProperty.call(message, "refusedReason") && message.refusedReason !== "")
+                if (message.refusedReason != null && message.refusedReason !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.refusedReason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -30466,13 +30466,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-                if (message.child != null && $Object.hasOwnProperty.call(message, "child") && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
+                if (message.child != null && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.child);
-                if (message.confVersion != null && $Object.hasOwnProperty.call(message, "confVersion") && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
+                if (message.confVersion != null && (typeof message.confVersion === "object" ? message.confVersion.low || message.confVersion.high : message.confVersion !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.confVersion);
-                if (message.rangeVersion != null && $Object.hasOwnProperty.call(message, "rangeVersion") && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.rangeVersion);
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
@@ -30690,14 +30690,14 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.child != null && $Object.hasOwnProperty.call(message, "child") && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
+                if (message.child != null && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.child);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
                         $root.railkv.v1.Replica.encode(message.replicas[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.rangeVersion != null && $Object.hasOwnProperty.call(message, "rangeVersion") && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.rangeVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -31039,11 +31039,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
-                if (message.child != null && $Object.hasOwnProperty.call(message, "child") && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
+                if (message.child != null && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.child);
-                if (message.rangeVersion != null && $Object.hasOwnProperty.call(message, "rangeVersion") && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.rangeVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -31277,20 +31277,20 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                if (message.format != null && message.format !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
+                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
                 if (message.commands != null && message.commands.length)
                     for (let i = 0; i < message.commands.length; ++i)
                         $root.railkv.v1.EnvelopedCommand.encode(message.commands[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.nameDigest != null && $Object.hasOwnProperty.call(message, "nameDigest") && message.nameDigest !== false)
+                if (message.nameDigest != null && message.nameDigest !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.nameDigest);
-                if (message.latestMs != null && $Object.hasOwnProperty.call(message, "latestMs") && (typeof message.latestMs === "object" ? message.latestMs.low || message.latestMs.high : message.latestMs !== 0))
+                if (message.latestMs != null && (typeof message.latestMs === "object" ? message.latestMs.low || message.latestMs.high : message.latestMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.latestMs);
                 if (message.purchases != null && $Object.hasOwnProperty.call(message, "purchases"))
                     $root.railkv.v1.Purchases.encode(message.purchases, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.notes != null && $Object.hasOwnProperty.call(message, "notes") && message.notes !== false)
+                if (message.notes != null && message.notes !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.notes);
                 if (message.split != null && $Object.hasOwnProperty.call(message, "split"))
                     $root.railkv.v1.SplitOrder.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
@@ -31545,17 +31545,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
                 if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
                     $root.railkv.v1.EnvelopedCommand.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.command != null && $Object.hasOwnProperty.call(message, "command") && message.command.length)
+                if (message.command != null && message.command.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.command);
-                if (message.seller != null && $Object.hasOwnProperty.call(message, "seller") && message.seller !== "")
+                if (message.seller != null && message.seller !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.seller);
-                if (message.maybeDone != null && $Object.hasOwnProperty.call(message, "maybeDone") && message.maybeDone !== false)
+                if (message.maybeDone != null && message.maybeDone !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.maybeDone);
-                if (message.place != null && $Object.hasOwnProperty.call(message, "place") && message.place !== 0)
+                if (message.place != null && message.place !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.place);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -31746,7 +31746,7 @@ export const railkv = $root.railkv = (() => {
                         _depth = 0;
                     if (_depth > $util.recursionLimit)
                         throw $Error("max depth exceeded");
-                    if (message.rangeVersion != null && $Object.hasOwnProperty.call(message, "rangeVersion") && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                    if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
                         writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rangeVersion);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
@@ -32031,7 +32031,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.rangeVersion != null && $Object.hasOwnProperty.call(message, "rangeVersion") && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rangeVersion);
                 if (message.buyers != null && message.buyers.length)
                     for (let i = 0; i < message.buyers.length; ++i)
@@ -32372,9 +32372,9 @@ export const railkv = $root.railkv = (() => {
                         _depth = 0;
                     if (_depth > $util.recursionLimit)
                         throw $Error("max depth exceeded");
-                    if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    if (message.caller != null && message.caller !== "")
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
-                    if (message.seller != null && $Object.hasOwnProperty.call(message, "seller") && message.seller !== "")
+                    if (message.seller != null && message.seller !== "")
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.seller);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
@@ -32565,13 +32565,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.maybeDone != null && $Object.hasOwnProperty.call(message, "maybeDone") && message.maybeDone !== false)
+                if (message.maybeDone != null && message.maybeDone !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.maybeDone);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.buyer);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -32758,7 +32758,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.command != null && $Object.hasOwnProperty.call(message, "command") && message.command.length)
+                if (message.command != null && message.command.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.command);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -32934,11 +32934,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
                 if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.command != null && $Object.hasOwnProperty.call(message, "command") && message.command.length)
+                if (message.command != null && message.command.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.command);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -33276,7 +33276,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
                 if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
                     $root.railkv.v1.Answer.encode(message.answer, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -33624,13 +33624,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
-                if (message.method != null && $Object.hasOwnProperty.call(message, "method") && message.method !== "")
+                if (message.method != null && message.method !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.method);
-                if (message.request != null && $Object.hasOwnProperty.call(message, "request") && message.request.length)
+                if (message.request != null && message.request.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.request);
-                if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
+                if (message.timeoutMs != null && message.timeoutMs !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.timeoutMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -33980,9 +33980,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
-                if (message.response != null && $Object.hasOwnProperty.call(message, "response") && message.response.length)
+                if (message.response != null && message.response.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.response);
                 if (message.failure != null && $Object.hasOwnProperty.call(message, "failure"))
                     $root.railkv.v1.Failure.encode(message.failure, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -34322,11 +34322,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.line);
-                if (message.train != null && $Object.hasOwnProperty.call(message, "train") && message.train !== "")
+                if (message.train != null && message.train !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.train);
-                if (message.date != null && $Object.hasOwnProperty.call(message, "date") && message.date !== "")
+                if (message.date != null && message.date !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.date);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -34686,9 +34686,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId") && message.requestId !== "")
+                if (message.requestId != null && message.requestId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.requestId);
-                if (message.notAfterMs != null && $Object.hasOwnProperty.call(message, "notAfterMs") && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
+                if (message.notAfterMs != null && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.notAfterMs);
                 if (message.publish != null && $Object.hasOwnProperty.call(message, "publish"))
                     $root.railkv.v1.Publish.encode(message.publish, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
@@ -35047,19 +35047,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.station != null && $Object.hasOwnProperty.call(message, "station") && message.station !== "")
+                if (message.station != null && message.station !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.station);
-                if (message.arrivalS != null && $Object.hasOwnProperty.call(message, "arrivalS") && message.arrivalS !== 0)
+                if (message.arrivalS != null && message.arrivalS !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.arrivalS);
-                if (message.departureS != null && $Object.hasOwnProperty.call(message, "departureS") && message.departureS !== 0)
+                if (message.departureS != null && message.departureS !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.departureS);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.name);
-                if (message.boarding != null && $Object.hasOwnProperty.call(message, "boarding") && message.boarding !== 0)
+                if (message.boarding != null && message.boarding !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).int32(message.boarding);
-                if (message.alighting != null && $Object.hasOwnProperty.call(message, "alighting") && message.alighting !== 0)
+                if (message.alighting != null && message.alighting !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).int32(message.alighting);
-                if (message.timezone != null && $Object.hasOwnProperty.call(message, "timezone") && message.timezone !== "")
+                if (message.timezone != null && message.timezone !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.timezone);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -35338,20 +35338,20 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && message.number !== 0)
+                if (message.number != null && message.number !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.number);
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message["class"]);
-                if (message.rows != null && $Object.hasOwnProperty.call(message, "rows") && message.rows !== 0)
+                if (message.rows != null && message.rows !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.rows);
-                if (message.letters != null && $Object.hasOwnProperty.call(message, "letters") && message.letters !== "")
+                if (message.letters != null && message.letters !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.letters);
                 if (message.missing != null && message.missing.length)
                     for (let i = 0; i < message.missing.length; ++i)
                         writer.uint32(/* id 5, wireType 2 =*/42).string(message.missing[i]);
-                if (message.windows != null && $Object.hasOwnProperty.call(message, "windows") && message.windows !== "")
+                if (message.windows != null && message.windows !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.windows);
-                if (message.aisles != null && $Object.hasOwnProperty.call(message, "aisles") && message.aisles !== "")
+                if (message.aisles != null && message.aisles !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.aisles);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -35602,9 +35602,9 @@ export const railkv = $root.railkv = (() => {
                 if (message.coaches != null && message.coaches.length)
                     for (let i = 0; i < message.coaches.length; ++i)
                         $root.railkv.v1.Coach.encode(message.coaches[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.dayStartMs != null && $Object.hasOwnProperty.call(message, "dayStartMs") && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
+                if (message.dayStartMs != null && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.dayStartMs);
-                if (message.timezone != null && $Object.hasOwnProperty.call(message, "timezone") && message.timezone !== "")
+                if (message.timezone != null && message.timezone !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.timezone);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -35798,7 +35798,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.open != null && $Object.hasOwnProperty.call(message, "open") && message.open !== false)
+                if (message.open != null && message.open !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.open);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -35965,9 +35965,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.passengerId != null && $Object.hasOwnProperty.call(message, "passengerId") && message.passengerId !== "")
+                if (message.passengerId != null && message.passengerId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.passengerId);
-                if (message.preference != null && $Object.hasOwnProperty.call(message, "preference") && message.preference !== "")
+                if (message.preference != null && message.preference !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.preference);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -36213,24 +36213,24 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.fromStop != null && $Object.hasOwnProperty.call(message, "fromStop") && message.fromStop !== 0)
+                if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
-                if (message.toStop != null && $Object.hasOwnProperty.call(message, "toStop") && message.toStop !== 0)
+                if (message.toStop != null && message.toStop !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.toStop);
-                if (message.fromStation != null && $Object.hasOwnProperty.call(message, "fromStation") && message.fromStation !== "")
+                if (message.fromStation != null && message.fromStation !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.fromStation);
-                if (message.toStation != null && $Object.hasOwnProperty.call(message, "toStation") && message.toStation !== "")
+                if (message.toStation != null && message.toStation !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.toStation);
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message["class"]);
                 if (message.passengers != null && message.passengers.length)
                     for (let i = 0; i < message.passengers.length; ++i)
                         $root.railkv.v1.Passenger.encode(message.passengers[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.holdMs != null && $Object.hasOwnProperty.call(message, "holdMs") && message.holdMs !== 0)
+                if (message.holdMs != null && message.holdMs !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.holdMs);
                 if (message.fares != null && message.fares.length)
                     writer.uint32(/* id 9, wireType 2 =*/74).uint64s(message.fares);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.currency);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -36475,7 +36475,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.orderId != null && $Object.hasOwnProperty.call(message, "orderId") && message.orderId !== "")
+                if (message.orderId != null && message.orderId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.orderId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -37139,7 +37139,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -37326,11 +37326,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.currency);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -37517,7 +37517,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -37704,11 +37704,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.debt != null && $Object.hasOwnProperty.call(message, "debt") && message.debt !== 0)
+                if (message.debt != null && message.debt !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.debt);
-                if (message.refund != null && $Object.hasOwnProperty.call(message, "refund") && message.refund !== "")
+                if (message.refund != null && message.refund !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.refund);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.failure);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -37904,9 +37904,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && message.revision !== 0)
+                if (message.revision != null && message.revision !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.revision);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.failure);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -38102,11 +38102,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.askedRequestId != null && $Object.hasOwnProperty.call(message, "askedRequestId") && message.askedRequestId !== "")
+                if (message.askedRequestId != null && message.askedRequestId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.askedRequestId);
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.key);
-                if (message.askedNotAfterMs != null && $Object.hasOwnProperty.call(message, "askedNotAfterMs") && (typeof message.askedNotAfterMs === "object" ? message.askedNotAfterMs.low || message.askedNotAfterMs.high : message.askedNotAfterMs !== 0))
+                if (message.askedNotAfterMs != null && (typeof message.askedNotAfterMs === "object" ? message.askedNotAfterMs.low || message.askedNotAfterMs.high : message.askedNotAfterMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.askedNotAfterMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -38291,9 +38291,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -38454,7 +38454,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -38633,13 +38633,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
-                if (message.expectAbsent != null && $Object.hasOwnProperty.call(message, "expectAbsent") && message.expectAbsent !== false)
+                if (message.expectAbsent != null && message.expectAbsent !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.expectAbsent);
-                if (message.expected != null && $Object.hasOwnProperty.call(message, "expected") && message.expected.length)
+                if (message.expected != null && message.expected.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.expected);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -38836,11 +38836,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
-                if (message.by != null && $Object.hasOwnProperty.call(message, "by") && (typeof message.by === "object" ? message.by.low || message.by.high : message.by !== 0))
+                if (message.by != null && (typeof message.by === "object" ? message.by.low || message.by.high : message.by !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.by);
-                if (message.floor != null && $Object.hasOwnProperty.call(message, "floor") && (typeof message.floor === "object" ? message.floor.low || message.floor.high : message.floor !== 0))
+                if (message.floor != null && (typeof message.floor === "object" ? message.floor.low || message.floor.high : message.floor !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).int64(message.floor);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -39029,9 +39029,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.message);
                 if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata"))
                     for (let keys = $Object.keys(message.metadata), i = 0; i < keys.length; ++i)
@@ -39294,15 +39294,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId") && message.requestId !== "")
+                if (message.requestId != null && message.requestId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.requestId);
                 if (message.position != null && $Object.hasOwnProperty.call(message, "position"))
                     $root.railkv.v1.Position.encode(message.position, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
                     $root.railkv.v1.Refusal.encode(message.refusal, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.unrecorded != null && $Object.hasOwnProperty.call(message, "unrecorded") && message.unrecorded !== false)
+                if (message.unrecorded != null && message.unrecorded !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.unrecorded);
-                if (message.repeated != null && $Object.hasOwnProperty.call(message, "repeated") && message.repeated !== false)
+                if (message.repeated != null && message.repeated !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.repeated);
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
@@ -39535,13 +39535,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.passengerId != null && $Object.hasOwnProperty.call(message, "passengerId") && message.passengerId !== "")
+                if (message.passengerId != null && message.passengerId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.passengerId);
-                if (message.coach != null && $Object.hasOwnProperty.call(message, "coach") && message.coach !== 0)
+                if (message.coach != null && message.coach !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.coach);
-                if (message.seat != null && $Object.hasOwnProperty.call(message, "seat") && message.seat !== "")
+                if (message.seat != null && message.seat !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.seat);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.state);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -39923,49 +39923,49 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.ref != null && $Object.hasOwnProperty.call(message, "ref"))
                     $root.railkv.v1.OrderRef.encode(message.ref, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.reference);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.state);
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message["class"]);
-                if (message.fromStop != null && $Object.hasOwnProperty.call(message, "fromStop") && message.fromStop !== 0)
+                if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.fromStop);
-                if (message.toStop != null && $Object.hasOwnProperty.call(message, "toStop") && message.toStop !== 0)
+                if (message.toStop != null && message.toStop !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.toStop);
-                if (message.fromStation != null && $Object.hasOwnProperty.call(message, "fromStation") && message.fromStation !== "")
+                if (message.fromStation != null && message.fromStation !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.fromStation);
-                if (message.toStation != null && $Object.hasOwnProperty.call(message, "toStation") && message.toStation !== "")
+                if (message.toStation != null && message.toStation !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.toStation);
                 if (message.tickets != null && message.tickets.length)
                     for (let i = 0; i < message.tickets.length; ++i)
                         $root.railkv.v1.Ticket.encode(message.tickets[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
-                if (message.deadlineMs != null && $Object.hasOwnProperty.call(message, "deadlineMs") && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
+                if (message.deadlineMs != null && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.deadlineMs);
-                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs") && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
+                if (message.createdMs != null && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
                     writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.createdMs);
-                if (message.fromName != null && $Object.hasOwnProperty.call(message, "fromName") && message.fromName !== "")
+                if (message.fromName != null && message.fromName !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.fromName);
-                if (message.toName != null && $Object.hasOwnProperty.call(message, "toName") && message.toName !== "")
+                if (message.toName != null && message.toName !== "")
                     writer.uint32(/* id 13, wireType 2 =*/106).string(message.toName);
-                if (message.departureMs != null && $Object.hasOwnProperty.call(message, "departureMs") && (typeof message.departureMs === "object" ? message.departureMs.low || message.departureMs.high : message.departureMs !== 0))
+                if (message.departureMs != null && (typeof message.departureMs === "object" ? message.departureMs.low || message.departureMs.high : message.departureMs !== 0))
                     writer.uint32(/* id 14, wireType 0 =*/112).uint64(message.departureMs);
-                if (message.arrivalMs != null && $Object.hasOwnProperty.call(message, "arrivalMs") && (typeof message.arrivalMs === "object" ? message.arrivalMs.low || message.arrivalMs.high : message.arrivalMs !== 0))
+                if (message.arrivalMs != null && (typeof message.arrivalMs === "object" ? message.arrivalMs.low || message.arrivalMs.high : message.arrivalMs !== 0))
                     writer.uint32(/* id 15, wireType 0 =*/120).uint64(message.arrivalMs);
-                if (message.fromTimezone != null && $Object.hasOwnProperty.call(message, "fromTimezone") && message.fromTimezone !== "")
+                if (message.fromTimezone != null && message.fromTimezone !== "")
                     writer.uint32(/* id 16, wireType 2 =*/130).string(message.fromTimezone);
-                if (message.toTimezone != null && $Object.hasOwnProperty.call(message, "toTimezone") && message.toTimezone !== "")
+                if (message.toTimezone != null && message.toTimezone !== "")
                     writer.uint32(/* id 17, wireType 2 =*/138).string(message.toTimezone);
-                if (message.boarding != null && $Object.hasOwnProperty.call(message, "boarding") && message.boarding !== 0)
+                if (message.boarding != null && message.boarding !== 0)
                     writer.uint32(/* id 18, wireType 0 =*/144).int32(message.boarding);
-                if (message.alighting != null && $Object.hasOwnProperty.call(message, "alighting") && message.alighting !== 0)
+                if (message.alighting != null && message.alighting !== 0)
                     writer.uint32(/* id 19, wireType 0 =*/152).int32(message.alighting);
                 if (message.money != null && $Object.hasOwnProperty.call(message, "money"))
                     $root.railkv.v1.Money.encode(message.money, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.railkv.v1.OrderChange.encode(message.changes[i], writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
-                if (message.told != null && $Object.hasOwnProperty.call(message, "told") && message.told !== 0)
+                if (message.told != null && message.told !== 0)
                     writer.uint32(/* id 22, wireType 0 =*/176).uint32(message.told);
                 if (message.untold != null && message.untold.length)
                     for (let i = 0; i < message.untold.length; ++i)
@@ -40365,20 +40365,20 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.currency);
                 if (message.fares != null && message.fares.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).uint64s(message.fares);
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.payment);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.state);
-                if (message.paid != null && $Object.hasOwnProperty.call(message, "paid") && (typeof message.paid === "object" ? message.paid.low || message.paid.high : message.paid !== 0))
+                if (message.paid != null && (typeof message.paid === "object" ? message.paid.low || message.paid.high : message.paid !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.paid);
                 if (message.debts != null && message.debts.length)
                     for (let i = 0; i < message.debts.length; ++i)
                         $root.railkv.v1.Debt.encode(message.debts[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.kept != null && $Object.hasOwnProperty.call(message, "kept") && (typeof message.kept === "object" ? message.kept.low || message.kept.high : message.kept !== 0))
+                if (message.kept != null && (typeof message.kept === "object" ? message.kept.low || message.kept.high : message.kept !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.kept);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -40642,19 +40642,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && message.number !== 0)
+                if (message.number != null && message.number !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.number);
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.state);
-                if (message.refund != null && $Object.hasOwnProperty.call(message, "refund") && message.refund !== "")
+                if (message.refund != null && message.refund !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.refund);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.failure);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.currency);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -40888,11 +40888,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.atMs);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
                 if (message.passengerIds != null && message.passengerIds.length)
                     for (let i = 0; i < message.passengerIds.length; ++i)
@@ -41082,9 +41082,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && message.revision !== 0)
+                if (message.revision != null && message.revision !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.revision);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.failure);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -41254,9 +41254,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.found != null && $Object.hasOwnProperty.call(message, "found") && message.found !== false)
+                if (message.found != null && message.found !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.found);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -41426,7 +41426,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
+                if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.level);
                 if (message.minPosition != null && $Object.hasOwnProperty.call(message, "minPosition"))
                     $root.railkv.v1.Position.encode(message.minPosition, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
@@ -41615,11 +41615,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.position != null && $Object.hasOwnProperty.call(message, "position"))
                     $root.railkv.v1.Position.encode(message.position, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs") && (typeof message.ageMs === "object" ? message.ageMs.low || message.ageMs.high : message.ageMs !== 0))
+                if (message.ageMs != null && (typeof message.ageMs === "object" ? message.ageMs.low || message.ageMs.high : message.ageMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.ageMs);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.nodeId);
-                if (message.queryStream != null && $Object.hasOwnProperty.call(message, "queryStream") && message.queryStream !== false)
+                if (message.queryStream != null && message.queryStream !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.queryStream);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -41851,17 +41851,17 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.line);
-                if (message.fromStation != null && $Object.hasOwnProperty.call(message, "fromStation") && message.fromStation !== "")
+                if (message.fromStation != null && message.fromStation !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.fromStation);
-                if (message.toStation != null && $Object.hasOwnProperty.call(message, "toStation") && message.toStation !== "")
+                if (message.toStation != null && message.toStation !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.toStation);
-                if (message.date != null && $Object.hasOwnProperty.call(message, "date") && message.date !== "")
+                if (message.date != null && message.date !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.date);
                 if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.train != null && $Object.hasOwnProperty.call(message, "train") && message.train !== "")
+                if (message.train != null && message.train !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.train);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -42079,11 +42079,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message["class"]);
-                if (message.seatsLeft != null && $Object.hasOwnProperty.call(message, "seatsLeft") && message.seatsLeft !== 0)
+                if (message.seatsLeft != null && message.seatsLeft !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.seatsLeft);
-                if (message.seatsTotal != null && $Object.hasOwnProperty.call(message, "seatsTotal") && message.seatsTotal !== 0)
+                if (message.seatsTotal != null && message.seatsTotal !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.seatsTotal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -42391,36 +42391,36 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.fromStop != null && $Object.hasOwnProperty.call(message, "fromStop") && message.fromStop !== 0)
+                if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
-                if (message.toStop != null && $Object.hasOwnProperty.call(message, "toStop") && message.toStop !== 0)
+                if (message.toStop != null && message.toStop !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.toStop);
-                if (message.departureMs != null && $Object.hasOwnProperty.call(message, "departureMs") && (typeof message.departureMs === "object" ? message.departureMs.low || message.departureMs.high : message.departureMs !== 0))
+                if (message.departureMs != null && (typeof message.departureMs === "object" ? message.departureMs.low || message.departureMs.high : message.departureMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.departureMs);
-                if (message.arrivalMs != null && $Object.hasOwnProperty.call(message, "arrivalMs") && (typeof message.arrivalMs === "object" ? message.arrivalMs.low || message.arrivalMs.high : message.arrivalMs !== 0))
+                if (message.arrivalMs != null && (typeof message.arrivalMs === "object" ? message.arrivalMs.low || message.arrivalMs.high : message.arrivalMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.arrivalMs);
                 if (message.classes != null && message.classes.length)
                     for (let i = 0; i < message.classes.length; ++i)
                         $root.railkv.v1.ClassOffer.encode(message.classes[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.open != null && $Object.hasOwnProperty.call(message, "open") && message.open !== false)
+                if (message.open != null && message.open !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.open);
-                if (message.fromName != null && $Object.hasOwnProperty.call(message, "fromName") && message.fromName !== "")
+                if (message.fromName != null && message.fromName !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.fromName);
-                if (message.toName != null && $Object.hasOwnProperty.call(message, "toName") && message.toName !== "")
+                if (message.toName != null && message.toName !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.toName);
-                if (message.timezone != null && $Object.hasOwnProperty.call(message, "timezone") && message.timezone !== "")
+                if (message.timezone != null && message.timezone !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.timezone);
-                if (message.fromStation != null && $Object.hasOwnProperty.call(message, "fromStation") && message.fromStation !== "")
+                if (message.fromStation != null && message.fromStation !== "")
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.fromStation);
-                if (message.toStation != null && $Object.hasOwnProperty.call(message, "toStation") && message.toStation !== "")
+                if (message.toStation != null && message.toStation !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.toStation);
-                if (message.fromTimezone != null && $Object.hasOwnProperty.call(message, "fromTimezone") && message.fromTimezone !== "")
+                if (message.fromTimezone != null && message.fromTimezone !== "")
                     writer.uint32(/* id 13, wireType 2 =*/106).string(message.fromTimezone);
-                if (message.toTimezone != null && $Object.hasOwnProperty.call(message, "toTimezone") && message.toTimezone !== "")
+                if (message.toTimezone != null && message.toTimezone !== "")
                     writer.uint32(/* id 14, wireType 2 =*/114).string(message.toTimezone);
-                if (message.boarding != null && $Object.hasOwnProperty.call(message, "boarding") && message.boarding !== 0)
+                if (message.boarding != null && message.boarding !== 0)
                     writer.uint32(/* id 15, wireType 0 =*/120).int32(message.boarding);
-                if (message.alighting != null && $Object.hasOwnProperty.call(message, "alighting") && message.alighting !== 0)
+                if (message.alighting != null && message.alighting !== 0)
                     writer.uint32(/* id 16, wireType 0 =*/128).int32(message.alighting);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -43095,9 +43095,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message["class"]);
-                if (message.published != null && $Object.hasOwnProperty.call(message, "published") && message.published !== 0)
+                if (message.published != null && message.published !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.published);
                 if (message.free != null && message.free.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.free);
@@ -43389,13 +43389,13 @@ export const railkv = $root.railkv = (() => {
                 if (message.coaches != null && message.coaches.length)
                     for (let i = 0; i < message.coaches.length; ++i)
                         $root.railkv.v1.Coach.encode(message.coaches[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.dayStartMs != null && $Object.hasOwnProperty.call(message, "dayStartMs") && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
+                if (message.dayStartMs != null && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.dayStartMs);
-                if (message.timezone != null && $Object.hasOwnProperty.call(message, "timezone") && message.timezone !== "")
+                if (message.timezone != null && message.timezone !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.timezone);
-                if (message.open != null && $Object.hasOwnProperty.call(message, "open") && message.open !== false)
+                if (message.open != null && message.open !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.open);
-                if (message.planVersion != null && $Object.hasOwnProperty.call(message, "planVersion") && message.planVersion !== 0)
+                if (message.planVersion != null && message.planVersion !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.planVersion);
                 if (message.inventory != null && message.inventory.length)
                     for (let i = 0; i < message.inventory.length; ++i)
@@ -43671,17 +43671,17 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.line);
-                if (message.date != null && $Object.hasOwnProperty.call(message, "date") && message.date !== "")
+                if (message.date != null && message.date !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.date);
                 if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.afterTrain != null && $Object.hasOwnProperty.call(message, "afterTrain") && message.afterTrain !== "")
+                if (message.afterTrain != null && message.afterTrain !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.afterTrain);
-                if (message.afterDate != null && $Object.hasOwnProperty.call(message, "afterDate") && message.afterDate !== "")
+                if (message.afterDate != null && message.afterDate !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.afterDate);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.limit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -43955,21 +43955,21 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.fromName != null && $Object.hasOwnProperty.call(message, "fromName") && message.fromName !== "")
+                if (message.fromName != null && message.fromName !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.fromName);
-                if (message.toName != null && $Object.hasOwnProperty.call(message, "toName") && message.toName !== "")
+                if (message.toName != null && message.toName !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.toName);
-                if (message.departureMs != null && $Object.hasOwnProperty.call(message, "departureMs") && (typeof message.departureMs === "object" ? message.departureMs.low || message.departureMs.high : message.departureMs !== 0))
+                if (message.departureMs != null && (typeof message.departureMs === "object" ? message.departureMs.low || message.departureMs.high : message.departureMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.departureMs);
-                if (message.arrivalMs != null && $Object.hasOwnProperty.call(message, "arrivalMs") && (typeof message.arrivalMs === "object" ? message.arrivalMs.low || message.arrivalMs.high : message.arrivalMs !== 0))
+                if (message.arrivalMs != null && (typeof message.arrivalMs === "object" ? message.arrivalMs.low || message.arrivalMs.high : message.arrivalMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.arrivalMs);
-                if (message.stops != null && $Object.hasOwnProperty.call(message, "stops") && message.stops !== 0)
+                if (message.stops != null && message.stops !== 0)
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.stops);
-                if (message.fromTimezone != null && $Object.hasOwnProperty.call(message, "fromTimezone") && message.fromTimezone !== "")
+                if (message.fromTimezone != null && message.fromTimezone !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.fromTimezone);
-                if (message.toTimezone != null && $Object.hasOwnProperty.call(message, "toTimezone") && message.toTimezone !== "")
+                if (message.toTimezone != null && message.toTimezone !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.toTimezone);
-                if (message.closedStops != null && $Object.hasOwnProperty.call(message, "closedStops") && message.closedStops !== 0)
+                if (message.closedStops != null && message.closedStops !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.closedStops);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -44212,7 +44212,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.runs != null && message.runs.length)
                     for (let i = 0; i < message.runs.length; ++i)
                         $root.railkv.v1.RunSummary.encode(message.runs[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && message.more !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.more);
                 if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -44749,7 +44749,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.key);
                 if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -44933,9 +44933,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.found != null && $Object.hasOwnProperty.call(message, "found") && message.found !== false)
+                if (message.found != null && message.found !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.found);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -45142,11 +45142,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from") && message.from !== "")
+                if (message.from != null && message.from !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.from);
-                if (message.to != null && $Object.hasOwnProperty.call(message, "to") && message.to !== "")
+                if (message.to != null && message.to !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.to);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.limit);
                 if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
@@ -45339,9 +45339,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -45524,7 +45524,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.pairs != null && message.pairs.length)
                     for (let i = 0; i < message.pairs.length; ++i)
                         $root.railkv.v1.KvPair.encode(message.pairs[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && message.more !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.more);
                 if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -45865,9 +45865,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.fromStop != null && $Object.hasOwnProperty.call(message, "fromStop") && message.fromStop !== 0)
+                if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
-                if (message.toStop != null && $Object.hasOwnProperty.call(message, "toStop") && message.toStop !== 0)
+                if (message.toStop != null && message.toStop !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.toStop);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -46043,9 +46043,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message["class"]);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.amount);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -46369,7 +46369,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.currency);
                 if (message.journeys != null && message.journeys.length)
                     for (let i = 0; i < message.journeys.length; ++i)
@@ -46559,13 +46559,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.purchase != null && $Object.hasOwnProperty.call(message, "purchase"))
                     $root.railkv.v1.Purchase.encode(message.purchase, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.price != null && $Object.hasOwnProperty.call(message, "price") && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
+                if (message.price != null && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.price);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -46770,9 +46770,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.price != null && $Object.hasOwnProperty.call(message, "price") && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
+                if (message.price != null && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.price);
-                if (message.payByMs != null && $Object.hasOwnProperty.call(message, "payByMs") && (typeof message.payByMs === "object" ? message.payByMs.low || message.payByMs.high : message.payByMs !== 0))
+                if (message.payByMs != null && (typeof message.payByMs === "object" ? message.payByMs.low || message.payByMs.high : message.payByMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.payByMs);
                 if (message.payment != null && $Object.hasOwnProperty.call(message, "payment"))
                     $root.railkv.v1.PaymentWay.encode(message.payment, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
@@ -46956,9 +46956,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -47137,11 +47137,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.buyer);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.limit);
-                if (message.before != null && $Object.hasOwnProperty.call(message, "before") && message.before !== 0)
+                if (message.before != null && message.before !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.before);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -47334,7 +47334,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.orders != null && message.orders.length)
                     for (let i = 0; i < message.orders.length; ++i)
                         $root.railkv.v1.PlacedOrder.encode(message.orders[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.next != null && $Object.hasOwnProperty.call(message, "next") && message.next !== 0)
+                if (message.next != null && message.next !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.next);
                 if (message.unanswered != null && message.unanswered.length)
                     for (let i = 0; i < message.unanswered.length; ++i)
@@ -47524,9 +47524,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.passengerIds != null && message.passengerIds.length)
                     for (let i = 0; i < message.passengerIds.length; ++i)
@@ -47743,17 +47743,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.paid != null && $Object.hasOwnProperty.call(message, "paid") && (typeof message.paid === "object" ? message.paid.low || message.paid.high : message.paid !== 0))
+                if (message.paid != null && (typeof message.paid === "object" ? message.paid.low || message.paid.high : message.paid !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.paid);
-                if (message.fee != null && $Object.hasOwnProperty.call(message, "fee") && (typeof message.fee === "object" ? message.fee.low || message.fee.high : message.fee !== 0))
+                if (message.fee != null && (typeof message.fee === "object" ? message.fee.low || message.fee.high : message.fee !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.fee);
-                if (message.back != null && $Object.hasOwnProperty.call(message, "back") && (typeof message.back === "object" ? message.back.low || message.back.high : message.back !== 0))
+                if (message.back != null && (typeof message.back === "object" ? message.back.low || message.back.high : message.back !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.back);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.currency);
-                if (message.rule != null && $Object.hasOwnProperty.call(message, "rule") && message.rule !== "")
+                if (message.rule != null && message.rule !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.rule);
-                if (message.goodUntilMs != null && $Object.hasOwnProperty.call(message, "goodUntilMs") && (typeof message.goodUntilMs === "object" ? message.goodUntilMs.low || message.goodUntilMs.high : message.goodUntilMs !== 0))
+                if (message.goodUntilMs != null && (typeof message.goodUntilMs === "object" ? message.goodUntilMs.low || message.goodUntilMs.high : message.goodUntilMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.goodUntilMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -47978,14 +47978,14 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.passengerIds != null && message.passengerIds.length)
                     for (let i = 0; i < message.passengerIds.length; ++i)
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.passengerIds[i]);
-                if (message.back != null && $Object.hasOwnProperty.call(message, "back") && (typeof message.back === "object" ? message.back.low || message.back.high : message.back !== 0))
+                if (message.back != null && (typeof message.back === "object" ? message.back.low || message.back.high : message.back !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.back);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -48217,19 +48217,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.buyer);
-                if (message.email != null && $Object.hasOwnProperty.call(message, "email") && message.email !== "")
+                if (message.email != null && message.email !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.email);
-                if (message.webhook != null && $Object.hasOwnProperty.call(message, "webhook") && message.webhook !== "")
+                if (message.webhook != null && message.webhook !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.webhook);
-                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
+                if (message.secret != null && message.secret !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.secret);
-                if (message.language != null && $Object.hasOwnProperty.call(message, "language") && message.language !== "")
+                if (message.language != null && message.language !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.language);
-                if (message.webhookGoneMs != null && $Object.hasOwnProperty.call(message, "webhookGoneMs") && (typeof message.webhookGoneMs === "object" ? message.webhookGoneMs.low || message.webhookGoneMs.high : message.webhookGoneMs !== 0))
+                if (message.webhookGoneMs != null && (typeof message.webhookGoneMs === "object" ? message.webhookGoneMs.low || message.webhookGoneMs.high : message.webhookGoneMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.webhookGoneMs);
-                if (message.mailWaits != null && $Object.hasOwnProperty.call(message, "mailWaits") && message.mailWaits !== false)
+                if (message.mailWaits != null && message.mailWaits !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.mailWaits);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -48435,7 +48435,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.buyer);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -48623,15 +48623,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.payment);
-                if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                if (message.url != null && message.url !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.url);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.currency);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.state);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -48828,9 +48828,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs") && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sinceMs);
-                if (message.onlyLook != null && $Object.hasOwnProperty.call(message, "onlyLook") && message.onlyLook !== false)
+                if (message.onlyLook != null && message.onlyLook !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.onlyLook);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -49010,12 +49010,12 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.compared != null && $Object.hasOwnProperty.call(message, "compared") && (typeof message.compared === "object" ? message.compared.low || message.compared.high : message.compared !== 0))
+                if (message.compared != null && (typeof message.compared === "object" ? message.compared.low || message.compared.high : message.compared !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.compared);
                 if (message.differences != null && message.differences.length)
                     for (let i = 0; i < message.differences.length; ++i)
                         $root.railkv.v1.Difference.encode(message.differences[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done") && message.done !== false)
+                if (message.done != null && message.done !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.done);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -49220,15 +49220,15 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
-                if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== "")
+                if (message.what != null && message.what !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.what);
-                if (message.mended != null && $Object.hasOwnProperty.call(message, "mended") && message.mended !== false)
+                if (message.mended != null && message.mended !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.mended);
-                if (message.remedy != null && $Object.hasOwnProperty.call(message, "remedy") && message.remedy !== "")
+                if (message.remedy != null && message.remedy !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.remedy);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -49434,11 +49434,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.limit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -49824,21 +49824,21 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
-                if (message.reference != null && $Object.hasOwnProperty.call(message, "reference") && message.reference !== "")
+                if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.reference);
-                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && message.revision !== 0)
+                if (message.revision != null && message.revision !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.revision);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.kind);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.state);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.failure);
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.atMs);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.buyer);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -50062,9 +50062,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -50290,15 +50290,15 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.kinds != null && message.kinds.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).int32s(message.kinds);
-                if (message.room != null && $Object.hasOwnProperty.call(message, "room") && message.room !== 0)
+                if (message.room != null && message.room !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.room);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.address);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.name);
                 if (message.done != null && message.done.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.done);
-                if (message.leaving != null && $Object.hasOwnProperty.call(message, "leaving") && message.leaving !== false)
+                if (message.leaving != null && message.leaving !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.leaving);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -50550,17 +50550,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && message.kind !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
-                if (message.buyer != null && $Object.hasOwnProperty.call(message, "buyer") && message.buyer !== "")
+                if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs") && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceMs);
-                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && (typeof message.number === "object" ? message.number.low || message.number.high : message.number !== 0))
+                if (message.number != null && (typeof message.number === "object" ? message.number.low || message.number.high : message.number !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.number);
-                if (message.again != null && $Object.hasOwnProperty.call(message, "again") && message.again !== false)
+                if (message.again != null && message.again !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.again);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -50925,11 +50925,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && message.kind !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
-                if (message.givenUp != null && $Object.hasOwnProperty.call(message, "givenUp") && message.givenUp !== false)
+                if (message.givenUp != null && message.givenUp !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.givenUp);
-                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.limit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -51130,11 +51130,11 @@ export const railkv = $root.railkv = (() => {
                 if (message.orders != null && message.orders.length)
                     for (let i = 0; i < message.orders.length; ++i)
                         $root.railkv.v1.OwedOrder.encode(message.orders[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.waiting != null && $Object.hasOwnProperty.call(message, "waiting") && (typeof message.waiting === "object" ? message.waiting.low || message.waiting.high : message.waiting !== 0))
+                if (message.waiting != null && (typeof message.waiting === "object" ? message.waiting.low || message.waiting.high : message.waiting !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.waiting);
-                if (message.givenUp != null && $Object.hasOwnProperty.call(message, "givenUp") && (typeof message.givenUp === "object" ? message.givenUp.low || message.givenUp.high : message.givenUp !== 0))
+                if (message.givenUp != null && (typeof message.givenUp === "object" ? message.givenUp.low || message.givenUp.high : message.givenUp !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.givenUp);
-                if (message.oldestMs != null && $Object.hasOwnProperty.call(message, "oldestMs") && (typeof message.oldestMs === "object" ? message.oldestMs.low || message.oldestMs.high : message.oldestMs !== 0))
+                if (message.oldestMs != null && (typeof message.oldestMs === "object" ? message.oldestMs.low || message.oldestMs.high : message.oldestMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.oldestMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -51330,11 +51330,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
+                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.timeMs);
-                if (message.eventsFrom != null && $Object.hasOwnProperty.call(message, "eventsFrom") && (typeof message.eventsFrom === "object" ? message.eventsFrom.low || message.eventsFrom.high : message.eventsFrom !== 0))
+                if (message.eventsFrom != null && (typeof message.eventsFrom === "object" ? message.eventsFrom.low || message.eventsFrom.high : message.eventsFrom !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.eventsFrom);
-                if (message.forgottenMs != null && $Object.hasOwnProperty.call(message, "forgottenMs") && (typeof message.forgottenMs === "object" ? message.forgottenMs.low || message.forgottenMs.high : message.forgottenMs !== 0))
+                if (message.forgottenMs != null && (typeof message.forgottenMs === "object" ? message.forgottenMs.low || message.forgottenMs.high : message.forgottenMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.forgottenMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -51504,7 +51504,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.line != null && $Object.hasOwnProperty.call(message, "line") && message.line !== "")
+                if (message.line != null && message.line !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.line);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -51656,7 +51656,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.notes != null && $Object.hasOwnProperty.call(message, "notes") && message.notes !== false)
+                if (message.notes != null && message.notes !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.notes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -51828,7 +51828,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.train != null && $Object.hasOwnProperty.call(message, "train") && message.train !== "")
+                if (message.train != null && message.train !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.train);
                 if (message.patterns != null && message.patterns.length)
                     for (let i = 0; i < message.patterns.length; ++i)
@@ -52012,7 +52012,7 @@ export const railkv = $root.railkv = (() => {
                     if (message.stops != null && message.stops.length)
                         for (let i = 0; i < message.stops.length; ++i)
                             $root.railkv.v1.StopTime.encode(message.stops[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                    if (message.timezone != null && $Object.hasOwnProperty.call(message, "timezone") && message.timezone !== "")
+                    if (message.timezone != null && message.timezone !== "")
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.timezone);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
@@ -52190,11 +52190,11 @@ export const railkv = $root.railkv = (() => {
                         _depth = 0;
                     if (_depth > $util.recursionLimit)
                         throw $Error("max depth exceeded");
-                    if (message.date != null && $Object.hasOwnProperty.call(message, "date") && message.date !== "")
+                    if (message.date != null && message.date !== "")
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.date);
-                    if (message.pattern != null && $Object.hasOwnProperty.call(message, "pattern") && message.pattern !== 0)
+                    if (message.pattern != null && message.pattern !== 0)
                         writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.pattern);
-                    if (message.dayStartMs != null && $Object.hasOwnProperty.call(message, "dayStartMs") && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
+                    if (message.dayStartMs != null && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
                         writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.dayStartMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
@@ -52405,11 +52405,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.train != null && $Object.hasOwnProperty.call(message, "train") && message.train !== "")
+                if (message.train != null && message.train !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.train);
-                if (message.date != null && $Object.hasOwnProperty.call(message, "date") && message.date !== "")
+                if (message.date != null && message.date !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.date);
-                if (message.deadlineMs != null && $Object.hasOwnProperty.call(message, "deadlineMs") && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
+                if (message.deadlineMs != null && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.deadlineMs);
                 if (message.owes != null && message.owes.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.owes);
@@ -52631,9 +52631,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.plan != null && $Object.hasOwnProperty.call(message, "plan"))
                     $root.railkv.v1.Publish.encode(message.plan, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.closed != null && $Object.hasOwnProperty.call(message, "closed") && message.closed !== false)
+                if (message.closed != null && message.closed !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.closed);
-                if (message.planVersion != null && $Object.hasOwnProperty.call(message, "planVersion") && message.planVersion !== 0)
+                if (message.planVersion != null && message.planVersion !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.planVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -52818,11 +52818,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.seats != null && $Object.hasOwnProperty.call(message, "seats") && message.seats !== 0)
+                if (message.seats != null && message.seats !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.seats);
-                if (message.segments != null && $Object.hasOwnProperty.call(message, "segments") && message.segments !== 0)
+                if (message.segments != null && message.segments !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.segments);
-                if (message.taken != null && $Object.hasOwnProperty.call(message, "taken") && message.taken.length)
+                if (message.taken != null && message.taken.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.taken);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -53092,17 +53092,17 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.hashLow != null && $Object.hasOwnProperty.call(message, "hashLow") && message.hashLow !== 0)
+                if (message.hashLow != null && message.hashLow !== 0)
                     writer.uint32(/* id 1, wireType 5 =*/13).fixed32(message.hashLow);
-                if (message.hashHigh != null && $Object.hasOwnProperty.call(message, "hashHigh") && message.hashHigh !== 0)
+                if (message.hashHigh != null && message.hashHigh !== 0)
                     writer.uint32(/* id 2, wireType 5 =*/21).fixed32(message.hashHigh);
-                if (message.notAfterMs != null && $Object.hasOwnProperty.call(message, "notAfterMs") && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
+                if (message.notAfterMs != null && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.notAfterMs);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.group);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.index);
-                if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs") && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                if (message.untilMs != null && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.untilMs);
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRow.encode(message.order, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
@@ -53336,7 +53336,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.given != null && $Object.hasOwnProperty.call(message, "given") && message.given !== 0)
+                if (message.given != null && message.given !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.given);
                 if (message.orders != null && message.orders.length)
                     for (let i = 0; i < message.orders.length; ++i)
@@ -53571,23 +53571,23 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.hashLow != null && $Object.hasOwnProperty.call(message, "hashLow") && message.hashLow !== 0)
+                if (message.hashLow != null && message.hashLow !== 0)
                     writer.uint32(/* id 1, wireType 5 =*/13).fixed32(message.hashLow);
-                if (message.hashHigh != null && $Object.hasOwnProperty.call(message, "hashHigh") && message.hashHigh !== 0)
+                if (message.hashHigh != null && message.hashHigh !== 0)
                     writer.uint32(/* id 2, wireType 5 =*/21).fixed32(message.hashHigh);
-                if (message.notAfterMs != null && $Object.hasOwnProperty.call(message, "notAfterMs") && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
+                if (message.notAfterMs != null && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.notAfterMs);
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.group);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.index);
-                if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs") && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                if (message.untilMs != null && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.untilMs);
                 if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
                     $root.railkv.v1.OrderRow.encode(message.order, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.caller);
-                if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId") && message.requestId !== "")
+                if (message.requestId != null && message.requestId !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.requestId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -53911,29 +53911,29 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== "")
+                if (message["class"] != null && message["class"] !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message["class"]);
-                if (message.fromStop != null && $Object.hasOwnProperty.call(message, "fromStop") && message.fromStop !== 0)
+                if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
-                if (message.toStop != null && $Object.hasOwnProperty.call(message, "toStop") && message.toStop !== 0)
+                if (message.toStop != null && message.toStop !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.toStop);
-                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs") && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
+                if (message.createdMs != null && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.createdMs);
-                if (message.deadlineMs != null && $Object.hasOwnProperty.call(message, "deadlineMs") && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
+                if (message.deadlineMs != null && (typeof message.deadlineMs === "object" ? message.deadlineMs.low || message.deadlineMs.high : message.deadlineMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.deadlineMs);
                 if (message.passengers != null && message.passengers.length)
                     for (let i = 0; i < message.passengers.length; ++i)
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.passengers[i]);
                 if (message.seats != null && message.seats.length)
                     writer.uint32(/* id 7, wireType 2 =*/58).uint32s(message.seats);
-                if (message.states != null && $Object.hasOwnProperty.call(message, "states") && message.states.length)
+                if (message.states != null && message.states.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.states);
                 if (message.money != null && $Object.hasOwnProperty.call(message, "money"))
                     $root.railkv.v1.MoneyRow.encode(message.money, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.railkv.v1.ChangeRow.encode(message.changes[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
-                if (message.told != null && $Object.hasOwnProperty.call(message, "told") && message.told !== 0)
+                if (message.told != null && message.told !== 0)
                     writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.told);
                 if (message.untold != null && message.untold.length)
                     for (let i = 0; i < message.untold.length; ++i)
@@ -54251,19 +54251,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                if (message.state != null && message.state !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.state);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.currency);
                 if (message.fares != null && message.fares.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).uint64s(message.fares);
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.payment);
-                if (message.lateMs != null && $Object.hasOwnProperty.call(message, "lateMs") && (typeof message.lateMs === "object" ? message.lateMs.low || message.lateMs.high : message.lateMs !== 0))
+                if (message.lateMs != null && (typeof message.lateMs === "object" ? message.lateMs.low || message.lateMs.high : message.lateMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.lateMs);
-                if (message.paid != null && $Object.hasOwnProperty.call(message, "paid") && (typeof message.paid === "object" ? message.paid.low || message.paid.high : message.paid !== 0))
+                if (message.paid != null && (typeof message.paid === "object" ? message.paid.low || message.paid.high : message.paid !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.paid);
-                if (message.kept != null && $Object.hasOwnProperty.call(message, "kept") && (typeof message.kept === "object" ? message.kept.low || message.kept.high : message.kept !== 0))
+                if (message.kept != null && (typeof message.kept === "object" ? message.kept.low || message.kept.high : message.kept !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.kept);
                 if (message.debts != null && message.debts.length)
                     for (let i = 0; i < message.debts.length; ++i)
@@ -54548,21 +54548,21 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                if (message.state != null && message.state !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.state);
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment") && message.payment !== "")
+                if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
-                if (message.currency != null && $Object.hasOwnProperty.call(message, "currency") && message.currency !== "")
+                if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.currency);
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.atMs);
-                if (message.surplus != null && $Object.hasOwnProperty.call(message, "surplus") && message.surplus !== false)
+                if (message.surplus != null && message.surplus !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.surplus);
-                if (message.refund != null && $Object.hasOwnProperty.call(message, "refund") && message.refund !== "")
+                if (message.refund != null && message.refund !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.refund);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.failure);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -54805,11 +54805,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && message.kind !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.kind);
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.atMs);
-                if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
                 if (message.tickets != null && message.tickets.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.tickets);
@@ -54995,7 +54995,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -55167,7 +55167,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
+                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.timeMs);
                 if (message.runs != null && message.runs.length)
                     for (let i = 0; i < message.runs.length; ++i)
@@ -55384,18 +55384,18 @@ export const railkv = $root.railkv = (() => {
                         _depth = 0;
                     if (_depth > $util.recursionLimit)
                         throw $Error("max depth exceeded");
-                    if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                    if (message.kind != null && message.kind !== 0)
                         writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
-                    if (message.run != null && $Object.hasOwnProperty.call(message, "run") && message.run !== 0)
+                    if (message.run != null && message.run !== 0)
                         writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.run);
-                    if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    if (message.caller != null && message.caller !== "")
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.caller);
-                    if (message.orderId != null && $Object.hasOwnProperty.call(message, "orderId") && message.orderId !== "")
+                    if (message.orderId != null && message.orderId !== "")
                         writer.uint32(/* id 4, wireType 2 =*/34).string(message.orderId);
                     if (message.passengers != null && message.passengers.length)
                         for (let i = 0; i < message.passengers.length; ++i)
                             writer.uint32(/* id 5, wireType 2 =*/42).string(message.passengers[i]);
-                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                    if (message.key != null && message.key !== "")
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.key);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
@@ -55755,9 +55755,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -55766,25 +55766,25 @@ export const railkv = $root.railkv = (() => {
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.railkv.v1.Replica.encode(message.members[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.replicaCounter != null && $Object.hasOwnProperty.call(message, "replicaCounter") && (typeof message.replicaCounter === "object" ? message.replicaCounter.low || message.replicaCounter.high : message.replicaCounter !== 0))
+                if (message.replicaCounter != null && (typeof message.replicaCounter === "object" ? message.replicaCounter.low || message.replicaCounter.high : message.replicaCounter !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.replicaCounter);
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.recoveryEpoch);
                 if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
                     $root.railkv.v1.Configuration.encode(message.configuration, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
-                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                if (message.appliedIndex != null && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.appliedIndex);
-                if (message.appliedTerm != null && $Object.hasOwnProperty.call(message, "appliedTerm") && (typeof message.appliedTerm === "object" ? message.appliedTerm.low || message.appliedTerm.high : message.appliedTerm !== 0))
+                if (message.appliedTerm != null && (typeof message.appliedTerm === "object" ? message.appliedTerm.low || message.appliedTerm.high : message.appliedTerm !== 0))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.appliedTerm);
-                if (message.digestHigh != null && $Object.hasOwnProperty.call(message, "digestHigh") && message.digestHigh !== 0)
+                if (message.digestHigh != null && message.digestHigh !== 0)
                     writer.uint32(/* id 11, wireType 5 =*/93).fixed32(message.digestHigh);
-                if (message.digestLow != null && $Object.hasOwnProperty.call(message, "digestLow") && message.digestLow !== 0)
+                if (message.digestLow != null && message.digestLow !== 0)
                     writer.uint32(/* id 12, wireType 5 =*/101).fixed32(message.digestLow);
-                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                if (message.format != null && message.format !== 0)
                     writer.uint32(/* id 13, wireType 0 =*/104).uint32(message.format);
-                if (message.host != null && $Object.hasOwnProperty.call(message, "host") && message.host.length)
+                if (message.host != null && message.host.length)
                     writer.uint32(/* id 14, wireType 2 =*/114).bytes(message.host);
-                if (message.chain != null && $Object.hasOwnProperty.call(message, "chain") && message.chain !== 0)
+                if (message.chain != null && message.chain !== 0)
                     writer.uint32(/* id 15, wireType 5 =*/125).fixed32(message.chain);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -56079,9 +56079,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
                 if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -56276,11 +56276,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.replicaId != null && $Object.hasOwnProperty.call(message, "replicaId") && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
+                if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -56496,18 +56496,18 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
+                if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.recoveryEpoch != null && $Object.hasOwnProperty.call(message, "recoveryEpoch") && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
+                if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.recoveryEpoch);
                 if (message.lostNodes != null && message.lostNodes.length)
                     for (let i = 0; i < message.lostNodes.length; ++i)
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.lostNodes[i]);
-                if (message.fromReplicaId != null && $Object.hasOwnProperty.call(message, "fromReplicaId") && (typeof message.fromReplicaId === "object" ? message.fromReplicaId.low || message.fromReplicaId.high : message.fromReplicaId !== 0))
+                if (message.fromReplicaId != null && (typeof message.fromReplicaId === "object" ? message.fromReplicaId.low || message.fromReplicaId.high : message.fromReplicaId !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.fromReplicaId);
-                if (message.toReplicaId != null && $Object.hasOwnProperty.call(message, "toReplicaId") && (typeof message.toReplicaId === "object" ? message.toReplicaId.low || message.toReplicaId.high : message.toReplicaId !== 0))
+                if (message.toReplicaId != null && (typeof message.toReplicaId === "object" ? message.toReplicaId.low || message.toReplicaId.high : message.toReplicaId !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.toReplicaId);
-                if (message.recoveryId != null && $Object.hasOwnProperty.call(message, "recoveryId") && message.recoveryId !== "")
+                if (message.recoveryId != null && message.recoveryId !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.recoveryId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -56736,9 +56736,9 @@ export const google = $root.google = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.typeUrl != null && $Object.hasOwnProperty.call(message, "typeUrl") && message.typeUrl !== "")
+                if (message.typeUrl != null && message.typeUrl !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.typeUrl);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -56918,9 +56918,9 @@ export const google = $root.google = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== 0)
+                if (message.code != null && message.code !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.code);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.message);
                 if (message.details != null && message.details.length)
                     for (let i = 0; i < message.details.length; ++i)
@@ -57111,9 +57111,9 @@ export const google = $root.google = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                if (message.reason != null && message.reason !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
-                if (message.domain != null && $Object.hasOwnProperty.call(message, "domain") && message.domain !== "")
+                if (message.domain != null && message.domain !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.domain);
                 if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata"))
                     for (let keys = $Object.keys(message.metadata), i = 0; i < keys.length; ++i)
@@ -57322,9 +57322,9 @@ export const google = $root.google = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.seconds != null && $Object.hasOwnProperty.call(message, "seconds") && (typeof message.seconds === "object" ? message.seconds.low || message.seconds.high : message.seconds !== 0))
+                if (message.seconds != null && (typeof message.seconds === "object" ? message.seconds.low || message.seconds.high : message.seconds !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).int64(message.seconds);
-                if (message.nanos != null && $Object.hasOwnProperty.call(message, "nanos") && message.nanos !== 0)
+                if (message.nanos != null && message.nanos !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.nanos);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)

@@ -23,10 +23,32 @@ for (const [id, module] of shared) require.cache[id] = module;
 protobuf.util.Long = undefined;
 protobuf.configure();
 
+/** Longer texts are cheaper to write by native code. */
+const SHORT_TEXT = 40;
+
+/** Most texts are short and ASCII: their bytes are their characters. @returns whether this one is, and was written */
+function writeAscii(writer, text) {
+  const { length } = text;
+  if (length > SHORT_TEXT) return false;
+  writer._reserve(length + 1);
+  const { buf, pos } = writer;
+  for (let at = 0; at < length; at += 1) {
+    const code = charCodeAt.call(text, at);
+    if (code > 127) return false;
+    buf[pos + 1 + at] = code;
+  }
+  buf[pos] = length;
+  writer.pos = pos + 1 + length;
+  return true;
+}
+// Texts come in so many inner forms that a look-up on each would not be compiled away.
+const { charCodeAt } = String.prototype;
+
 // Half a character (a lone surrogate) has no UTF-8. protobufjs writes U+FFFD for it, and two texts would be one.
 for (const { prototype } of [protobuf.Writer, protobuf.BufferWriter]) {
   const write = prototype.string;
   prototype.string = function (text) {
+    if (typeof text === 'string' && writeAscii(this, text)) return this;
     if (text.isWellFormed()) return write.call(this, text);
     const shown = JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text);
     throw new RailkvError('INVALID_REQUEST', `${shown} is no text: it holds half a character`);

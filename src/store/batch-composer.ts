@@ -17,6 +17,7 @@ import {
 } from './log-layout.js';
 import type { GroupWrite } from './log-store.js';
 import type { RecordTable } from './record-table.js';
+import { smallBytes } from './small-bytes.js';
 
 /** What happens to a log in memory once the batch is durable, in order. */
 type Step =
@@ -112,7 +113,7 @@ export class GroupPart {
     let chain = await this.#chainAt(first - 1);
     const chains: number[] = [];
     this.#deleteBeyond(entries.at(-1)!.index, ops);
-    const slab = new Uint8Array(entries.reduce((sum, entry) => sum + entryDiskBytes(entry), 0));
+    const slab = smallBytes(entries.reduce((sum, entry) => sum + entryDiskBytes(entry), 0));
     let at = 0;
     for (const entry of entries) {
       if (entry.index !== first + chains.length)

@@ -12,6 +12,7 @@ import type { Entry, HardState } from '../raft/message.js';
 import type { Digest } from './digest.js';
 import type { BoundedRange, Range } from './engine.js';
 import { readU32, readU53, seal, unseal, writeU32, writeU53 } from './sealed.js';
+import { smallBytes } from './small-bytes.js';
 
 const TABLE_HEAD = 1;
 const TABLE_RECORDS = 2;
@@ -29,7 +30,7 @@ export interface Head {
 
 /** The same bytes stand in the head row (sealed) and in the slot file. */
 export function encodeHead({ seq, digest }: Head): Uint8Array {
-  const bytes = new Uint8Array(16);
+  const bytes = smallBytes(16);
   writeU53(bytes, 0, seq);
   writeU32(bytes, 8, digest.high);
   writeU32(bytes, 12, digest.low);
@@ -91,7 +92,7 @@ const GROUP_RECORD_BYTES = 7 * 8 + 2 * 4;
 
 export function encodeGroupRecord({ replica, hardState, start, last, chain }: GroupRecord): Uint8Array {
   const { term, vote, commit } = hardState;
-  const bytes = new Uint8Array(GROUP_RECORD_BYTES);
+  const bytes = smallBytes(GROUP_RECORD_BYTES);
   writeU53(bytes, 0, replica, term, vote, commit, start.index, start.term, last);
   writeU32(bytes, 56, start.chain);
   writeU32(bytes, 60, chain);

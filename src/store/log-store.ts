@@ -152,7 +152,12 @@ export class LogStore {
 
   /** Resolves once everything submitted before is durable and told. */
   settled(): Promise<void> {
-    return this.#chore({ kind: 'barrier', group: 0, records: [] });
+    return new Promise((resolve) => this.afterWrites(resolve));
+  }
+
+  /** Calls back in its turn among the writes, and writes nothing. */
+  afterWrites(done: () => void): void {
+    this.#enqueue({ kind: 'barrier', group: 0, records: [], done });
   }
 
   // --- what the node store uses ---

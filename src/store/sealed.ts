@@ -1,11 +1,12 @@
 /** A value with a CRC32C bound to its key at its end: a value that was changed, or that stands under another key, is
  *  recognised at each read. */
 import { crc32c } from '@node-rs/crc32';
+import { smallBytes } from './small-bytes.js';
 
 const SEAL_BYTES = 4;
 
 export function seal(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const sealed = new Uint8Array(value.length + SEAL_BYTES);
+  const sealed = smallBytes(value.length + SEAL_BYTES);
   sealed.set(value);
   writeU32(sealed, value.length, crc32c(value, crc32c(key)));
   return sealed;

@@ -3,6 +3,7 @@ import { crc32c } from '@node-rs/crc32';
 import { fail } from '../env/invariant.js';
 import type { Disk, SyncedFile } from './engine.js';
 import { readU32, readU53, writeU32, writeU53 } from './sealed.js';
+import { smallBytes } from './small-bytes.js';
 import { StoreError } from './store-error.js';
 
 /** Where the log's writer says which batch is durable. */
@@ -23,7 +24,7 @@ interface Slot {
 function encodeSlot({ count, payload }: Slot, slotBytes: number): Uint8Array {
   const most = slotBytes - PAYLOAD_BESIDE;
   if (payload.length > most) fail(`a slot holds ${most} bytes, not ${payload.length}`);
-  const bytes = new Uint8Array(slotBytes);
+  const bytes = smallBytes(slotBytes);
   writeU32(bytes, 0, MAGIC);
   writeU53(bytes, 4, count);
   writeU32(bytes, 12, payload.length);

@@ -48,12 +48,11 @@ export function rowComponents(key: RowKey): string[] {
 
 const byteOf = String.fromCharCode;
 
-function groupBytes(kind: number, group: GroupId): BucketId {
-  const bytes = Buffer.alloc(9);
-  bytes[0] = kind;
-  bytes.writeBigUInt64BE(BigInt(group), 1);
-  return bytes.toString('latin1');
-}
+/** Big-endian, so that byte order is number order. */
+const fourBytes = (number: number): string =>
+  byteOf(number >>> 24, (number >>> 16) & 0xff, (number >>> 8) & 0xff, number & 0xff);
+const eightBytes = (number: number): string => fourBytes(Math.floor(number / 2 ** 32)) + fourBytes(number);
+const groupBytes = (kind: number, group: GroupId): BucketId => byteOf(kind) + eightBytes(group);
 
 export const groupBucket = (group: GroupId): BucketId => groupBytes(BUCKET_GROUP, group);
 export const eventsBucket = (group: GroupId): BucketId => groupBytes(BUCKET_EVENTS, group);
@@ -106,8 +105,7 @@ export const requestRow = (caller: string, requestId: string): RowKey =>
   `r${component(caller)}${component(requestId)}`;
 
 /** In a run's bucket: rows of orders, by number. */
-export const ordersRow = (number: number): RowKey =>
-  `o${byteOf(number >>> 24, (number >>> 16) & 0xff, (number >>> 8) & 0xff, number & 0xff)}`;
+export const ordersRow = (number: number): RowKey => `o${fourBytes(number)}`;
 export const ordersRowNumber = (key: RowKey): number => Buffer.from(key, 'latin1').readUInt32BE(1);
 
 export const plainRow = (key: string): RowKey => `k${component(key)}`;
@@ -116,8 +114,4 @@ export const plainRequestRow = (key: string, caller: string, requestId: string):
   `r${component(key)}${component(caller)}${component(requestId)}`;
 
 /** Log index as eight bytes, so that rows are in log order. */
-export function eventRow(index: number): RowKey {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64BE(BigInt(index));
-  return bytes.toString('latin1');
-}
+export const eventRow = (index: number): RowKey => eightBytes(index);

@@ -6,7 +6,7 @@ import { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
 import { reportOf } from '../../proto/order-reports.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
-import { countProblem, nameProblem, type Problem, runProblem } from './field-rules.js';
+import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem } from './ledger-rules.js';
 import {
   HOLD_MS_MAX,
@@ -52,10 +52,9 @@ function repeats(values: readonly string[]): boolean {
 function passengersProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
   if (passengers.length < 1 || passengers.length > PASSENGERS_MAX)
     return { field: 'passengers', message: `must be 1 to ${PASSENGERS_MAX}` };
-  for (const [at, passenger] of passengers.entries()) {
-    const problem = nameProblem(`passengers[${at}].passenger_id`, passenger.passengerId);
-    if (problem !== undefined) return problem;
-    if (!['', 'window', 'aisle'].includes(passenger.preference ?? ''))
+  for (const [at, { passengerId, preference }] of passengers.entries()) {
+    if (!isName(passengerId)) return nameProblem(`passengers[${at}].passenger_id`, passengerId);
+    if (preference && preference !== 'window' && preference !== 'aisle')
       return { field: `passengers[${at}].preference`, message: 'must be empty, window or aisle' };
   }
   if (passengers.length > 1 && repeats(passengers.map((passenger) => passenger.passengerId ?? '')))
@@ -63,18 +62,19 @@ function passengersProblem(passengers: readonly pb.Passenger.$Properties[]): Pro
   return undefined;
 }
 
-export function purchaseProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
+export function journeyProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
   return (
     runProblem('run', purchase.run) ??
     countProblem('from_stop', purchase.fromStop, 0, STOPS_MAX - 1) ??
     countProblem('to_stop', purchase.toStop, 0, STOPS_MAX - 1) ??
     nameProblem('from_station', purchase.fromStation) ??
     nameProblem('to_station', purchase.toStation) ??
-    nameProblem('class', purchase.class) ??
-    termsProblem(purchase) ??
-    passengersProblem(purchase.passengers ?? [])
+    nameProblem('class', purchase.class)
   );
 }
+
+const purchaseProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
+  journeyProblem(purchase) ?? termsProblem(purchase) ?? passengersProblem(purchase.passengers ?? []);
 
 const termsProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
   countProblem('hold_ms', purchase.holdMs, 0, HOLD_MS_MAX) ?? priceProblem(purchase);

@@ -22,16 +22,21 @@ export function countProblem(
 /** 1 to 64 characters (at most 256 bytes of UTF-8, what a key component may have). No control characters; no half of a
  *  surrogate pair, which would make two names of one key. Both categories are fixed for ever in Unicode. */
 const NAME = /^[^\p{Cc}\p{Cs}]{1,64}$/u;
-const DATE = /^(\d{4})-(\d{2})-(\d{2})$/;
+const DATE = /^\d{4}-\d{2}-\d{2}$/;
+const ZERO = 0x30;
 const DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 const DAY_MS = 86_400_000;
 
 export const isName = (text: string | null | undefined): text is string => NAME.test(text ?? '');
 
+const twoDigits = (text: string, at: number): number =>
+  10 * (text.charCodeAt(at) - ZERO) + text.charCodeAt(at + 1) - ZERO;
+
 export function isDate(text: string | null | undefined): text is string {
-  const match = DATE.exec(text ?? '');
-  if (match === null) return false;
-  const [year, month, day] = [Number(match[1]), Number(match[2]), Number(match[3])];
+  if (!text || !DATE.test(text)) return false;
+  const year = 100 * twoDigits(text, 0) + twoDigits(text, 2);
+  const month = twoDigits(text, 5);
+  const day = twoDigits(text, 8);
   const leap = month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   return day >= 1 && day <= (DAYS[month - 1] ?? 0) + (leap ? 1 : 0);
 }
@@ -46,8 +51,9 @@ export function runProblem(
   run: pb.RunKey.$Properties | null | undefined,
 ): Problem | undefined {
   if (!run) return { field, message: 'is missing' };
-  const problem = nameProblem(`${field}.line`, run.line) ?? nameProblem(`${field}.train`, run.train);
-  if (problem !== undefined || isDate(run.date)) return problem;
+  if (!isName(run.line)) return nameProblem(`${field}.line`, run.line);
+  if (!isName(run.train)) return nameProblem(`${field}.train`, run.train);
+  if (isDate(run.date)) return undefined;
   return { field: `${field}.date`, message: 'must be a date, as 2026-12-01' };
 }
 

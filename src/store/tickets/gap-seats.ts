@@ -91,6 +91,23 @@ export class GapSeats {
     fail('the gaps and the counts of free seats do not agree');
   }
 
+  /** The first of some seats that has just this slack around [from, to); -1: none has. */
+  first(from: number, to: number, slack: number, among: Int32Array): number {
+    const sets = this.#sets;
+    let word = among.length - 1;
+    let bits = 0;
+    const longest = Math.min(slack, from);
+    for (let before = Math.max(0, slack - (this.segments - to)); before <= longest; before += 1) {
+      const at = this.#places[(from - before) * this.#width + to + slack - before]!;
+      if (at === 0) continue;
+      let own = 0;
+      while (own < word && (sets[at + 1 + own]! & among[own]!) === 0) own += 1;
+      bits = (own === word ? bits : 0) | (sets[at + 1 + own]! & among[own]!);
+      word = own;
+    }
+    return bits === 0 ? -1 : 32 * word + 31 - Math.clz32(bits & -bits);
+  }
+
   /** The seats that have a slack of least..most around [from, to), a bit each. Good until the next call. */
   around(from: number, to: number, least: number, most: number): Int32Array {
     const { segments } = this;

@@ -4,7 +4,7 @@ import type { pb } from '../../proto/index.js';
 import { LEDGER_ENTRY_FORMAT } from '../../proto/versions.js';
 import type { BucketId } from '../bucket.js';
 import { runBucket } from './buckets.js';
-import { partyProblem, purchaseProblem } from './command.js';
+import { journeyProblem, partyProblem } from './command.js';
 import type { DecodedCommand } from './command-entry.js';
 import { commandHash } from './command-hash.js';
 import { PASSENGERS_MAX } from './limits.js';
@@ -39,7 +39,8 @@ export class PurchaseColumns {
     bytes: Uint8Array,
   ) {
     const { requestId, notAfterMs, purchase } = command;
-    const { passengers, holdMs, fares, ...journey } = purchase ?? {};
+    const { passengers, holdMs, fares } = purchase ?? {};
+    const journey = journeyOf(purchase ?? {});
     this.#buyer.push(this.#positionOf(this.#buyers, { caller, seller }, `${caller}\0${seller}`));
     this.#journey.push(this.#positionOf(this.#journeys, journey, nameOf(journey)));
     this.#requestId.push(requestId ?? '');
@@ -94,6 +95,17 @@ export class PurchaseColumns {
 }
 
 const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
+
+/** All of a purchase but who travels, and on which terms. */
+const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
+  run: of.run ?? null,
+  fromStop: of.fromStop ?? 0,
+  toStop: of.toStop ?? 0,
+  fromStation: of.fromStation ?? '',
+  toStation: of.toStation ?? '',
+  class: of.class ?? '',
+  currency: of.currency ?? '',
+});
 
 const nameOf = ({
   run,
@@ -164,8 +176,7 @@ function partySize(size: number): number {
 
 /** Once for all who travel so. */
 function readJourney(of: pb.Purchase.$Properties): Journey {
-  const purchase = { ...of, currency: '', passengers: [{ passengerId: 'p' }] };
-  valid(purchaseProblem(purchase) === undefined ? of : undefined);
+  valid(journeyProblem(of) === undefined ? of : undefined);
   const run = of.run ?? null;
   return { bucket: runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? ''), run, of };
 }

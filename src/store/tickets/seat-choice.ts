@@ -20,21 +20,12 @@ function* seatsOf(set: Int32Array): Generator<number> {
     for (let bits = all; bits !== 0; bits &= bits - 1) yield 32 * word + 31 - Math.clz32(bits & -bits);
 }
 
-/** The first seat that is in both sets; -1: there is none. */
-function firstOf(seats: Int32Array, among: Int32Array): number {
-  for (let word = 0; word < seats.length; word += 1) {
-    const bits = seats[word]! & among[word]!;
-    if (bits !== 0) return 32 * word + 31 - Math.clz32(bits & -bits);
-  }
-  return -1;
-}
-
 /** The tightest free seat of a kind; -1: there is none. @param least slack of any free seat */
 function tightest(inventory: Inventory, from: number, to: number, kind: number, least: number): number {
   const { gaps, layout, segments } = inventory;
   const among = layout.ofKind(kind);
   for (let slack = least; slack <= segments - (to - from); slack += 1) {
-    const seat = firstOf(gaps.around(from, to, slack, slack), among);
+    const seat = gaps.first(from, to, slack, among);
     if (seat >= 0) return seat;
   }
   return -1;

@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { smallBytes } from './small-bytes.js';
+
+it('gives zeroes that nobody else is given, of any length', () => {
+  const given = Array.from({ length: 100 }, (_, at) => {
+    const bytes = smallBytes(at * at);
+    expect([bytes.length, bytes.some((byte) => byte !== 0)]).toEqual([at * at, false]);
+    return bytes.fill(at);
+  });
+  expect(given.every((bytes, at) => bytes.every((byte) => byte === at))).toBe(true);
+});
