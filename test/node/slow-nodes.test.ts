@@ -81,6 +81,17 @@ it('a node that is slow alone hands its leaders to the others, and gets them bac
   await cluster.until(() => ledBy(node).length >= led.length, 'it leads again', 120_000);
 });
 
+it('leaders that have to go are handed to a quick node, not to a slow one', async () => {
+  await start();
+  const [slow, quick, leaving] = cluster.nodes;
+  starve(slow!, 1_500, 1_800);
+  await cluster.until(() => ledBy(slow!).length === 0 && allLed(), 'others lead');
+  await cluster.run(10_000);
+  leaving!.running.core.leadership.shed();
+  await cluster.run(500);
+  expect(ledBy(quick!)).toEqual(GROUPS);
+});
+
 it('a silent node is followed as soon as ever once the slowness is over', async () => {
   const node = await start();
   SLOWNESS.links();

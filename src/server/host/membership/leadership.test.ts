@@ -47,7 +47,12 @@ function stray() {
     config: { nodeId: 'n1' },
     env: { clock: { monotonicMs: () => parts.nowMs } },
     host: { replicas: () => [replica] },
-    liveness: { responds: () => !parts.damaged, isOff: () => parts.off, incarnation: () => 1 },
+    liveness: {
+      responds: () => !parts.damaged,
+      isOff: () => parts.off,
+      isSlow: () => false,
+      incarnation: () => 1,
+    },
     view: { group: () => ({ replicas: [{ node: 'n2' }] }), node: () => ({ state: 'active' }) },
     driving: {
       driver: {

@@ -97,7 +97,9 @@ export class Leadership {
   }
 
   #successor(replica: HostedReplica): ReplicaId | undefined {
-    return this.#ready(replica)[0]?.id;
+    const ready = this.#ready(replica);
+    const quick = ready.find(({ id }) => !this.node.liveness.isSlow(replica.members.get(id)?.node ?? ''));
+    return (quick ?? ready[0])?.id;
   }
 
   /** Voters elsewhere that could lead, the one that holds most first. */

@@ -79,6 +79,7 @@ export class NodeTicker {
   #heartbeat(nowMs: number): void {
     const { config, env, store, view, damaged, neighbours, versions, liveness } = this.core;
     this.#nextHeartbeatMs = nowMs + config.limits.peerHeartbeatMs;
+    this.core.host.frames.sendAll();
     this.#sequence += 1;
     const heartbeat: pb.NodeHeartbeat.$Properties = {
       incarnation: store.incarnation,

@@ -4,29 +4,21 @@
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
-import type { GroupId, ReplicaId } from '../../../raft/ids.js';
-import type { Message } from '../../../raft/message.js';
+import type { GroupId } from '../../../raft/ids.js';
 import type { LogStore } from '../../../store/log-store.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { LoadQueue } from './load-queue.js';
+import { OutgoingFrames } from './outgoing-frames.js';
 import { paceOf } from './pace.js';
-import { encodeMessage, messageBytes } from './raft-codec.js';
 import type { ReplicaHost, ReplicaNode } from './replica-host.js';
-
-interface Outgoing {
-  messages: pb.GroupMessage.$Properties[];
-  senders: { replica: HostedReplica; to: ReplicaId }[];
-  bytes: number;
-}
 
 export class GroupHost implements ReplicaHost {
   readonly loads = new LoadQueue();
+  readonly frames: OutgoingFrames;
   readonly #replicas = new Map<GroupId, HostedReplica>();
   readonly #awake = new Set<HostedReplica>();
   #active = new Set<HostedReplica>();
-  readonly #outbox = new Map<string, Outgoing>();
   #pumpPlanned = false;
   /** Entries that leaders here proposed since the start. */
   proposed = 0;
@@ -36,8 +28,10 @@ export class GroupHost implements ReplicaHost {
     readonly node: ReplicaNode,
     readonly log: LogStore,
     /** What other nodes are sent through. */
-    private readonly peers: Pick<PeerTransport, 'send'>,
-  ) {}
+    peers: Pick<PeerTransport, 'send'>,
+  ) {
+    this.frames = new OutgoingFrames(peers, node.env.clock, node.config.limits.frameBytesMax);
+  }
 
   add(replica: HostedReplica): void {
     this.#replicas.set(replica.group, replica);
@@ -91,18 +85,6 @@ export class GroupHost implements ReplicaHost {
     this.node.env.clock.soon(() => this.#pump());
   }
 
-  send(replica: HostedReplica, node: string, message: Message): void {
-    let outgoing = this.#outbox.get(node);
-    if (outgoing === undefined) {
-      outgoing = { messages: [], senders: [], bytes: 0 };
-      this.#outbox.set(node, outgoing);
-    }
-    outgoing.messages.push({ group: replica.group, message: encodeMessage(message) });
-    outgoing.senders.push({ replica, to: message.to });
-    outgoing.bytes += messageBytes(message);
-    if (outgoing.bytes >= this.node.config.limits.frameBytesMax) this.#flush(node, outgoing);
-  }
-
   // --- one turn ---
 
   #pump(): void {
@@ -122,21 +104,12 @@ export class GroupHost implements ReplicaHost {
         return;
       }
     }
-    for (const [node, outgoing] of this.#outbox) this.#flush(node, outgoing);
-  }
-
-  #flush(node: string, outgoing: Outgoing): void {
-    if (outgoing.messages.length === 0) return;
-    const { messages, senders } = outgoing;
-    outgoing.messages = [];
-    outgoing.senders = [];
-    outgoing.bytes = 0;
-    if (this.peers.send(node, { messages })) return;
-    for (const { replica, to } of senders) if (!replica.closed) replica.raft.reportUnreachable(to);
+    this.frames.send();
   }
 
   stop(): void {
     this.#stopped = true;
+    this.frames.stop();
     const why = new RailkvError('SHUTTING_DOWN', 'the node is shutting down');
     for (const replica of [...this.#replicas.values()]) replica.close(why);
     this.#replicas.clear();

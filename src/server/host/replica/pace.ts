@@ -3,16 +3,23 @@ import type { Pace } from '../../../raft/tick.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
-/** Elections go by the slowest, whose vote may be needed; heartbeats by the quickest, who misses them first.
+/** Elections go by the slowest voter, whose vote may be needed. Heartbeats go by the quickest member, who misses them first, and still
+ *  come twice within the timeout of one who has no patience.
  *  @param diskPatience counts where nobody leads: votes wait for disks, heartbeats do not */
-export function paceOf(replica: HostedReplica, { liveness }: ReplicaNode, diskPatience: number): Pace {
+export function paceOf(
+  replica: HostedReplica,
+  { liveness, config }: ReplicaNode,
+  diskPatience: number,
+): Pace {
   let slowest = replica.leaderNode === undefined ? diskPatience : 1;
   let quickest: number | undefined;
-  for (const { node } of replica.members.values()) {
+  for (const { node, learner } of replica.members.values()) {
     const patience = liveness.patienceWith(node);
     if (patience === undefined) continue;
-    slowest = Math.max(slowest, patience);
+    if (!learner) slowest = Math.max(slowest, patience);
     quickest = Math.min(quickest ?? patience, patience);
   }
-  return { election: 1 / slowest, heartbeat: 1 / (quickest ?? 1) };
+  const { electionTicks, heartbeatTicks } = config.limits;
+  const least = Math.min(1, (2 * heartbeatTicks) / electionTicks);
+  return { election: 1 / slowest, heartbeat: Math.max(least, 1 / (quickest ?? 1)) };
 }

@@ -3,7 +3,6 @@ import type { Env } from '../../../env/env.js';
 import type { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { GroupId, LogIndex } from '../../../raft/ids.js';
-import type { Message } from '../../../raft/message.js';
 import type { Digest } from '../../../store/digest.js';
 import type { GroupLog } from '../../../store/group-log.js';
 import type { GroupMeta, Member } from '../../../store/group-meta.js';
@@ -13,6 +12,7 @@ import type { StateMachine } from '../../../store/state-machine.js';
 import type { NodeConfig } from '../node-config.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { LoadQueue } from './load-queue.js';
+import type { OutgoingFrames } from './outgoing-frames.js';
 
 /** The parts of the node that act on what the log of a replica says, or on its end. */
 export interface ReplicaNode {
@@ -45,10 +45,9 @@ export interface ReplicaHost {
   readonly node: ReplicaNode;
   readonly log: LogStore;
   readonly loads: LoadQueue;
+  readonly frames: OutgoingFrames;
   /** Entries proposed since the start, all replicas. */
   proposed: number;
-  /** Goes out with the frame of this turn. */
-  send(replica: HostedReplica, node: string, message: Message): void;
   /** There is input: pump the replica once this turn. */
   wake(replica: HostedReplica): void;
 }

@@ -70,7 +70,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   /** What is proposed now is carried out in this turn. */
   #pumping = false;
   #answerable: LogIndex = 0;
-  /** As last handed to the log's writer. */
+  /** As of the core's last append. */
   #hardState: HardState;
 
   constructor(options: ReplicaOptions<Answer, Machine>) {
@@ -177,7 +177,8 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.raft.tick(pace);
     if (this.#reads.tick(pace.election)) this.idleTicks = 0;
     if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) this.idleTicks = 0;
-    if (this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
+    // What group 0 has applied is acted on in its next turn.
+    if (this.group === 0 || this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
   }
 
   /** Commands and reads. */
@@ -353,23 +354,22 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     // The host installs a snapshot before the core hears of it: see snapshot-installs.ts.
     if (append.snapshot !== undefined) fail('the core asks for a snapshot that was not installed before');
     const { hardState, entries } = append;
+    // A commit index need not be durable: an answer that promises nothing new waits only for the writes before it.
+    const { term, vote } = this.#hardState;
+    const isNew = entries.length > 0 || hardState.term !== term || hardState.vote !== vote;
     this.#hardState = hardState;
     // The core writes each new term before anything else of it.
     if (hardState.term !== this.term) {
       this.term = hardState.term;
       if (this.inFlight.size > 0) this.#loseLeadership();
     }
-    this.#host.log.submit({
-      group: this.group,
-      replica: this.id,
-      hardState,
-      entries,
-      done: () => {
-        if (this.closed) return;
-        for (const response of append.responses) this.#durable(response);
-        this.#host.wake(this);
-      },
-    });
+    const done = (): void => {
+      if (this.closed) return;
+      for (const response of append.responses) this.#durable(response);
+      this.#host.wake(this);
+    };
+    if (isNew) this.#host.log.submit({ group: this.group, replica: this.id, hardState, entries, done });
+    else this.#host.log.afterWrites(done);
   }
 
   #durable(response: StorageResponse): void {
@@ -380,7 +380,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   #sendMessage(message: Message): void {
     const { byId, strangers } = this.#members;
     const node = byId.get(message.to)?.node ?? strangers.get(message.to);
-    if (node !== undefined) this.#host.send(this, node, message);
+    if (node !== undefined) this.#host.frames.add(this, node, message);
   }
 
   // --- applying ---

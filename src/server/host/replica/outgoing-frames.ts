@@ -1,0 +1,99 @@
+/** The messages of all replicas on their way to other nodes: one frame a peer and turn.
+ *
+ *  An append without entries says only what is committed, and nobody's answer waits for it. It is kept back for a moment: in a sale the
+ *  next append to that replica says as much, and takes its place. That spares half of an entry's messages. */
+import type { Clock, Timer } from '../../../env/env.js';
+import type { pb } from '../../../proto/index.js';
+import type { Message } from '../../../raft/message.js';
+import type { PeerTransport } from '../../peer-transport.js';
+import type { HostedReplica } from './hosted-replica.js';
+import { encodeMessage, messageBytes } from './raft-codec.js';
+
+/** By so much a follower may learn later of a commit. */
+const KEPT_MS = 5;
+
+type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
+  readonly raft: Pick<HostedReplica['raft'], 'reportUnreachable'>;
+};
+
+interface Frame {
+  readonly node: string;
+  messages: pb.GroupMessage.$Properties[];
+  /** Of each message. */
+  senders: Sender[];
+  bytes: number;
+  readonly kept: Map<Sender, Message>;
+}
+
+export class OutgoingFrames {
+  readonly #frames = new Map<string, Frame>();
+  #timer: Timer | undefined;
+
+  constructor(
+    private readonly peers: Pick<PeerTransport, 'send'>,
+    private readonly clock: Pick<Clock, 'after'>,
+    private readonly frameBytesMax: number,
+  ) {}
+
+  add(sender: Sender, node: string, message: Message): void {
+    let frame = this.#frames.get(node);
+    if (frame === undefined) {
+      frame = { node, messages: [], senders: [], bytes: 0, kept: new Map() };
+      this.#frames.set(node, frame);
+    }
+    const isAppend = message.type === 'app';
+    const kept = frame.kept.get(sender);
+    if (kept !== undefined) {
+      frame.kept.delete(sender);
+      if (!isAppend || kept.to !== message.to) this.#put(frame, sender, kept);
+    }
+    if (isAppend && message.entries.length === 0) {
+      frame.kept.set(sender, message);
+      this.#timer ??= this.clock.after(KEPT_MS, () => this.sendAll());
+    } else this.#put(frame, sender, message);
+  }
+
+  /** At the end of a turn: all but what is kept back. */
+  send(): void {
+    let keeps = false;
+    for (const frame of this.#frames.values()) {
+      this.#send(frame);
+      keeps ||= frame.kept.size > 0;
+    }
+    if (keeps) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** Also ahead of the node's heartbeat, by which followers date whatever comes behind it. */
+  sendAll(): void {
+    for (const frame of this.#frames.values()) {
+      for (const [sender, message] of frame.kept) if (!sender.closed) this.#put(frame, sender, message);
+      frame.kept.clear();
+    }
+    this.send();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#frames.clear();
+  }
+
+  #put(frame: Frame, sender: Sender, message: Message): void {
+    frame.messages.push({ group: sender.group, message: encodeMessage(message) });
+    frame.senders.push(sender);
+    frame.bytes += messageBytes(message);
+    if (frame.bytes >= this.frameBytesMax) this.#send(frame);
+  }
+
+  #send(frame: Frame): void {
+    const { node, messages, senders } = frame;
+    if (messages.length === 0) return;
+    frame.messages = [];
+    frame.senders = [];
+    frame.bytes = 0;
+    if (this.peers.send(node, { messages })) return;
+    for (const [at, { closed, raft }] of senders.entries())
+      if (!closed) raft.reportUnreachable(messages[at]?.message?.to ?? 0);
+  }
+}

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { HOST_LIMITS } from '../node-config.js';
+import type { HostedReplica } from './hosted-replica.js';
+import { paceOf } from './pace.js';
+import type { ReplicaNode } from './replica-host.js';
+
+/** @param patience with each other member; who is not named is silent */
+function paceWith(patience: Readonly<Record<string, number>>, leaderNode: string | undefined, disk = 1) {
+  const members = new Map(
+    ['a', 'b', 'learner'].map((node, at) => [at, { node, learner: node === 'learner' }]),
+  );
+  const node = { config: { limits: HOST_LIMITS }, liveness: { patienceWith: (id: string) => patience[id] } };
+  return paceOf({ members, leaderNode } as unknown as HostedReplica, node as unknown as ReplicaNode, disk);
+}
+
+it('elections wait for the slowest voter, and not for a learner', () => {
+  expect(paceWith({ a: 1, b: 4, learner: 6 }, 'a')).toEqual({ election: 1 / 4, heartbeat: 1 });
+});
+
+it('heartbeats come twice an election timeout, however slow all are', () => {
+  const { heartbeat } = paceWith({ a: 6, b: 6 }, 'a');
+  expect(HOST_LIMITS.heartbeatTicks / heartbeat).toBe(HOST_LIMITS.electionTicks / 2);
+});
+
+it('a slow disk counts only where nobody leads, and silence not at all', () => {
+  expect([paceWith({}, 'a', 5).election, paceWith({}, undefined, 5).election]).toEqual([1, 1 / 5]);
+});
