@@ -9,6 +9,8 @@ import type { PassengerNews, PassengerOrders } from './passengers.js';
 import type { Stage } from './stage.js';
 import { type Fates, type SoldJourney, wishesOf } from './wishes.js';
 
+const SAY_MS = 30_000;
+
 export interface SaleOptions {
   readonly orders: number;
   readonly atOnce: number;
@@ -151,9 +153,16 @@ export class Sale {
 
   async #untilNothingIsOwed(): Promise<string | undefined> {
     const deadline = performance.now() + SETTLE_MS_MAX;
+    let sayMs = performance.now() + SAY_MS;
     for (let quiet = 0; quiet < 3; ) {
       const owed = await this.stage.railkv.ledger.owed({ limit: 3 }).catch(() => undefined);
       quiet = owed?.waiting === 0 && owed.unanswered === undefined ? quiet + 1 : 0;
+      if (quiet === 0 && performance.now() > sayMs) {
+        sayMs = performance.now() + SAY_MS;
+        this.options.say(
+          `${owed?.waiting ?? 'some'} orders owe something; a message that failed twice goes again after five minutes`,
+        );
+      }
       if (performance.now() > deadline)
         return `${owed?.waiting ?? 'unknown'} orders still owe something, such as ${owed?.orders.map(({ order }) => order.reference).join(', ') ?? ''}`;
       await sleep(500);
