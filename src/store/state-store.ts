@@ -34,7 +34,7 @@ export class StateStore {
 
   constructor(private readonly parts: GroupStateParts) {}
 
-  /** The rows of a live group; the same object until it is removed or installed anew. @throws InvariantError */
+  /** The rows of a live group; the same object until it is released, removed or installed anew. @throws InvariantError */
   openGroup(group: GroupId): GroupState {
     let state = this.#opened.get(group);
     if (state === undefined) {
@@ -44,6 +44,14 @@ export class StateStore {
       this.#opened.set(group, state);
     }
     return state;
+  }
+
+  /** Its replica has stopped, and no checkpoint runs: whoever opens the group next begins at the last one, as after a start. */
+  release(state: GroupState): void {
+    const { group, meta } = state;
+    if (this.#opened.get(group) !== state) return;
+    this.closeGroup(group);
+    this.#live.set(group, meta);
   }
 
   has(group: GroupId): boolean {

@@ -1,5 +1,6 @@
 /** Snapshots that are cut short, by their sender or by the receiver's power: what the receiver had stays. */
 import { afterEach, describe, expect, it } from 'vitest';
+import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
 import { decodeRecordKey } from '../../src/store/log-layout.js';
@@ -51,6 +52,23 @@ const wishes = (node: SimNode): boolean =>
     const record = decodeRecordKey(key);
     return record?.kind === 'intent' && record.group === group;
   });
+
+it('a copy that was stopped for a snapshot, and needs none after all, begins at its checkpoint with nothing in memory', async () => {
+  ({ cluster, group } = await onSale({}));
+  await buy('order-1');
+  await cluster.run(100);
+  const leader = await cluster.waitForLeader(group);
+  const follower = cluster.live().find((node) => node !== leader)!;
+  const { roster } = follower.running.core;
+  hosted(follower)!.machine.flush();
+  await cluster.finish(roster.close(hosted(follower)!, new RailkvError('NO_LEADER', 'replaced')));
+  const again = roster.open(group);
+  expect([...again.state.loadedBuckets()].length).toBe(0);
+  await buy('order-2');
+  await cluster.until(() => again.applied.index === hosted(leader)!.applied.index, 'it catches up');
+  for (const node of [leader, follower]) hosted(node)!.machine.flush();
+  expect(again.state.digest()).toEqual(hosted(leader)!.state.digest());
+});
 
 describe('a copy that takes a snapshot', () => {
   it('needs no other disk once it began to replace its rows: its vote elects who holds the rest, though the sender is lost for good', async () => {

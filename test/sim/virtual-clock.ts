@@ -13,11 +13,15 @@ interface Slot {
 
 /** Callbacks run in one go before the real event loop gets a turn. */
 const EVENTS_PER_TURN = 2_000;
+/** Far more than a cluster does at one instant. */
+const EVENTS_AN_INSTANT_MAX = 200_000;
 
 export class VirtualTime {
   #nowMs = 0;
   #order = 0;
   #events = 0;
+  /** Put off by `soon` and run since the last timer. */
+  #inARow = 0;
   readonly #heap: Slot[] = [];
   /** What `soon` put off: runs at the present instant, before time moves. */
   #soon: (() => void)[] = [];
@@ -86,6 +90,8 @@ export class VirtualTime {
 
   #next(untilMs: number): (() => void) | undefined {
     if (this.#soonAt < this.#soon.length) {
+      this.#inARow += 1;
+      if (this.#inARow > EVENTS_AN_INSTANT_MAX) throw new Error(`something never rests at ${this.#nowMs} ms`);
       const run = this.#soon[this.#soonAt];
       this.#soonAt += 1;
       if (this.#soonAt === this.#soon.length) {
@@ -100,6 +106,7 @@ export class VirtualTime {
       this.#pop();
       if (next.cancelled) continue;
       this.#nowMs = next.atMs;
+      this.#inARow = 0;
       return next.run;
     }
   }

@@ -112,6 +112,7 @@ export class Roster {
     this.#detach(replica);
     await store.log.settled();
     await checkpoints.quiet(replica);
+    store.state.release(replica.state);
   }
 
   #detach(replica: HostedReplica): void {
