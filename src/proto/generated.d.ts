@@ -3662,6 +3662,9 @@ export namespace railkv {
             /** GroupMessage message. */
             message?: (railkv.v1.RaftMessage.$Properties|null);
 
+            /** GroupMessage unapplied. */
+            unapplied: number;
+
             /**
              * Creates a new GroupMessage instance using the specified properties.
              * @param [properties] Properties to set
@@ -3699,6 +3702,9 @@ export namespace railkv {
 
                 /** GroupMessage message */
                 message?: (railkv.v1.RaftMessage.$Properties|null);
+
+                /** GroupMessage unapplied */
+                unapplied?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

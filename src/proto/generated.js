@@ -9473,6 +9473,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.GroupMessage.$Properties
              * @property {number|null} [group] GroupMessage group
              * @property {railkv.v1.RaftMessage.$Properties|null} [message] GroupMessage message
+             * @property {number|null} [unapplied] GroupMessage unapplied
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -9521,6 +9522,14 @@ export const railkv = $root.railkv = (() => {
             GroupMessage.prototype.message = null;
 
             /**
+             * GroupMessage unapplied.
+             * @member {number} unapplied
+             * @memberof railkv.v1.GroupMessage
+             * @instance
+             */
+            GroupMessage.prototype.unapplied = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new GroupMessage instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GroupMessage
@@ -9556,6 +9565,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
                     $root.railkv.v1.RaftMessage.encode(message.message, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.unapplied != null && (typeof message.unapplied === "object" ? message.unapplied.low || message.unapplied.high : message.unapplied !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.unapplied);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9613,6 +9624,15 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.message = $root.railkv.v1.RaftMessage.decode(reader, reader.size(), $undefined, _depth + 1, message.message);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.unapplied = value;
+                            else
+                                delete message.unapplied;
                             continue;
                         }
                     }

@@ -9,8 +9,6 @@ import type { PassengerNews, PassengerOrders } from './passengers.js';
 import type { Stage } from './stage.js';
 import { type Fates, type SoldJourney, wishesOf } from './wishes.js';
 
-const SAY_MS = 30_000;
-
 export interface SaleOptions {
   readonly orders: number;
   readonly atOnce: number;
@@ -33,6 +31,7 @@ const UP_MS_AN_ORDER = 1;
 const SETTLE_MS_MAX = 10 * 60_000;
 /** Times that the bank's clock is moved until nothing comes of it any more. */
 const ROUNDS_MAX = 5;
+const SAY_MS = 30_000;
 
 export interface Target {
   readonly name: string;

@@ -302,7 +302,8 @@ export class GroupChanges {
     const { group, meta, raft } = replica;
     const { view, liveness } = this.node;
     const progress = raft.progress.map(
-      ({ id, match, state }) => [id, { match, ready: state === 'replicate' }] as const,
+      ({ id, match, state }) =>
+        [id, { match, unapplied: replica.backlogs.get(id) ?? 0, ready: state === 'replicate' }] as const,
     );
     const nodes = new Set([...meta.members.map(({ node }) => node), ...namedNodes(change)]);
     const heard = new Set<string>();

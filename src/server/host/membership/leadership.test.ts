@@ -21,6 +21,7 @@ function stray() {
     },
     id: 1,
     isCurrentLeader: true,
+    backlogs: new Map(),
     members: new Map([
       [1, { node: 'n1' }],
       [2, { node: 'n2' }],

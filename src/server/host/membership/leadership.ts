@@ -80,7 +80,7 @@ export class Leadership {
       const returns = last?.life === life ? returnsOf(last, term, nowMs) : 0;
       if (last?.life === life && nowMs - last.atMs < againMs(last, term, returns)) continue;
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
-      if (to === undefined || replica.raft.lastIndex - to.match > CAUGHT_UP_ENTRIES) continue;
+      if (to === undefined || replica.raft.lastIndex - appliedBy(replica, to) > CAUGHT_UP_ENTRIES) continue;
       this.#givenBack.set(group, { life, term, atMs: nowMs, returns });
       replica.raft.transferLeader(to.id);
       replica.stir();
@@ -102,7 +102,7 @@ export class Leadership {
     return (quick ?? ready[0])?.id;
   }
 
-  /** Voters elsewhere that could lead, the one that holds most first. */
+  /** Voters elsewhere that could lead, the one that has applied most first. */
   #ready(replica: HostedReplica): Progress[] {
     return replica.raft.progress
       .filter(({ id, learner, state }) => {
@@ -116,9 +116,13 @@ export class Leadership {
           !this.node.liveness.isOff(node)
         );
       })
-      .sort((a, b) => b.match - a.match || a.id - b.id);
+      .sort((a, b) => appliedBy(replica, b) - appliedBy(replica, a) || a.id - b.id);
   }
 }
+
+/** About. */
+const appliedBy = ({ backlogs }: HostedReplica, { id, match }: Progress): number =>
+  match - (backlogs.get(id) ?? 0);
 
 /** Those of long ago count no more. */
 function returnsOf(last: GivenBack, term: Term, nowMs: number): number {

@@ -21,7 +21,10 @@ export interface LeaderPicture {
   readonly members: readonly Member[];
   readonly lastIndex: LogIndex;
   /** Of members; absent while nothing is known. */
-  readonly progress: ReadonlyMap<ReplicaId, { readonly match: LogIndex; readonly ready: boolean }>;
+  readonly progress: ReadonlyMap<
+    ReplicaId,
+    { readonly match: LogIndex; readonly unapplied?: number; readonly ready: boolean }
+  >;
   /** Of the nodes of its members, and those that the change names: who is heard; */
   readonly heard: ReadonlySet<string>;
   /** on which of them the copy has stopped for good, as its node says; */
@@ -357,16 +360,11 @@ function handOver(picture: LeaderPicture, leaving: Member): Step | undefined {
       picture.heard.has(member.node) &&
       !picture.damaged.has(member.node),
   );
-  const match = ({ replica }: Member): LogIndex => picture.progress.get(replica)?.match ?? 0;
   const [best] = others
     .filter(({ replica }) => picture.progress.get(replica)?.ready === true)
-    .sort((a, b) => match(b) - match(a) || a.replica - b.replica);
+    .sort((a, b) => toApply(picture, a) - toApply(picture, b) || a.replica - b.replica);
   if (best !== undefined)
-    return {
-      kind: 'transferLeader',
-      to: best.replica,
-      doing: `${leaving.node} leads: ${best.node} takes over first`,
-    };
+    return takeOver(picture, best, `${leaving.node} leads: ${best.node} takes over first`);
   return others.length === 0 ? undefined : wait(`${leaving.node} leads, and nobody else could yet`);
 }
 
@@ -386,5 +384,18 @@ function transfer(picture: LeaderPicture, node: string): Step {
     return refuse('NODE_AWAY', `node ${node} does not respond: start it first, or choose another`);
   if (picture.damaged.has(node))
     return refuse('NODE_AWAY', `the copy on node ${node} is damaged: choose another`);
-  return { kind: 'transferLeader', to: member.replica, doing: `${node} takes over` };
+  return takeOver(picture, member, `${node} takes over`);
+}
+
+/** Nothing is sold from the beginning of a transfer until the next leader has applied all of the log. */
+function takeOver(picture: LeaderPicture, next: Member, doing: string): Step {
+  if (toApply(picture, next) > CAUGHT_UP_ENTRIES)
+    return wait(`${next.node} takes over once it has caught up`);
+  return { kind: 'transferLeader', to: next.replica, doing };
+}
+
+/** Entries of the leader's log, about. */
+function toApply({ progress, lastIndex }: LeaderPicture, { replica }: Member): number {
+  const { match = 0, unapplied = 0 } = progress.get(replica) ?? {};
+  return lastIndex - match + unapplied;
 }

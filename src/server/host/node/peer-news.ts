@@ -3,7 +3,6 @@
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
 import type { pb } from '../../../proto/index.js';
-import type { GroupId } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
 import { lostIn, recoveriesToWire } from '../../../shard/recoveries.js';
 import type { HelloRefusal, PeerHandlers } from '../../peer-transport.js';
@@ -93,8 +92,7 @@ function takeFrame(
     for (const group of heartbeat.damagedGroups ?? []) wakeUnder(host.get(group), fromNode);
   }
   const sentMs = liveness.sentAfterMs(fromNode);
-  for (const { group, message } of messages ?? [])
-    takeMessage(core, fromNode, sentMs, group ?? 0, message ?? {});
+  for (const message of messages ?? []) takeMessage(core, fromNode, sentMs, message);
   if (frame.digests && frame.digests.length > 0) digests.received(fromNode, frame.digests);
   if (amIMember && amIMember.length > 0) membership.asked(fromNode, amIMember);
   if (removed && removed.length > 0) membership.told(removed);
@@ -119,13 +117,13 @@ function takeMessage(
   core: NodeCore,
   fromNode: string,
   sentMs: number,
-  group: GroupId,
-  wire: pb.RaftMessage.$Properties,
+  wire: pb.GroupMessage.$Properties,
 ): void {
+  const group = wire.group ?? 0;
   const { env, host, membership } = core;
   let message: Message;
   try {
-    message = decodeMessage(wire);
+    message = decodeMessage(wire.message ?? {});
   } catch (error) {
     env.log.warn({ group, fromNode, error: describe(error) }, 'dropped a message');
     return;
@@ -142,6 +140,7 @@ function takeMessage(
   } else if (message.type === 'snap') {
     if (!core.installs.offered(replica, message, fromNode)) replica.receive(message, sentMs);
   } else if (sender === fromNode) {
+    replica.backlogs.set(message.from, wire.unapplied ?? 0);
     replica.receive(message, sentMs);
   } else if (sender === undefined) {
     // A member that this replica has not heard of yet may only send what brings it up to date.

@@ -27,6 +27,8 @@ export interface HostedReplica {
   readonly leaderNode: string | undefined;
   readonly term: Term;
   readonly applied: Readonly<{ index: LogIndex; term: Term }>;
+  /** How many committed entries other members have yet to apply, as each said last. */
+  readonly backlogs: Map<ReplicaId, number>;
   readonly freshMs: number;
   readonly asleep: boolean;
   /** Since anything but heartbeats happened. */

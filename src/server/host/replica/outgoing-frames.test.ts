@@ -25,7 +25,11 @@ function sending(isOpen = true) {
     },
     1_024,
   );
-  const sender = { group: 1, closed: false, raft: { reportUnreachable: vi.fn() } };
+  const sender = {
+    group: 1,
+    closed: false,
+    raft: { reportUnreachable: vi.fn(), commit: 5, appliedIndex: 5 },
+  };
   frames.add(sender, 'n2', COMMIT);
   frames.send();
   return { frames, sender, sent, timers };

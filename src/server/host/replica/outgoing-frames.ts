@@ -13,7 +13,7 @@ import { encodeMessage, messageBytes } from './raft-codec.js';
 const KEPT_MS = 5;
 
 type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
-  readonly raft: Pick<HostedReplica['raft'], 'reportUnreachable'>;
+  readonly raft: Pick<HostedReplica['raft'], 'reportUnreachable' | 'commit' | 'appliedIndex'>;
 };
 
 interface Frame {
@@ -80,7 +80,12 @@ export class OutgoingFrames {
   }
 
   #put(frame: Frame, sender: Sender, message: Message): void {
-    frame.messages.push({ group: sender.group, message: encodeMessage(message) });
+    const { group, raft } = sender;
+    frame.messages.push({
+      group,
+      message: encodeMessage(message),
+      unapplied: raft.commit - raft.appliedIndex,
+    });
     frame.senders.push(sender);
     frame.bytes += messageBytes(message);
     if (frame.bytes >= this.frameBytesMax) this.#send(frame);

@@ -6,15 +6,20 @@ import type { ReplicaNode } from './replica-host.js';
 
 /** @param patience with each other member; who is not named is silent */
 function paceWith(patience: Readonly<Record<string, number>>, leaderNode: string | undefined, disk = 1) {
-  const members = new Map(
-    ['a', 'b', 'learner'].map((node, at) => [at, { node, learner: node === 'learner' }]),
-  );
+  const members = new Map(['self', 'a', 'b', 'learner'].map((node, at) => [at, { node }]));
+  const raft = { configuration: { voters: [0, 1, 2], ackQuorum: 2 } };
   const node = { config: { limits: HOST_LIMITS }, liveness: { patienceWith: (id: string) => patience[id] } };
-  return paceOf({ members, leaderNode } as unknown as HostedReplica, node as unknown as ReplicaNode, disk);
+  return paceOf(
+    { members, leaderNode, raft } as unknown as HostedReplica,
+    node as unknown as ReplicaNode,
+    disk,
+  );
 }
 
-it('elections wait for the slowest voter, and not for a learner', () => {
-  expect(paceWith({ a: 1, b: 4, learner: 6 }, 'a')).toEqual({ election: 1 / 4, heartbeat: 1 });
+it('elections wait for a slow voter only where it leads or its vote is needed, and never for a learner', () => {
+  expect(paceWith({ a: 1, b: 4, learner: 6 }, 'a').election).toBe(1);
+  expect(paceWith({ a: 1, b: 4 }, 'b').election).toBe(1 / 4);
+  expect(paceWith({ b: 4, learner: 1 }, undefined).election).toBe(1 / 4);
 });
 
 it('heartbeats come twice an election timeout, however slow all are', () => {

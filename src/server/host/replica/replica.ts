@@ -41,6 +41,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   readonly log: GroupLog;
   readonly raft: RawNode;
   readonly inFlight = new InFlight<Answer>();
+  readonly backlogs = new Map<ReplicaId, number>();
   readonly digestTurn: DigestTurn;
   readonly buckets: BucketLoads<Answer>;
   source: ProposalSource | undefined;
@@ -176,7 +177,10 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.idleTicks += 1;
     this.raft.tick(pace);
     if (this.#reads.tick(pace.election)) this.idleTicks = 0;
-    if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) this.idleTicks = 0;
+    if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) {
+      this.idleTicks = 0;
+      this.backlogs.clear(); // nobody will say that they are worked off
+    }
     // What group 0 has applied is acted on in its next turn.
     if (this.group === 0 || this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
   }

@@ -54,7 +54,7 @@ export const partition: Scenario = {
   nodes: 5,
   zones: 3,
   networked: true,
-  mayFail: true,
+  mayFail: false,
   async play(stage) {
     const { cluster } = stage;
     const { network } = cluster;

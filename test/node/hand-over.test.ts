@@ -1,0 +1,44 @@
+/** Nothing is sold from the beginning of a transfer until the next leader has applied its log: so it begins once that is a moment's work. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { askChange } from '../sim/change-group.js';
+import type { SimNode } from '../sim/cluster.js';
+import { purchase } from '../sim/sample-commands.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+/** Each holds a copy up, and returns how to let it go on. */
+const DELAYS: Record<string, (node: SimNode, group: number, nowMs: number) => () => void> = {
+  write: ({ store }, _, nowMs) => {
+    store.stalledUntilMs = nowMs + 12_000;
+    return () => undefined;
+  },
+  apply: (node, group) => {
+    const { machine, buckets } = node.running.core.roster.tickets(group)!.replica;
+    let loaded = (): void => undefined;
+    vi.spyOn(machine, 'missing').mockReturnValueOnce(['a run']);
+    vi.spyOn(buckets, 'load').mockReturnValueOnce(
+      new Promise((resolve) => {
+        loaded = resolve;
+      }),
+    );
+    return loaded;
+  },
+};
+
+it.each(Object.entries(DELAYS))('a leader sells on while its successor has much to %s', async (_, delay) => {
+  const { cluster, group } = await trainOnSale({}, 200);
+  onTestFinished(() => cluster.shutDown());
+  const { time } = cluster;
+  const leader = await cluster.waitForLeader(group);
+  const next = cluster.live().find((node) => node !== leader)!;
+  const goOn = delay(next, group, time.nowMs);
+  const buy = (n: number) => cluster.execute(group, purchase(time.nowMs, `order-${n}`));
+  for (let n = 0; n < 150; n += 1) await buy(n);
+  const change = await askChange(cluster, group, { transferLeader: { nodeId: next.id } });
+  await cluster.run(4_000);
+  const askedMs = time.nowMs;
+  expect((await buy(150)).answer?.order?.tickets).toHaveLength(1);
+  expect(time.nowMs - askedMs).toBeLessThan(100);
+  expect(change?.doing).toMatch(/takes over once it has caught up/);
+  goOn();
+  await cluster.until(() => cluster.leaderOf(group) === next, 'it takes over');
+});
