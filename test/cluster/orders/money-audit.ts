@@ -134,7 +134,8 @@ export function auditSeen(
   ends: Map<string, number>,
 ): string[] {
   return seen.flatMap(({ reference, state }) => {
-    ends.set(state, (ends.get(state) ?? 0) + 1);
+    const end = state.replace(/: .*/s, ''); // by reason: an error's words name its order
+    ends.set(end, (ends.get(end) ?? 0) + 1);
     if (state !== 'sold' && state !== 'refunded') return [];
     const lost = orders
       .get(reference)
