@@ -27,9 +27,10 @@ export function makeCli(host: CliHost, finish: (code: ExitCode) => void): Cli {
   };
 }
 
-/** Text under a command's help: what people type, and notes whose long lines are broken. */
-export function examples(lines: readonly string[], more = ''): string {
-  return `\nExamples:\n${lines.map((line) => `  $ ${line}\n`).join('')}${more === '' ? '' : `\n${flowing(more)}\n`}`;
+/** Text under a command's help: what people type, and notes whose long lines are broken. Made when the help is shown. */
+export function examples(lines: readonly string[], more = ''): () => string {
+  return () =>
+    `\nExamples:\n${lines.map((line) => `  $ ${line}\n`).join('')}${more === '' ? '' : `\n${flowing(more)}\n`}`;
 }
 
 const NOTE_WIDTH = 80;

@@ -13,16 +13,14 @@ function leaves(
   return command.commands.flatMap((child) => leaves(child, [...path, child.name()]));
 }
 
-const program = buildProgram(
-  {
-    terminal: new FakeTerminal(),
-    connect: () => Promise.reject(new Error('not in this test')),
-    defaultCaller: () => 'tester',
-    version: '0',
-    main: '',
-  },
-  () => {},
-);
+const host = {
+  terminal: new FakeTerminal(),
+  connect: () => Promise.reject(new Error('not in this test')),
+  defaultCaller: () => 'tester',
+  version: '0',
+  main: '',
+};
+const program = await buildProgram(host, () => {});
 
 const names = leaves(program).map(({ path }) => path.join(' '));
 const documentation = readFileSync(new URL('../../docs/cli.md', import.meta.url), 'utf8');
@@ -36,6 +34,16 @@ describe('the command line', () => {
 
   it.each(names)('railkv %s is in docs/cli.md', (path) => {
     expect(documentation).toContain(`railkv ${path}`);
+  });
+
+  it('loads each command by its name, and no other with it', async () => {
+    const own = program.commands
+      .map((command) => command.name())
+      .filter((name) => !name.startsWith('complet'));
+    for (const name of own) {
+      const { commands } = await buildProgram(host, () => {}, name);
+      expect(commands.map((command) => command.name())).toEqual([name]);
+    }
   });
 
   it('exits 2 on what it does not know, and suggests what may be meant', async () => {

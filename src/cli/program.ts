@@ -1,43 +1,12 @@
 /** The whole command line: every command, its help and what happens to a wrong one. Runs nothing by itself. */
 import { Command, CommanderError } from 'commander';
 import { makeCli } from './cli.js';
-import { addBuy, addHold } from './commands/buy.js';
-import { addCert } from './commands/cert/cert.js';
-import { addCompletion } from './commands/completion.js';
-import { addConfig } from './commands/config/config.js';
-import { addContact } from './commands/contact.js';
-import { addDoctor } from './commands/doctor/doctor.js';
-import { addGroup } from './commands/group/group.js';
-import { addInit } from './commands/init.js';
-import { addKv } from './commands/kv.js';
-import { addLine } from './commands/line.js';
-import { addMaintenance } from './commands/maintenance.js';
-import { addMessages } from './commands/messages.js';
-import { addNode } from './commands/node/node.js';
-import { addOperator } from './commands/operator/operator.js';
-import { addCancel, addConfirm, addOrder } from './commands/order.js';
-import { addOrders } from './commands/orders.js';
-import { addPay } from './commands/payments/pay.js';
-import { addPayments } from './commands/payments/payments.js';
-import { addQuery } from './commands/query.js';
-import { addRecover } from './commands/recover/recover.js';
-import { addRefund } from './commands/refund.js';
-import { addSale } from './commands/sale.js';
-import { addSales } from './commands/sales.js';
-import { addScrub } from './commands/scrub.js';
-import { addServe } from './commands/serve.js';
-import { addServices } from './commands/services/services.js';
-import { addSnapshot } from './commands/snapshot/snapshot.js';
-import { addStart } from './commands/start/start.js';
-import { addStatus } from './commands/status.js';
-import { addStore } from './commands/store/store.js';
-import { addTimetable } from './commands/timetable/timetable.js';
-import { addTop } from './commands/top/top.js';
-import { addVersion } from './commands/version.js';
+import { loadCommands } from './command-table.js';
 import { EXIT, type ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { coloursFor } from './output/colour.js';
 import { complaintOf, renderComplaint } from './output/errors.js';
+import { repeatsOptions } from './output/pasteable.js';
 import { OutputLost } from './terminal.js';
 
 const OVERVIEW = `
@@ -57,10 +26,11 @@ export async function runCli(
   ending: (code: ExitCode) => void = () => {},
 ): Promise<ExitCode> {
   let code: ExitCode = EXIT.ok;
-  const program = buildProgram(host, (finished) => {
+  const finish = (finished: ExitCode): void => {
     code = finished;
     ending(code);
-  });
+  };
+  const program = await buildProgram(host, finish, repeatsOptions(args) ? undefined : args[0]);
   try {
     await program.parseAsync(helpOfKnown(program, args), { from: 'user' });
     return code;
@@ -90,7 +60,12 @@ function helpOfKnown(program: Command, args: readonly string[]): readonly string
   return args;
 }
 
-export function buildProgram(host: CliHost, finish: (code: ExitCode) => void): Command {
+/** @param only the one command that is needed */
+export async function buildProgram(
+  host: CliHost,
+  finish: (code: ExitCode) => void,
+  only?: string,
+): Promise<Command> {
   const cli = makeCli(host, finish);
   const program = new Command('railkv')
     .description('A Raft-replicated ticket store: publish trains, sell each seat once.')
@@ -107,41 +82,6 @@ export function buildProgram(host: CliHost, finish: (code: ExitCode) => void): C
       getErrHasColors: () => false,
     })
     .exitOverride();
-  addStart(program, cli);
-  addStatus(program, cli);
-  addDoctor(program, cli);
-  addTop(program, cli);
-  addScrub(program, cli);
-  addNode(program, cli);
-  addGroup(program, cli);
-  addLine(program, cli);
-  addOperator(program, cli);
-  addMaintenance(program, cli);
-  addConfig(program, cli);
-  addCert(program, cli);
-  addInit(program, cli);
-  addServe(program, cli);
-  addServices(program, cli);
-  addStore(program, cli);
-  addRecover(program, cli);
-  addSnapshot(program, cli);
-  addVersion(program, cli);
-  addTimetable(program, cli);
-  addSale(program, cli);
-  addSales(program, cli);
-  addQuery(program, cli);
-  addBuy(program, cli);
-  addHold(program, cli);
-  addPay(program, cli);
-  addConfirm(program, cli);
-  addCancel(program, cli);
-  addRefund(program, cli);
-  addOrder(program, cli);
-  addOrders(program, cli);
-  addMessages(program, cli);
-  addContact(program, cli);
-  addPayments(program, cli);
-  addKv(program, cli);
-  addCompletion(program);
+  for (const add of await loadCommands(only)) add(program, cli);
   return program;
 }

@@ -6,6 +6,11 @@ import { shellWord } from './shell-word.js';
 const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as'] as const;
 type Repeated = (typeof REPEATED)[number];
 
+/** Whether a command line has such an option: suggestions then look up what every other command takes. */
+export function repeatsOptions(args: readonly string[]): boolean {
+  return args.some((arg) => [...REPEATED, 'caller'].some((name) => arg.split('=')[0] === `--${name}`));
+}
+
 /** @param text in which commands are named as `railkv group show 2`; all else stays as it is. REFERENCE is the order that was typed */
 export function pasteable(text: string, typed: Command): string {
   return repeated(

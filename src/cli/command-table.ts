@@ -1,0 +1,51 @@
+/** Every command by its name, in the order of the help. A command's code is loaded when it is asked for: whoever buys a ticket
+ *  does not wait for the code of a node. */
+import type { Command } from 'commander';
+import type { Cli } from './cli.js';
+
+type AddCommand = (program: Command, cli: Cli) => void;
+
+const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
+  start: async () => (await import('./commands/start/start.js')).addStart,
+  status: async () => (await import('./commands/status.js')).addStatus,
+  doctor: async () => (await import('./commands/doctor/doctor.js')).addDoctor,
+  top: async () => (await import('./commands/top/top.js')).addTop,
+  scrub: async () => (await import('./commands/scrub.js')).addScrub,
+  node: async () => (await import('./commands/node/node.js')).addNode,
+  group: async () => (await import('./commands/group/group.js')).addGroup,
+  line: async () => (await import('./commands/line.js')).addLine,
+  operator: async () => (await import('./commands/operator/operator.js')).addOperator,
+  maintenance: async () => (await import('./commands/maintenance.js')).addMaintenance,
+  config: async () => (await import('./commands/config/config.js')).addConfig,
+  cert: async () => (await import('./commands/cert/cert.js')).addCert,
+  init: async () => (await import('./commands/init.js')).addInit,
+  serve: async () => (await import('./commands/serve.js')).addServe,
+  services: async () => (await import('./commands/services/services.js')).addServices,
+  store: async () => (await import('./commands/store/store.js')).addStore,
+  recover: async () => (await import('./commands/recover/recover.js')).addRecover,
+  snapshot: async () => (await import('./commands/snapshot/snapshot.js')).addSnapshot,
+  version: async () => (await import('./commands/version.js')).addVersion,
+  timetable: async () => (await import('./commands/timetable/timetable.js')).addTimetable,
+  sale: async () => (await import('./commands/sale.js')).addSale,
+  sales: async () => (await import('./commands/sales.js')).addSales,
+  query: async () => (await import('./commands/query.js')).addQuery,
+  buy: async () => (await import('./commands/buy.js')).addBuy,
+  hold: async () => (await import('./commands/buy.js')).addHold,
+  pay: async () => (await import('./commands/payments/pay.js')).addPay,
+  confirm: async () => (await import('./commands/order.js')).addConfirm,
+  cancel: async () => (await import('./commands/order.js')).addCancel,
+  refund: async () => (await import('./commands/refund.js')).addRefund,
+  order: async () => (await import('./commands/order.js')).addOrder,
+  orders: async () => (await import('./commands/orders.js')).addOrders,
+  messages: async () => (await import('./commands/messages.js')).addMessages,
+  contact: async () => (await import('./commands/contact.js')).addContact,
+  payments: async () => (await import('./commands/payments/payments.js')).addPayments,
+  kv: async () => (await import('./commands/kv.js')).addKv,
+};
+
+/** The command of that name. For any other word all of them: help, completion and "did you mean" need each. */
+export function loadCommands(name = ''): Promise<AddCommand[]> {
+  const named = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
+  const completion = async () => (await import('./commands/completion.js')).addCompletion;
+  return Promise.all((named ? [named] : [...Object.values(COMMANDS), completion]).map((load) => load()));
+}
