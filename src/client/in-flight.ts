@@ -19,9 +19,10 @@ export interface Written<Request> {
 }
 
 export class InFlight<Request extends object> {
-  readonly #requests: (Request | undefined)[] = Array.from({ length: IN_FLIGHT_MAX }, () => undefined);
-  readonly #batches: (WrittenBatch | undefined)[] = Array.from({ length: IN_FLIGHT_MAX }, () => undefined);
-  readonly #sequences = new Float64Array(IN_FLIGHT_MAX);
+  // Places are taken in order, from 1 on, and these grow with them: a stream that carries little costs little.
+  readonly #requests: (Request | undefined)[] = [undefined];
+  readonly #batches: (WrittenBatch | undefined)[] = [undefined];
+  readonly #sequences = [0];
   #lastSequence = 0;
   #size = 0;
 
@@ -59,11 +60,13 @@ export class InFlight<Request extends object> {
     if (sequence !== undefined) this.take(sequence);
   }
 
-  /** All of them, for what happens rarely. */
   all(): readonly Written<Request>[] {
-    return this.#requests.flatMap((request, place) => {
-      const [batch, sequence] = [this.#batches[place], this.#sequences[place]];
-      return request && batch && sequence !== undefined ? [{ sequence, request, batch }] : [];
-    });
+    const all: Written<Request>[] = [];
+    for (let place = 0; all.length < this.#size; place += 1) {
+      const request = this.#requests[place];
+      const batch = this.#batches[place];
+      if (request && batch) all.push({ sequence: this.#sequences[place] ?? 0, request, batch });
+    }
+    return all;
   }
 }

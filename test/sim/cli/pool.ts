@@ -61,6 +61,7 @@ function drive(take: () => Task | undefined, took: (report: Report) => void): Pr
   return new Promise((resolve, reject) => {
     const worker = fork(fileURLToPath(new URL('../main.js', import.meta.url)), ['--worker'], {
       serialization: 'advanced',
+      execArgv: [...process.execArgv, '--max-semi-space-size=128'], // most of a seed's objects end with it
     });
     let running: number | undefined;
     let over = false;
