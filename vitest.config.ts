@@ -21,9 +21,12 @@ class TestProcess extends ForksPoolWorker {
 export default defineConfig({
   test: {
     include: ['src/**/*.test.ts', 'test/**/*.test.ts', 'bench/**/*.test.ts', 'examples/**/*.test.ts'],
-    // Real processes and synced disks on a small machine: patience, never a timing assertion.
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    // Tests wait for what happens, never for a time. On a busy machine that takes many times longer: only a test that hangs is ended.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    // To load the product anew for each file takes longer than most files' tests. No test replaces a module.
+    isolate: false,
+    restoreMocks: true,
     maxWorkers: 2,
     pool: { name: 'processes', createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
   },

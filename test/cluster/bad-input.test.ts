@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect, type Order, type RailkvClient } from '../../src/client/index.js';
 import { DATE, TicketCluster } from './faults/ticket-cluster.js';
-import './faults/patience.js';
 import { projectRoot } from './project-root.js';
 
 let cluster: TicketCluster;

@@ -15,7 +15,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type JoinedNode, storeOf, writeJoinedNode } from '../../src/cli/commands/join/joined-node.js';
 import { MANIFEST_FORMAT } from '../../src/proto/versions.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
-import './faults/patience.js';
 import { freePorts } from './node-processes.js';
 
 let cluster: TicketCluster;

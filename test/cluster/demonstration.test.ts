@@ -4,7 +4,6 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type Said, watch } from './faults/command-line.js';
-import './faults/patience.js';
 import { projectRoot } from './project-root.js';
 
 const demo = (...args: string[]): Promise<Said> => play('--pressure', '20', '--buyers', '400', ...args);

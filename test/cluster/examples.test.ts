@@ -1,9 +1,8 @@
 /** The examples, as their first lines say to run them, against a real cluster with the sample timetable. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { railkv, type Said, watch } from './faults/command-line.js';
-import './faults/patience.js';
 import { until } from '../until.js';
+import { railkv, type Said, watch } from './faults/command-line.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 import { projectRoot } from './project-root.js';
 

@@ -3,6 +3,7 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../until.js';
 import {
   contents,
   type Flip,
@@ -13,8 +14,6 @@ import {
   problemsOf,
 } from './faults/flipped-copy.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
-import './faults/patience.js';
-import { until } from '../until.js';
 
 const NODE = 'n3';
 const PLACES_PER_FILE = 6;

@@ -4,9 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, fsyncSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { TicketCluster } from './faults/ticket-cluster.js';
-import './faults/patience.js';
 import { until } from '../until.js';
+import { TicketCluster } from './faults/ticket-cluster.js';
 
 const MIB = 1 << 20;
 const DISK_MIB = 128;

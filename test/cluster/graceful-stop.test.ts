@@ -1,6 +1,5 @@
 /** A node that is told to stop: its leaders move first, and nobody waits for an election; a second signal ends it at once. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import './faults/patience.js';
 import { until } from '../until.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 

@@ -1,11 +1,10 @@
 /** A timetable import whose node dies under it: it goes on by itself, and run again it finds everything there. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { until } from '../until.js';
 import { railkv } from './faults/command-line.js';
 import { DATE, TicketCluster } from './faults/ticket-cluster.js';
 import { projectRoot } from './project-root.js';
-import './faults/patience.js';
-import { until } from '../until.js';
 
 let cluster: TicketCluster;
 beforeAll(async () => {

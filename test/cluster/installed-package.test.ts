@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Watched, watch } from './faults/command-line.js';
-import './faults/patience.js';
 import { freePorts } from './node-processes.js';
 import { projectRoot } from './project-root.js';
 

@@ -2,7 +2,6 @@
  *  split, and what the placement driver has done. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TicketCluster } from './faults/ticket-cluster.js';
-import './faults/patience.js';
 
 let cluster: TicketCluster;
 

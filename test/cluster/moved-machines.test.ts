@@ -6,7 +6,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connect, type RailkvClient } from '../../src/client/index.js';
 import { until } from '../until.js';
 import { railkv, type Said } from './faults/command-line.js';
-import './faults/patience.js';
 import { freePorts, NodeProcesses } from './node-processes.js';
 
 let directory: string;

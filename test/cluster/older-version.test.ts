@@ -8,7 +8,6 @@ import { runCli } from '../../src/cli/program.js';
 import { processTerminal, type Terminal } from '../../src/cli/terminal.js';
 import { connect } from '../../src/client/index.js';
 import { RAILKV } from './faults/command-line.js';
-import './faults/patience.js';
 import { NodeProcesses } from './node-processes.js';
 import { projectRoot } from './project-root.js';
 

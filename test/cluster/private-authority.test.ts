@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { SMTPServer } from 'smtp-server';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RAILKV, watch } from './faults/command-line.js';
-import './faults/patience.js';
 import type { Receivers } from './orders/send-messages.js';
 import { projectRoot } from './project-root.js';
 

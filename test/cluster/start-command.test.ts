@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { railkv, type Said, type Watched } from './faults/command-line.js';
 import { freePorts } from './node-processes.js';
-import './faults/patience.js';
 
 let directory: string;
 let ports: readonly number[];

@@ -7,7 +7,6 @@ import { IDENTITY_FILE } from '../../src/store/identity.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
 import { SlotFile } from '../../src/store/slot-file.js';
 import { railkv, type Said } from './faults/command-line.js';
-import './faults/patience.js';
 import { NodeProcesses } from './node-processes.js';
 
 const parent = mkdtempSync(join(tmpdir(), 'railkv-wrong-'));

@@ -4,7 +4,6 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Said, watch } from '../faults/command-line.js';
-import '../faults/patience.js';
 import { projectRoot } from '../project-root.js';
 
 async function operations(...args: string[]): Promise<Said> {
