@@ -15,7 +15,7 @@ import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.
 import type { PlainBucket } from './plain-keys.js';
 import { purchase } from './purchase.js';
 import { type Result, refuse, refuseForgotten, refuseUnrecorded } from './refusals.js';
-import type { RequestRecord } from './request-table.js';
+import type { RequestRecord } from './request-record.js';
 import type { Run } from './run.js';
 
 /** Where a command's request id is recorded, and its row key there for any id. */

@@ -6,7 +6,8 @@ import type { ApplyingCommand } from './applying.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { describeOrder, recordedPart, stopRulesOf } from './order.js';
 import { type Result, refusal } from './refusals.js';
-import type { RequestRecord, RequestTable } from './request-table.js';
+import type { RequestRecord } from './request-record.js';
+import type { RequestTable } from './request-table.js';
 import type { Run } from './run.js';
 
 /** @param run of the record; undefined for plain keys */
@@ -52,7 +53,6 @@ export function recordAnswer(at: ApplyingCommand, table: RequestTable, answer: p
     index,
     untilMs: notAfterMs,
     outcome: { kind: 'answer', bytes },
-    row: undefined,
   });
 }
 
@@ -96,7 +96,6 @@ export function getOutcome(
       ? { kind: 'answer', bytes: pb.Answer.encode(expired).finish() }
       : { kind: 'abandoned' },
     untilMs,
-    row: undefined,
   };
   table.add(record);
   return { asked: recordedAnswer(record, run) };

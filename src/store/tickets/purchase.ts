@@ -54,7 +54,6 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     index,
     untilMs: 0,
     outcome: { kind: 'order', order },
-    row: undefined,
   };
   run.place(record, at.sharesRows);
   at.state.touch(run);

@@ -23,7 +23,8 @@ import {
   type TicketStatus,
 } from './order.js';
 import { OWES, owesOf, RunOwes } from './owed-orders.js';
-import { type RequestRecord, RequestTable } from './request-table.js';
+import type { RequestRecord } from './request-record.js';
+import { RequestTable } from './request-table.js';
 import { RunPlan } from './run-plan.js';
 
 export type OrderRecord = RequestRecord & {
