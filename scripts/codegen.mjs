@@ -25,8 +25,22 @@ const flags = [
   '--no-typeurl',
   '--no-service',
 ];
-// Before a check for the default value it is needless, since a message inherits only defaults; and it costs more than the write.
-const OWN_BEFORE_DEFAULT = /\$Object\.hasOwnProperty\.call\(message, "\w+"\) && /g;
+
+/** The same codec without work that cannot matter, each piece of which costs more than the field that it guards. */
+function trimmed(code) {
+  return (
+    code
+      // A message inherits only defaults: before a check for the default, and where that is null, it need not be asked what it owns.
+      .replaceAll(/\$Object\.hasOwnProperty\.call\(message, "\w+"\) && /g, '')
+      .replaceAll(/ && \$Object\.hasOwnProperty\.call\(message, "\w+"\)(?=\)\n +\$root\.)/g, '')
+      // To name a member of a oneof deletes all the others. A new message has none before its first.
+      .replaceAll(/let end, message(.*?)return message;/gs, (decoder, body) => {
+        const guarded = body.replaceAll(/message\.\w+ = "\w+";/g, 'if (members++ || _target) $&');
+        return guarded === body ? decoder : `let members = 0, end, message${guarded}return message;`;
+      })
+  );
+}
+
 try {
   execFileSync(process.execPath, [
     bin('pbjs'),
@@ -42,7 +56,7 @@ try {
     ...protos,
   ]);
   const code = readFileSync(js, 'utf8').replace('"protobufjs/minimal.js"', '"./protobuf.js"');
-  writeFileSync(js, code.replaceAll(OWN_BEFORE_DEFAULT, ''));
+  writeFileSync(js, trimmed(code));
   execFileSync(process.execPath, [bin('pbts'), '-o', join(out, 'generated.d.ts'), js]);
   for (const name of ['generated.js', 'generated.d.ts']) {
     const made = `// Made by scripts/codegen.mjs from proto/. Not to be edited.\n${readFileSync(join(out, name), 'utf8')}`;

@@ -10,6 +10,15 @@ describe('the codec', () => {
     expect(pb.Position.decode(bytes).index).toBe(2 ** 52);
   });
 
+  it('keeps the last member of a oneof, also where its message comes in two parts', () => {
+    const bodies = [{ kvDelete: { key: 'k' } }, { setSale: { open: true } }];
+    const command = pb.Command.decode(Buffer.concat(bodies.map((body) => pb.Command.encode(body).finish())));
+    expect(Object.keys(command)).toEqual(['setSale']);
+    const answers = [{ order: { state: 'sold' } }, { asked: { requestId: 'r' } }];
+    const parts = answers.map((answer) => pb.Outcome.encode({ answer }).finish());
+    expect(Object.keys(pb.Outcome.decode(Buffer.concat(parts)).answer ?? {})).toEqual(['asked']);
+  });
+
   it('gives back every number that can be held', () => {
     const index = fc.oneof(
       fc.maxSafeNat(),

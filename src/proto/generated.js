@@ -1846,21 +1846,21 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.setAckQuorum != null && $Object.hasOwnProperty.call(message, "setAckQuorum"))
+                if (message.setAckQuorum != null)
                     $root.railkv.v1.SetAckQuorum.encode(message.setAckQuorum, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.addReplica != null && $Object.hasOwnProperty.call(message, "addReplica"))
+                if (message.addReplica != null)
                     $root.railkv.v1.AddReplica.encode(message.addReplica, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.removeReplica != null && $Object.hasOwnProperty.call(message, "removeReplica"))
+                if (message.removeReplica != null)
                     $root.railkv.v1.RemoveReplica.encode(message.removeReplica, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.moveReplica != null && $Object.hasOwnProperty.call(message, "moveReplica"))
+                if (message.moveReplica != null)
                     $root.railkv.v1.MoveReplica.encode(message.moveReplica, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.transferLeader != null && $Object.hasOwnProperty.call(message, "transferLeader"))
+                if (message.transferLeader != null)
                     $root.railkv.v1.TransferLeader.encode(message.transferLeader, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.ackQuorum != null && message.ackQuorum !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.ackQuorum);
                 if (message.dryRun != null && message.dryRun !== false)
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.dryRun);
-                if (message.splitGroup != null && $Object.hasOwnProperty.call(message, "splitGroup"))
+                if (message.splitGroup != null)
                     $root.railkv.v1.SplitGroup.encode(message.splitGroup, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.askingId != null && message.askingId !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.askingId);
@@ -1888,7 +1888,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let members = 0, end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -1921,42 +1921,42 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.setAckQuorum = $root.railkv.v1.SetAckQuorum.decode(reader, reader.size(), $undefined, _depth + 1, message.setAckQuorum);
-                            message.change = "setAckQuorum";
+                            if (members++ || _target) message.change = "setAckQuorum";
                             continue;
                         }
                     case 3: {
                             if (wireType !== 2)
                                 break;
                             message.addReplica = $root.railkv.v1.AddReplica.decode(reader, reader.size(), $undefined, _depth + 1, message.addReplica);
-                            message.change = "addReplica";
+                            if (members++ || _target) message.change = "addReplica";
                             continue;
                         }
                     case 4: {
                             if (wireType !== 2)
                                 break;
                             message.removeReplica = $root.railkv.v1.RemoveReplica.decode(reader, reader.size(), $undefined, _depth + 1, message.removeReplica);
-                            message.change = "removeReplica";
+                            if (members++ || _target) message.change = "removeReplica";
                             continue;
                         }
                     case 5: {
                             if (wireType !== 2)
                                 break;
                             message.moveReplica = $root.railkv.v1.MoveReplica.decode(reader, reader.size(), $undefined, _depth + 1, message.moveReplica);
-                            message.change = "moveReplica";
+                            if (members++ || _target) message.change = "moveReplica";
                             continue;
                         }
                     case 6: {
                             if (wireType !== 2)
                                 break;
                             message.transferLeader = $root.railkv.v1.TransferLeader.decode(reader, reader.size(), $undefined, _depth + 1, message.transferLeader);
-                            message.change = "transferLeader";
+                            if (members++ || _target) message.change = "transferLeader";
                             continue;
                         }
                     case 20: {
                             if (wireType !== 2)
                                 break;
                             message.splitGroup = $root.railkv.v1.SplitGroup.decode(reader, reader.size(), $undefined, _depth + 1, message.splitGroup);
-                            message.change = "splitGroup";
+                            if (members++ || _target) message.change = "splitGroup";
                             continue;
                         }
                     case 7: {
@@ -2313,15 +2313,15 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.done);
                 if (message.doing != null && message.doing !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.doing);
-                if (message.now != null && $Object.hasOwnProperty.call(message, "now"))
+                if (message.now != null)
                     $root.railkv.v1.Voters.encode(message.now, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.after != null && $Object.hasOwnProperty.call(message, "after"))
+                if (message.after != null)
                     $root.railkv.v1.Voters.encode(message.after, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.route != null && $Object.hasOwnProperty.call(message, "route"))
+                if (message.route != null)
                     $root.railkv.v1.Route.encode(message.route, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                if (message.configuration != null)
                     $root.railkv.v1.Configuration.encode(message.configuration, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.child != null && $Object.hasOwnProperty.call(message, "child"))
+                if (message.child != null)
                     $root.railkv.v1.Route.encode(message.child, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -2872,11 +2872,11 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.lastIndex);
                 if (message.firstIndex != null && (typeof message.firstIndex === "object" ? message.firstIndex.low || message.firstIndex.high : message.firstIndex !== 0))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.firstIndex);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
-                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                if (message.configuration != null)
                     $root.railkv.v1.Configuration.encode(message.configuration, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
@@ -3710,7 +3710,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 14, wireType 1 =*/113).double(message.cpuSeconds);
                 if (message.lowOnDisk != null && message.lowOnDisk !== false)
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.lowOnDisk);
-                if (message.descriptor != null && $Object.hasOwnProperty.call(message, "descriptor"))
+                if (message.descriptor != null)
                     $root.railkv.v1.NodeDescriptor.encode(message.descriptor, writer.uint32(/* id 16, wireType 2 =*/130).fork(), _depth + 1).ldelim();
                 if (message.diskFreeBytes != null && (typeof message.diskFreeBytes === "object" ? message.diskFreeBytes.low || message.diskFreeBytes.high : message.diskFreeBytes !== 0))
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.diskFreeBytes);
@@ -3734,7 +3734,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
-                if (message.owed != null && $Object.hasOwnProperty.call(message, "owed"))
+                if (message.owed != null)
                     $root.railkv.v1.OwedFigures.encode(message.owed, writer.uint32(/* id 61, wireType 2 =*/490).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -6617,9 +6617,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
@@ -7830,7 +7830,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
                 if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.term);
-                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                if (message.configuration != null)
                     $root.railkv.v1.Configuration.encode(message.configuration, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -8582,7 +8582,7 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Entry.encode(message.entries[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.commit != null && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.commit);
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                if (message.snapshot != null)
                     $root.railkv.v1.SnapshotMetadata.encode(message.snapshot, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.reject != null && message.reject !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.reject);
@@ -9563,7 +9563,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
+                if (message.message != null)
                     $root.railkv.v1.RaftMessage.encode(message.message, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.unapplied != null && (typeof message.unapplied === "object" ? message.unapplied.low || message.unapplied.high : message.unapplied !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.unapplied);
@@ -10004,9 +10004,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
+                if (message.hello != null)
                     $root.railkv.v1.Hello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.heartbeat != null && $Object.hasOwnProperty.call(message, "heartbeat"))
+                if (message.heartbeat != null)
                     $root.railkv.v1.NodeHeartbeat.encode(message.heartbeat, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
@@ -10023,7 +10023,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.reports != null && message.reports.length)
                     for (let i = 0; i < message.reports.length; ++i)
                         $root.railkv.v1.GroupReport.encode(message.reports[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.nodeReport != null && $Object.hasOwnProperty.call(message, "nodeReport"))
+                if (message.nodeReport != null)
                     $root.railkv.v1.NodeReport.encode(message.nodeReport, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.figures != null && message.figures.length)
                     for (let i = 0; i < message.figures.length; ++i)
@@ -10709,12 +10709,12 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                if (message.header != null)
                     $root.railkv.v1.SnapshotHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.rows != null && message.rows.length)
                     for (let i = 0; i < message.rows.length; ++i)
                         $root.railkv.v1.Row.encode(message.rows[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.footer != null && $Object.hasOwnProperty.call(message, "footer"))
+                if (message.footer != null)
                     $root.railkv.v1.SnapshotFooter.encode(message.footer, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -10961,11 +10961,11 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata"))
+                if (message.metadata != null)
                     $root.railkv.v1.SnapshotMetadata.encode(message.metadata, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.format != null && message.format !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.format);
@@ -12619,9 +12619,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
@@ -12643,7 +12643,7 @@ export const railkv = $root.railkv = (() => {
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.placementLearners[i]);
                 if (message.keptAckQuorum != null && message.keptAckQuorum !== 0)
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.keptAckQuorum);
-                if (message.split != null && $Object.hasOwnProperty.call(message, "split"))
+                if (message.split != null)
                     $root.railkv.v1.SplitReservation.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -12994,7 +12994,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
@@ -13011,9 +13011,9 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.wantedReplicas);
                 if (message.keptAckQuorum != null && message.keptAckQuorum !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.keptAckQuorum);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
-                if (message.born != null && $Object.hasOwnProperty.call(message, "born"))
+                if (message.born != null)
                     $root.railkv.v1.SplitBirth.encode(message.born, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
                 if (message.splitKey != null && message.splitKey.length)
                     writer.uint32(/* id 22, wireType 2 =*/178).bytes(message.splitKey);
@@ -15460,7 +15460,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.station != null && $Object.hasOwnProperty.call(message, "station"))
+                if (message.station != null)
                     $root.railkv.v1.Station.encode(message.station, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.lines != null && message.lines.length)
                     for (let i = 0; i < message.lines.length; ++i)
@@ -16278,33 +16278,33 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.bootstrap != null && $Object.hasOwnProperty.call(message, "bootstrap"))
+                if (message.bootstrap != null)
                     $root.railkv.v1.BootstrapCluster.encode(message.bootstrap, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.registerLines != null && $Object.hasOwnProperty.call(message, "registerLines"))
+                if (message.registerLines != null)
                     $root.railkv.v1.RegisterLinesRequest.encode(message.registerLines, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.reportGroups != null && $Object.hasOwnProperty.call(message, "reportGroups"))
+                if (message.reportGroups != null)
                     $root.railkv.v1.ReportGroups.encode(message.reportGroups, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.joinNode != null && $Object.hasOwnProperty.call(message, "joinNode"))
+                if (message.joinNode != null)
                     $root.railkv.v1.JoinNode.encode(message.joinNode, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.setNodeLabels != null && $Object.hasOwnProperty.call(message, "setNodeLabels"))
+                if (message.setNodeLabels != null)
                     $root.railkv.v1.SetNodeLabelsRequest.encode(message.setNodeLabels, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.setNodeState != null && $Object.hasOwnProperty.call(message, "setNodeState"))
+                if (message.setNodeState != null)
                     $root.railkv.v1.SetNodeState.encode(message.setNodeState, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.removeNode != null && $Object.hasOwnProperty.call(message, "removeNode"))
+                if (message.removeNode != null)
                     $root.railkv.v1.RemoveNode.encode(message.removeNode, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.markNodes != null && $Object.hasOwnProperty.call(message, "markNodes"))
+                if (message.markNodes != null)
                     $root.railkv.v1.MarkNodes.encode(message.markNodes, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
-                if (message.setSettings != null && $Object.hasOwnProperty.call(message, "setSettings"))
+                if (message.setSettings != null)
                     $root.railkv.v1.SetSettingsRequest.encode(message.setSettings, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
-                if (message.startOperators != null && $Object.hasOwnProperty.call(message, "startOperators"))
+                if (message.startOperators != null)
                     $root.railkv.v1.StartOperators.encode(message.startOperators, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
-                if (message.updateOperators != null && $Object.hasOwnProperty.call(message, "updateOperators"))
+                if (message.updateOperators != null)
                     $root.railkv.v1.UpdateOperators.encode(message.updateOperators, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
-                if (message.endOperators != null && $Object.hasOwnProperty.call(message, "endOperators"))
+                if (message.endOperators != null)
                     $root.railkv.v1.EndOperators.encode(message.endOperators, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
-                if (message.raiseLevel != null && $Object.hasOwnProperty.call(message, "raiseLevel"))
+                if (message.raiseLevel != null)
                     $root.railkv.v1.RaiseLevel.encode(message.raiseLevel, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
-                if (message.noteRecoveries != null && $Object.hasOwnProperty.call(message, "noteRecoveries"))
+                if (message.noteRecoveries != null)
                     $root.railkv.v1.NoteRecoveries.encode(message.noteRecoveries, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -16330,7 +16330,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let members = 0, end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -16354,98 +16354,98 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.bootstrap = $root.railkv.v1.BootstrapCluster.decode(reader, reader.size(), $undefined, _depth + 1, message.bootstrap);
-                            message.body = "bootstrap";
+                            if (members++ || _target) message.body = "bootstrap";
                             continue;
                         }
                     case 2: {
                             if (wireType !== 2)
                                 break;
                             message.registerLines = $root.railkv.v1.RegisterLinesRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.registerLines);
-                            message.body = "registerLines";
+                            if (members++ || _target) message.body = "registerLines";
                             continue;
                         }
                     case 3: {
                             if (wireType !== 2)
                                 break;
                             message.reportGroups = $root.railkv.v1.ReportGroups.decode(reader, reader.size(), $undefined, _depth + 1, message.reportGroups);
-                            message.body = "reportGroups";
+                            if (members++ || _target) message.body = "reportGroups";
                             continue;
                         }
                     case 4: {
                             if (wireType !== 2)
                                 break;
                             message.joinNode = $root.railkv.v1.JoinNode.decode(reader, reader.size(), $undefined, _depth + 1, message.joinNode);
-                            message.body = "joinNode";
+                            if (members++ || _target) message.body = "joinNode";
                             continue;
                         }
                     case 5: {
                             if (wireType !== 2)
                                 break;
                             message.setNodeLabels = $root.railkv.v1.SetNodeLabelsRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.setNodeLabels);
-                            message.body = "setNodeLabels";
+                            if (members++ || _target) message.body = "setNodeLabels";
                             continue;
                         }
                     case 6: {
                             if (wireType !== 2)
                                 break;
                             message.setNodeState = $root.railkv.v1.SetNodeState.decode(reader, reader.size(), $undefined, _depth + 1, message.setNodeState);
-                            message.body = "setNodeState";
+                            if (members++ || _target) message.body = "setNodeState";
                             continue;
                         }
                     case 7: {
                             if (wireType !== 2)
                                 break;
                             message.removeNode = $root.railkv.v1.RemoveNode.decode(reader, reader.size(), $undefined, _depth + 1, message.removeNode);
-                            message.body = "removeNode";
+                            if (members++ || _target) message.body = "removeNode";
                             continue;
                         }
                     case 8: {
                             if (wireType !== 2)
                                 break;
                             message.markNodes = $root.railkv.v1.MarkNodes.decode(reader, reader.size(), $undefined, _depth + 1, message.markNodes);
-                            message.body = "markNodes";
+                            if (members++ || _target) message.body = "markNodes";
                             continue;
                         }
                     case 9: {
                             if (wireType !== 2)
                                 break;
                             message.setSettings = $root.railkv.v1.SetSettingsRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.setSettings);
-                            message.body = "setSettings";
+                            if (members++ || _target) message.body = "setSettings";
                             continue;
                         }
                     case 10: {
                             if (wireType !== 2)
                                 break;
                             message.startOperators = $root.railkv.v1.StartOperators.decode(reader, reader.size(), $undefined, _depth + 1, message.startOperators);
-                            message.body = "startOperators";
+                            if (members++ || _target) message.body = "startOperators";
                             continue;
                         }
                     case 11: {
                             if (wireType !== 2)
                                 break;
                             message.updateOperators = $root.railkv.v1.UpdateOperators.decode(reader, reader.size(), $undefined, _depth + 1, message.updateOperators);
-                            message.body = "updateOperators";
+                            if (members++ || _target) message.body = "updateOperators";
                             continue;
                         }
                     case 12: {
                             if (wireType !== 2)
                                 break;
                             message.endOperators = $root.railkv.v1.EndOperators.decode(reader, reader.size(), $undefined, _depth + 1, message.endOperators);
-                            message.body = "endOperators";
+                            if (members++ || _target) message.body = "endOperators";
                             continue;
                         }
                     case 13: {
                             if (wireType !== 2)
                                 break;
                             message.raiseLevel = $root.railkv.v1.RaiseLevel.decode(reader, reader.size(), $undefined, _depth + 1, message.raiseLevel);
-                            message.body = "raiseLevel";
+                            if (members++ || _target) message.body = "raiseLevel";
                             continue;
                         }
                     case 14: {
                             if (wireType !== 2)
                                 break;
                             message.noteRecoveries = $root.railkv.v1.NoteRecoveries.decode(reader, reader.size(), $undefined, _depth + 1, message.noteRecoveries);
-                            message.body = "noteRecoveries";
+                            if (members++ || _target) message.body = "noteRecoveries";
                             continue;
                         }
                     }
@@ -16565,7 +16565,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.inPlace != null && message.inPlace !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.inPlace);
@@ -19699,7 +19699,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
                 if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.caller);
-                if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
+                if (message.command != null)
                     $root.railkv.v1.PlacementCommand.encode(message.command, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.nameDigest != null && message.nameDigest !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.nameDigest);
@@ -20673,7 +20673,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.replicas);
@@ -21150,9 +21150,9 @@ export const railkv = $root.railkv = (() => {
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
                         $root.railkv.v1.NodePicture.encode(message.nodes[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
+                if (message.settings != null)
                     $root.railkv.v1.PlacementSettings.encode(message.settings, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.hearing != null && $Object.hasOwnProperty.call(message, "hearing"))
+                if (message.hearing != null)
                     $root.railkv.v1.Hearing.encode(message.hearing, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -21713,7 +21713,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.railkv.v1.NodePicture.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.operators != null && message.operators.length)
                     for (let i = 0; i < message.operators.length; ++i)
@@ -21895,7 +21895,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.clusterId != null && message.clusterId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -22517,7 +22517,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
@@ -22916,11 +22916,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.railkv.v1.NodeDescriptor.encode(message.node, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.operatorId != null && (typeof message.operatorId === "object" ? message.operatorId.low || message.operatorId.high : message.operatorId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.operatorId);
-                if (message.arithmetic != null && $Object.hasOwnProperty.call(message, "arithmetic"))
+                if (message.arithmetic != null)
                     $root.railkv.v1.QuorumArithmetic.encode(message.arithmetic, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.changed != null && message.changed !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.changed);
@@ -23775,19 +23775,19 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.addLearner != null && $Object.hasOwnProperty.call(message, "addLearner"))
+                if (message.addLearner != null)
                     $root.railkv.v1.StepAddLearner.encode(message.addLearner, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.catchUp != null && $Object.hasOwnProperty.call(message, "catchUp"))
+                if (message.catchUp != null)
                     $root.railkv.v1.StepCatchUp.encode(message.catchUp, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.joint != null && $Object.hasOwnProperty.call(message, "joint"))
+                if (message.joint != null)
                     $root.railkv.v1.StepJoint.encode(message.joint, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.transferLeader != null && $Object.hasOwnProperty.call(message, "transferLeader"))
+                if (message.transferLeader != null)
                     $root.railkv.v1.StepTransferLeader.encode(message.transferLeader, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.remove != null && $Object.hasOwnProperty.call(message, "remove"))
+                if (message.remove != null)
                     $root.railkv.v1.StepRemove.encode(message.remove, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.split != null && $Object.hasOwnProperty.call(message, "split"))
+                if (message.split != null)
                     $root.railkv.v1.StepSplit.encode(message.split, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.setAckQuorum != null && $Object.hasOwnProperty.call(message, "setAckQuorum"))
+                if (message.setAckQuorum != null)
                     $root.railkv.v1.StepSetAckQuorum.encode(message.setAckQuorum, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -23813,7 +23813,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let members = 0, end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -23837,49 +23837,49 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.addLearner = $root.railkv.v1.StepAddLearner.decode(reader, reader.size(), $undefined, _depth + 1, message.addLearner);
-                            message.step = "addLearner";
+                            if (members++ || _target) message.step = "addLearner";
                             continue;
                         }
                     case 2: {
                             if (wireType !== 2)
                                 break;
                             message.catchUp = $root.railkv.v1.StepCatchUp.decode(reader, reader.size(), $undefined, _depth + 1, message.catchUp);
-                            message.step = "catchUp";
+                            if (members++ || _target) message.step = "catchUp";
                             continue;
                         }
                     case 3: {
                             if (wireType !== 2)
                                 break;
                             message.joint = $root.railkv.v1.StepJoint.decode(reader, reader.size(), $undefined, _depth + 1, message.joint);
-                            message.step = "joint";
+                            if (members++ || _target) message.step = "joint";
                             continue;
                         }
                     case 4: {
                             if (wireType !== 2)
                                 break;
                             message.transferLeader = $root.railkv.v1.StepTransferLeader.decode(reader, reader.size(), $undefined, _depth + 1, message.transferLeader);
-                            message.step = "transferLeader";
+                            if (members++ || _target) message.step = "transferLeader";
                             continue;
                         }
                     case 5: {
                             if (wireType !== 2)
                                 break;
                             message.remove = $root.railkv.v1.StepRemove.decode(reader, reader.size(), $undefined, _depth + 1, message.remove);
-                            message.step = "remove";
+                            if (members++ || _target) message.step = "remove";
                             continue;
                         }
                     case 6: {
                             if (wireType !== 2)
                                 break;
                             message.split = $root.railkv.v1.StepSplit.decode(reader, reader.size(), $undefined, _depth + 1, message.split);
-                            message.step = "split";
+                            if (members++ || _target) message.step = "split";
                             continue;
                         }
                     case 7: {
                             if (wireType !== 2)
                                 break;
                             message.setAckQuorum = $root.railkv.v1.StepSetAckQuorum.decode(reader, reader.size(), $undefined, _depth + 1, message.setAckQuorum);
-                            message.step = "setAckQuorum";
+                            if (members++ || _target) message.step = "setAckQuorum";
                             continue;
                         }
                     }
@@ -26181,7 +26181,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operator != null && $Object.hasOwnProperty.call(message, "operator"))
+                if (message.operator != null)
                     $root.railkv.v1.Operator.encode(message.operator, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -26495,7 +26495,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.operator != null && $Object.hasOwnProperty.call(message, "operator"))
+                if (message.operator != null)
                     $root.railkv.v1.Operator.encode(message.operator, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.changed != null && message.changed !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.changed);
@@ -26986,7 +26986,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.maintenance != null && $Object.hasOwnProperty.call(message, "maintenance"))
+                if (message.maintenance != null)
                     $root.railkv.v1.Maintenance.encode(message.maintenance, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.disconnectedAfterMs != null && (typeof message.disconnectedAfterMs === "object" ? message.disconnectedAfterMs.low || message.disconnectedAfterMs.high : message.disconnectedAfterMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.disconnectedAfterMs);
@@ -27475,7 +27475,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
+                if (message.settings != null)
                     $root.railkv.v1.PlacementSettings.encode(message.settings, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.running != null && message.running !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.running);
@@ -27764,7 +27764,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
+                if (message.settings != null)
                     $root.railkv.v1.PlacementSettings.encode(message.settings, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -27913,7 +27913,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
+                if (message.settings != null)
                     $root.railkv.v1.PlacementSettings.encode(message.settings, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -28062,7 +28062,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.settings != null && $Object.hasOwnProperty.call(message, "settings"))
+                if (message.settings != null)
                     $root.railkv.v1.PlacementSettings.encode(message.settings, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -28422,7 +28422,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.verdict);
                 if (message.text != null && message.text !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.text);
-                if (message.plan != null && $Object.hasOwnProperty.call(message, "plan"))
+                if (message.plan != null)
                     $root.railkv.v1.OperatorPlan.encode(message.plan, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -28886,7 +28886,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
+                if (message.group != null)
                     $root.railkv.v1.GroupDescriptor.encode(message.group, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.wantedReplicas != null && message.wantedReplicas !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.wantedReplicas);
@@ -28898,12 +28898,12 @@ export const railkv = $root.railkv = (() => {
                 if (message.nodes != null && message.nodes.length)
                     for (let i = 0; i < message.nodes.length; ++i)
                         $root.railkv.v1.NodeWord.encode(message.nodes[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.operator != null && $Object.hasOwnProperty.call(message, "operator"))
+                if (message.operator != null)
                     $root.railkv.v1.Operator.encode(message.operator, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.history != null && message.history.length)
                     for (let i = 0; i < message.history.length; ++i)
                         $root.railkv.v1.Operator.encode(message.history[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.hearing != null && $Object.hasOwnProperty.call(message, "hearing"))
+                if (message.hearing != null)
                     $root.railkv.v1.Hearing.encode(message.hearing, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -29227,7 +29227,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.recoveries != null && message.recoveries.length)
                     for (let i = 0; i < message.recoveries.length; ++i)
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
-                if (message.carried != null && $Object.hasOwnProperty.call(message, "carried"))
+                if (message.carried != null)
                     $root.railkv.v1.Carried.encode(message.carried, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.peerAddress != null && message.peerAddress !== "")
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.peerAddress);
@@ -29735,7 +29735,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 7, wireType 1 =*/57).double(message.commandsPerSecond);
                 if (message.splitKey != null && message.splitKey.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.splitKey);
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step"))
+                if (message.step != null)
                     $root.railkv.v1.StepReport.encode(message.step, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -30010,7 +30010,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.group);
                 if (message.step != null && message.step !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.step);
-                if (message.what != null && $Object.hasOwnProperty.call(message, "what"))
+                if (message.what != null)
                     $root.railkv.v1.OperatorStep.encode(message.what, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.cancelled != null && message.cancelled !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.cancelled);
@@ -30712,7 +30712,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.child != null && (typeof message.child === "object" ? message.child.low || message.child.high : message.child !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.child);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.replicas != null && message.replicas.length)
                     for (let i = 0; i < message.replicas.length; ++i)
@@ -30892,7 +30892,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.lastSplit != null && $Object.hasOwnProperty.call(message, "lastSplit"))
+                if (message.lastSplit != null)
                     $root.railkv.v1.SplitBirth.encode(message.lastSplit, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -31308,11 +31308,11 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.nameDigest);
                 if (message.latestMs != null && (typeof message.latestMs === "object" ? message.latestMs.low || message.latestMs.high : message.latestMs !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.latestMs);
-                if (message.purchases != null && $Object.hasOwnProperty.call(message, "purchases"))
+                if (message.purchases != null)
                     $root.railkv.v1.Purchases.encode(message.purchases, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.notes != null && message.notes !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.notes);
-                if (message.split != null && $Object.hasOwnProperty.call(message, "split"))
+                if (message.split != null)
                     $root.railkv.v1.SplitOrder.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -31567,7 +31567,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.EnvelopedCommand.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.command != null && message.command.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.command);
@@ -32587,7 +32587,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.maybeDone != null && message.maybeDone !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.maybeDone);
@@ -32776,7 +32776,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.command != null && message.command.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.command);
@@ -32956,7 +32956,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.command != null && message.command.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.command);
@@ -33298,9 +33298,9 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.sequence != null && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
-                if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
+                if (message.answer != null)
                     $root.railkv.v1.Answer.encode(message.answer, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure"))
+                if (message.failure != null)
                     $root.railkv.v1.Failure.encode(message.failure, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -34004,7 +34004,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sequence);
                 if (message.response != null && message.response.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.response);
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure"))
+                if (message.failure != null)
                     $root.railkv.v1.Failure.encode(message.failure, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -34710,37 +34710,37 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.requestId);
                 if (message.notAfterMs != null && (typeof message.notAfterMs === "object" ? message.notAfterMs.low || message.notAfterMs.high : message.notAfterMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.notAfterMs);
-                if (message.publish != null && $Object.hasOwnProperty.call(message, "publish"))
+                if (message.publish != null)
                     $root.railkv.v1.Publish.encode(message.publish, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
-                if (message.setSale != null && $Object.hasOwnProperty.call(message, "setSale"))
+                if (message.setSale != null)
                     $root.railkv.v1.SetSale.encode(message.setSale, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
-                if (message.purchase != null && $Object.hasOwnProperty.call(message, "purchase"))
+                if (message.purchase != null)
                     $root.railkv.v1.Purchase.encode(message.purchase, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
-                if (message.confirm != null && $Object.hasOwnProperty.call(message, "confirm"))
+                if (message.confirm != null)
                     $root.railkv.v1.Confirm.encode(message.confirm, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
-                if (message.cancel != null && $Object.hasOwnProperty.call(message, "cancel"))
+                if (message.cancel != null)
                     $root.railkv.v1.Cancel.encode(message.cancel, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
-                if (message.refund != null && $Object.hasOwnProperty.call(message, "refund"))
+                if (message.refund != null)
                     $root.railkv.v1.Refund.encode(message.refund, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
-                if (message.getOutcome != null && $Object.hasOwnProperty.call(message, "getOutcome"))
+                if (message.getOutcome != null)
                     $root.railkv.v1.GetOutcome.encode(message.getOutcome, writer.uint32(/* id 16, wireType 2 =*/130).fork(), _depth + 1).ldelim();
-                if (message.openPayment != null && $Object.hasOwnProperty.call(message, "openPayment"))
+                if (message.openPayment != null)
                     $root.railkv.v1.OpenPayment.encode(message.openPayment, writer.uint32(/* id 17, wireType 2 =*/138).fork(), _depth + 1).ldelim();
-                if (message.paid != null && $Object.hasOwnProperty.call(message, "paid"))
+                if (message.paid != null)
                     $root.railkv.v1.Paid.encode(message.paid, writer.uint32(/* id 18, wireType 2 =*/146).fork(), _depth + 1).ldelim();
-                if (message.unpaid != null && $Object.hasOwnProperty.call(message, "unpaid"))
+                if (message.unpaid != null)
                     $root.railkv.v1.Unpaid.encode(message.unpaid, writer.uint32(/* id 19, wireType 2 =*/154).fork(), _depth + 1).ldelim();
-                if (message.moneyBack != null && $Object.hasOwnProperty.call(message, "moneyBack"))
+                if (message.moneyBack != null)
                     $root.railkv.v1.MoneyBack.encode(message.moneyBack, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
-                if (message.told != null && $Object.hasOwnProperty.call(message, "told"))
+                if (message.told != null)
                     $root.railkv.v1.Told.encode(message.told, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
-                if (message.kvPut != null && $Object.hasOwnProperty.call(message, "kvPut"))
+                if (message.kvPut != null)
                     $root.railkv.v1.KvPut.encode(message.kvPut, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
-                if (message.kvDelete != null && $Object.hasOwnProperty.call(message, "kvDelete"))
+                if (message.kvDelete != null)
                     $root.railkv.v1.KvDelete.encode(message.kvDelete, writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
-                if (message.kvCompareAndSet != null && $Object.hasOwnProperty.call(message, "kvCompareAndSet"))
+                if (message.kvCompareAndSet != null)
                     $root.railkv.v1.KvCompareAndSet.encode(message.kvCompareAndSet, writer.uint32(/* id 32, wireType 2 =*/258).fork(), _depth + 1).ldelim();
-                if (message.kvDecrement != null && $Object.hasOwnProperty.call(message, "kvDecrement"))
+                if (message.kvDecrement != null)
                     $root.railkv.v1.KvDecrement.encode(message.kvDecrement, writer.uint32(/* id 33, wireType 2 =*/266).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -34766,7 +34766,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let members = 0, end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -34808,112 +34808,112 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.publish = $root.railkv.v1.Publish.decode(reader, reader.size(), $undefined, _depth + 1, message.publish);
-                            message.body = "publish";
+                            if (members++ || _target) message.body = "publish";
                             continue;
                         }
                     case 11: {
                             if (wireType !== 2)
                                 break;
                             message.setSale = $root.railkv.v1.SetSale.decode(reader, reader.size(), $undefined, _depth + 1, message.setSale);
-                            message.body = "setSale";
+                            if (members++ || _target) message.body = "setSale";
                             continue;
                         }
                     case 12: {
                             if (wireType !== 2)
                                 break;
                             message.purchase = $root.railkv.v1.Purchase.decode(reader, reader.size(), $undefined, _depth + 1, message.purchase);
-                            message.body = "purchase";
+                            if (members++ || _target) message.body = "purchase";
                             continue;
                         }
                     case 13: {
                             if (wireType !== 2)
                                 break;
                             message.confirm = $root.railkv.v1.Confirm.decode(reader, reader.size(), $undefined, _depth + 1, message.confirm);
-                            message.body = "confirm";
+                            if (members++ || _target) message.body = "confirm";
                             continue;
                         }
                     case 14: {
                             if (wireType !== 2)
                                 break;
                             message.cancel = $root.railkv.v1.Cancel.decode(reader, reader.size(), $undefined, _depth + 1, message.cancel);
-                            message.body = "cancel";
+                            if (members++ || _target) message.body = "cancel";
                             continue;
                         }
                     case 15: {
                             if (wireType !== 2)
                                 break;
                             message.refund = $root.railkv.v1.Refund.decode(reader, reader.size(), $undefined, _depth + 1, message.refund);
-                            message.body = "refund";
+                            if (members++ || _target) message.body = "refund";
                             continue;
                         }
                     case 16: {
                             if (wireType !== 2)
                                 break;
                             message.getOutcome = $root.railkv.v1.GetOutcome.decode(reader, reader.size(), $undefined, _depth + 1, message.getOutcome);
-                            message.body = "getOutcome";
+                            if (members++ || _target) message.body = "getOutcome";
                             continue;
                         }
                     case 17: {
                             if (wireType !== 2)
                                 break;
                             message.openPayment = $root.railkv.v1.OpenPayment.decode(reader, reader.size(), $undefined, _depth + 1, message.openPayment);
-                            message.body = "openPayment";
+                            if (members++ || _target) message.body = "openPayment";
                             continue;
                         }
                     case 18: {
                             if (wireType !== 2)
                                 break;
                             message.paid = $root.railkv.v1.Paid.decode(reader, reader.size(), $undefined, _depth + 1, message.paid);
-                            message.body = "paid";
+                            if (members++ || _target) message.body = "paid";
                             continue;
                         }
                     case 19: {
                             if (wireType !== 2)
                                 break;
                             message.unpaid = $root.railkv.v1.Unpaid.decode(reader, reader.size(), $undefined, _depth + 1, message.unpaid);
-                            message.body = "unpaid";
+                            if (members++ || _target) message.body = "unpaid";
                             continue;
                         }
                     case 20: {
                             if (wireType !== 2)
                                 break;
                             message.moneyBack = $root.railkv.v1.MoneyBack.decode(reader, reader.size(), $undefined, _depth + 1, message.moneyBack);
-                            message.body = "moneyBack";
+                            if (members++ || _target) message.body = "moneyBack";
                             continue;
                         }
                     case 21: {
                             if (wireType !== 2)
                                 break;
                             message.told = $root.railkv.v1.Told.decode(reader, reader.size(), $undefined, _depth + 1, message.told);
-                            message.body = "told";
+                            if (members++ || _target) message.body = "told";
                             continue;
                         }
                     case 30: {
                             if (wireType !== 2)
                                 break;
                             message.kvPut = $root.railkv.v1.KvPut.decode(reader, reader.size(), $undefined, _depth + 1, message.kvPut);
-                            message.body = "kvPut";
+                            if (members++ || _target) message.body = "kvPut";
                             continue;
                         }
                     case 31: {
                             if (wireType !== 2)
                                 break;
                             message.kvDelete = $root.railkv.v1.KvDelete.decode(reader, reader.size(), $undefined, _depth + 1, message.kvDelete);
-                            message.body = "kvDelete";
+                            if (members++ || _target) message.body = "kvDelete";
                             continue;
                         }
                     case 32: {
                             if (wireType !== 2)
                                 break;
                             message.kvCompareAndSet = $root.railkv.v1.KvCompareAndSet.decode(reader, reader.size(), $undefined, _depth + 1, message.kvCompareAndSet);
-                            message.body = "kvCompareAndSet";
+                            if (members++ || _target) message.body = "kvCompareAndSet";
                             continue;
                         }
                     case 33: {
                             if (wireType !== 2)
                                 break;
                             message.kvDecrement = $root.railkv.v1.KvDecrement.decode(reader, reader.size(), $undefined, _depth + 1, message.kvDecrement);
-                            message.body = "kvDecrement";
+                            if (members++ || _target) message.body = "kvDecrement";
                             continue;
                         }
                     }
@@ -35614,7 +35614,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.stops != null && message.stops.length)
                     for (let i = 0; i < message.stops.length; ++i)
@@ -35816,7 +35816,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.open != null && message.open !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.open);
@@ -36231,7 +36231,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
@@ -36493,7 +36493,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.orderId != null && message.orderId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.orderId);
@@ -36653,7 +36653,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -36802,7 +36802,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -36979,7 +36979,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.passengerIds != null && message.passengerIds.length)
                     for (let i = 0; i < message.passengerIds.length; ++i)
@@ -37010,7 +37010,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let members = 0, end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -37048,7 +37048,7 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.owed = reader.uint64();
-                            message._owed = "owed";
+                            if (members++ || _target) message._owed = "owed";
                             continue;
                         }
                     }
@@ -37157,7 +37157,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
@@ -37344,7 +37344,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
@@ -37535,7 +37535,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.payment != null && message.payment !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.payment);
@@ -37722,7 +37722,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.debt != null && message.debt !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.debt);
@@ -37922,7 +37922,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.revision != null && message.revision !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.revision);
@@ -38120,7 +38120,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.askedRequestId != null && message.askedRequestId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.askedRequestId);
@@ -39316,19 +39316,19 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.requestId != null && message.requestId !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.requestId);
-                if (message.position != null && $Object.hasOwnProperty.call(message, "position"))
+                if (message.position != null)
                     $root.railkv.v1.Position.encode(message.position, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
+                if (message.refusal != null)
                     $root.railkv.v1.Refusal.encode(message.refusal, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.unrecorded != null && message.unrecorded !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.unrecorded);
                 if (message.repeated != null && message.repeated !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.repeated);
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.kv != null && $Object.hasOwnProperty.call(message, "kv"))
+                if (message.kv != null)
                     $root.railkv.v1.KvAnswer.encode(message.kv, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
-                if (message.asked != null && $Object.hasOwnProperty.call(message, "asked"))
+                if (message.asked != null)
                     $root.railkv.v1.Answer.encode(message.asked, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -39941,7 +39941,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.ref != null && $Object.hasOwnProperty.call(message, "ref"))
+                if (message.ref != null)
                     $root.railkv.v1.OrderRef.encode(message.ref, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.reference != null && message.reference !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.reference);
@@ -39980,7 +39980,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 18, wireType 0 =*/144).int32(message.boarding);
                 if (message.alighting != null && message.alighting !== 0)
                     writer.uint32(/* id 19, wireType 0 =*/152).int32(message.alighting);
-                if (message.money != null && $Object.hasOwnProperty.call(message, "money"))
+                if (message.money != null)
                     $root.railkv.v1.Money.encode(message.money, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
@@ -41448,7 +41448,7 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.level != null && message.level !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.level);
-                if (message.minPosition != null && $Object.hasOwnProperty.call(message, "minPosition"))
+                if (message.minPosition != null)
                     $root.railkv.v1.Position.encode(message.minPosition, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -41633,7 +41633,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.position != null && $Object.hasOwnProperty.call(message, "position"))
+                if (message.position != null)
                     $root.railkv.v1.Position.encode(message.position, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.ageMs != null && (typeof message.ageMs === "object" ? message.ageMs.low || message.ageMs.high : message.ageMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.ageMs);
@@ -41869,7 +41869,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.line != null && message.line !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.line);
@@ -41879,7 +41879,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.toStation);
                 if (message.date != null && message.date !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.date);
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.train != null && message.train !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.train);
@@ -42409,7 +42409,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
@@ -42736,7 +42736,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.offers != null && message.offers.length)
                     for (let i = 0; i < message.offers.length; ++i)
                         $root.railkv.v1.TrainOffer.encode(message.offers[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -42911,11 +42911,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -43401,7 +43401,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.stops != null && message.stops.length)
                     for (let i = 0; i < message.stops.length; ++i)
@@ -43420,7 +43420,7 @@ export const railkv = $root.railkv = (() => {
                 if (message.inventory != null && message.inventory.length)
                     for (let i = 0; i < message.inventory.length; ++i)
                         $root.railkv.v1.ClassInventory.encode(message.inventory[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
-                if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -43689,13 +43689,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.line != null && message.line !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.line);
                 if (message.date != null && message.date !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.date);
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.afterTrain != null && message.afterTrain !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.afterTrain);
@@ -43973,7 +43973,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.fromName != null && message.fromName !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.fromName);
@@ -44234,7 +44234,7 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.RunSummary.encode(message.runs[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.more != null && message.more !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.more);
-                if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -44418,11 +44418,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRef.encode(message.order, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -44592,9 +44592,9 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -44767,11 +44767,11 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.key != null && message.key !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.key);
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -44957,7 +44957,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.found);
                 if (message.value != null && message.value.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
-                if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -45160,7 +45160,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.routed != null && $Object.hasOwnProperty.call(message, "routed"))
+                if (message.routed != null)
                     $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.from != null && message.from !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.from);
@@ -45168,7 +45168,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.to);
                 if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.limit);
-                if (message.read != null && $Object.hasOwnProperty.call(message, "read"))
+                if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -45546,7 +45546,7 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.KvPair.encode(message.pairs[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.more != null && message.more !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.more);
-                if (message.asOf != null && $Object.hasOwnProperty.call(message, "asOf"))
+                if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -45883,7 +45883,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
+                if (message.run != null)
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.fromStop != null && message.fromStop !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
@@ -46583,7 +46583,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
                 if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
-                if (message.purchase != null && $Object.hasOwnProperty.call(message, "purchase"))
+                if (message.purchase != null)
                     $root.railkv.v1.Purchase.encode(message.purchase, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.price != null && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.price);
@@ -46788,13 +46788,13 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.price != null && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.price);
                 if (message.payByMs != null && (typeof message.payByMs === "object" ? message.payByMs.low || message.payByMs.high : message.payByMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.payByMs);
-                if (message.payment != null && $Object.hasOwnProperty.call(message, "payment"))
+                if (message.payment != null)
                     $root.railkv.v1.PaymentWay.encode(message.payment, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -50574,7 +50574,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
                 if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceMs);
@@ -52649,7 +52649,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.plan != null && $Object.hasOwnProperty.call(message, "plan"))
+                if (message.plan != null)
                     $root.railkv.v1.Publish.encode(message.plan, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.closed != null && message.closed !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.closed);
@@ -53124,7 +53124,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.index);
                 if (message.untilMs != null && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.untilMs);
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRow.encode(message.order, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.answer != null && $Object.hasOwnProperty.call(message, "answer"))
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.answer);
@@ -53154,7 +53154,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let members = 0, end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -53232,21 +53232,21 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.order = $root.railkv.v1.OrderRow.decode(reader, reader.size(), $undefined, _depth + 1, message.order);
-                            message.outcome = "order";
+                            if (members++ || _target) message.outcome = "order";
                             continue;
                         }
                     case 8: {
                             if (wireType !== 2)
                                 break;
                             message.answer = reader.bytes();
-                            message.outcome = "answer";
+                            if (members++ || _target) message.outcome = "answer";
                             continue;
                         }
                     case 9: {
                             if (wireType !== 0)
                                 break;
                             message.abandoned = reader.bool();
-                            message.outcome = "abandoned";
+                            if (members++ || _target) message.outcome = "abandoned";
                             continue;
                         }
                     }
@@ -53603,7 +53603,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.index);
                 if (message.untilMs != null && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.untilMs);
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                if (message.order != null)
                     $root.railkv.v1.OrderRow.encode(message.order, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.caller != null && message.caller !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.caller);
@@ -53948,7 +53948,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 7, wireType 2 =*/58).uint32s(message.seats);
                 if (message.states != null && message.states.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.states);
-                if (message.money != null && $Object.hasOwnProperty.call(message, "money"))
+                if (message.money != null)
                     $root.railkv.v1.MoneyRow.encode(message.money, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
@@ -55779,9 +55779,9 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch"))
+                if (message.epoch != null)
                     $root.railkv.v1.Epoch.encode(message.epoch, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
@@ -55790,7 +55790,7 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.replicaCounter);
                 if (message.recoveryEpoch != null && (typeof message.recoveryEpoch === "object" ? message.recoveryEpoch.low || message.recoveryEpoch.high : message.recoveryEpoch !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.recoveryEpoch);
-                if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                if (message.configuration != null)
                     $root.railkv.v1.Configuration.encode(message.configuration, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.appliedIndex != null && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.appliedIndex);
@@ -56103,9 +56103,9 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.group);
                 if (message.replicaId != null && (typeof message.replicaId === "object" ? message.replicaId.low || message.replicaId.high : message.replicaId !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.replicaId);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range"))
+                if (message.range != null)
                     $root.railkv.v1.KeyRange.encode(message.range, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata"))
+                if (message.metadata != null)
                     $root.railkv.v1.SnapshotMetadata.encode(message.metadata, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
@@ -57505,7 +57505,7 @@ export const google = $root.google = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.retryDelay != null && $Object.hasOwnProperty.call(message, "retryDelay"))
+                if (message.retryDelay != null)
                     $root.google.rpc.Duration.encode(message.retryDelay, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)

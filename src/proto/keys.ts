@@ -100,8 +100,12 @@ export const runKey = (line: string, train: string, date: string): Uint8Array =>
   encodeKey(SPACE_LINES, [line, train, date]);
 export const plainKey = (key: string): Uint8Array => encodeKey(SPACE_PLAIN, [key]);
 
-/** Byte order, as LevelDB and ranges have it. */
-export const compareKeys: (a: Uint8Array, b: Uint8Array) => number = Buffer.compare;
+/** Byte order, as LevelDB and ranges have it: -1, 0 or 1. Keys are too short to be worth a call into native code. */
+export function compareKeys(a: Uint8Array, b: Uint8Array): number {
+  const length = Math.min(a.length, b.length);
+  for (let at = 0; at < length; at += 1) if (a[at] !== b[at]) return a[at]! < b[at]! ? -1 : 1;
+  return Math.sign(a.length - b.length);
+}
 
 /** Whether `key` lies in [start, end); an empty end is open. */
 export function inRange(key: Uint8Array, start: Uint8Array, end: Uint8Array): boolean {

@@ -1,5 +1,6 @@
 /** The printable order reference: line/train/date/order-id, each part percent-encoded where it must be. It holds everything
  *  that routes a later command to the order, so nobody ever scans for one. */
+import { ofLastRun } from './last-run.js';
 
 export interface OrderAddress {
   readonly line: string;
@@ -20,9 +21,11 @@ function escapePart(part: string): string {
 const hexOf = (character: string): string =>
   `%${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
 
+const runPart = ofLastRun((...names) => [...names.map(escapePart), ''].join('/'));
+
 export function formatOrderReference(order: OrderAddress): string {
   const { line, train, date, orderId } = order;
-  return `${escapePart(line)}/${escapePart(train)}/${escapePart(date)}/${escapePart(orderId)}`;
+  return runPart(line, train, date) + escapePart(orderId);
 }
 
 /** @returns undefined when `text` is not an order reference. */

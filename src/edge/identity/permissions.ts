@@ -158,6 +158,7 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
 };
 
 export const COMMAND_KINDS = Object.keys(COMMAND_ROLES) as readonly CommandKind[];
+const isKind = (field: string): field is CommandKind => Object.hasOwn(COMMAND_ROLES, field);
 
 const BY_FIELD: ReadonlyMap<number, CommandKind> = new Map(
   COMMAND_KINDS.map((kind) => [COMMAND_ROLES[kind].field, kind]),
@@ -222,8 +223,8 @@ export function authoriseKey(role: CallerRole, key: string): void {
  *  @throws RailkvError PERMISSION_DENIED, INVALID_REQUEST */
 export function authoriseCommand(role: CallerRole, command: pb.Command.$Properties, forOther = false): void {
   let bodies = 0;
-  for (const kind of COMMAND_KINDS) {
-    if (command[kind] === undefined || command[kind] === null) continue;
+  for (const kind of Object.keys(command)) {
+    if (!isKind(kind) || command[kind] === undefined || command[kind] === null) continue;
     const { roles, does, forOthers } = COMMAND_ROLES[kind];
     if (!roles.includes(role)) throw denied(role, roles, does);
     if (forOther && !forOthers)

@@ -2,6 +2,7 @@
  *  Within a bucket the first byte of a row key is its kind; the rest is a tuple, escaped as in `keys.ts`. */
 
 import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
+import { ofLastRun } from '../../proto/last-run.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { BucketId, RowKey } from '../bucket.js';
 
@@ -58,8 +59,9 @@ export const groupBucket = (group: GroupId): BucketId => groupBytes(BUCKET_GROUP
 export const eventsBucket = (group: GroupId): BucketId => groupBytes(BUCKET_EVENTS, group);
 export const lineBucket = (line: string): BucketId => byteOf(BUCKET_LINE) + component(line);
 /** The routed key of a run is its bucket. */
-export const runBucket = (line: string, train: string, date: string): BucketId =>
-  byteOf(SPACE_LINES) + component(line) + component(train) + component(date);
+export const runBucket = ofLastRun(
+  (line, train, date): BucketId => byteOf(SPACE_LINES) + component(line) + component(train) + component(date),
+);
 /** Of many runs of one line, by train and date. */
 export function runBuckets(line: string, runs: readonly (readonly [string, string])[]): BucketId[] {
   const prefix = byteOf(SPACE_LINES) + component(line);

@@ -4,6 +4,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
+import { ofLastRun } from '../../proto/last-run.js';
 import { reportOf } from '../../proto/order-reports.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
@@ -198,9 +199,11 @@ export function commandPlainKey(command: pb.Command.$Properties): string | undef
   );
 }
 
+const sharedRunKey = ofLastRun(runKey);
+
 /** The routed key of a valid command: what decides which group it belongs to. */
 export function commandKey(command: pb.Command.$Properties): Uint8Array {
   const run = commandRun(command);
-  if (run !== undefined) return runKey(run.line ?? '', run.train ?? '', run.date ?? '');
+  if (run !== undefined) return sharedRunKey(run.line ?? '', run.train ?? '', run.date ?? '');
   return plainKey(commandPlainKey(command) ?? '');
 }

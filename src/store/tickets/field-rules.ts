@@ -1,5 +1,6 @@
 /** What a field may hold: names that people give (lines, trains, stations, classes, passengers), dates, counts. */
 import type { pb } from '../../proto/index.js';
+import { ofLastRun } from '../../proto/last-run.js';
 import { NAME_LENGTH_MAX } from './limits.js';
 
 /** What is wrong with a request, and in which field: becomes INVALID_REQUEST, thrown before proposing or answered at apply. */
@@ -46,14 +47,16 @@ export function nameProblem(field: string, text: string | null | undefined): Pro
   return { field, message: `must be 1 to ${NAME_LENGTH_MAX} printable characters` };
 }
 
+const isRun = ofLastRun((line, train, date) => isName(line) && isName(train) && isDate(date));
+
 export function runProblem(
   field: string,
   run: pb.RunKey.$Properties | null | undefined,
 ): Problem | undefined {
   if (!run) return { field, message: 'is missing' };
+  if (isRun(run.line ?? '', run.train ?? '', run.date ?? '')) return undefined;
   if (!isName(run.line)) return nameProblem(`${field}.line`, run.line);
   if (!isName(run.train)) return nameProblem(`${field}.train`, run.train);
-  if (isDate(run.date)) return undefined;
   return { field: `${field}.date`, message: 'must be a date, as 2026-12-01' };
 }
 

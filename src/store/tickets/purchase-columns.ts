@@ -7,13 +7,15 @@ import { runBucket } from './buckets.js';
 import { journeyProblem, partyProblem } from './command.js';
 import type { DecodedCommand } from './command-entry.js';
 import { commandHash } from './command-hash.js';
-import { PASSENGERS_MAX } from './limits.js';
+import { PASSENGERS_MAX, STOPS_MAX } from './limits.js';
 
 export class PurchaseColumns {
   readonly #buyers: pb.Purchases.Buyer.$Properties[] = [];
   readonly #journeys: pb.Purchase.$Properties[] = [];
-  /** Positions in `buyers` and `journeys`, by all that they say. */
-  readonly #known = new Map<string, number>();
+  /** Positions in `buyers`. */
+  readonly #buyerByName = new Map<string, number>();
+  /** Positions in `journeys`, by run and then by the two stops. */
+  readonly #journeysByRun = new Map<BucketId, Map<number, number[]>>();
   readonly #buyer: number[] = [];
   readonly #journey: number[] = [];
   readonly #requestId: string[] = [];
@@ -40,9 +42,8 @@ export class PurchaseColumns {
   ) {
     const { requestId, notAfterMs, purchase } = command;
     const { passengers, holdMs, fares } = purchase ?? {};
-    const journey = journeyOf(purchase ?? {});
-    this.#buyer.push(this.#positionOf(this.#buyers, { caller, seller }, `${caller}\0${seller}`));
-    this.#journey.push(this.#positionOf(this.#journeys, journey, nameOf(journey)));
+    this.#buyer.push(this.#buyerAt(caller, seller));
+    this.#journey.push(this.#journeyAt(purchase ?? {}));
     this.#requestId.push(requestId ?? '');
     const { low, high } = commandHash(bytes);
     this.#hash.push(low, high);
@@ -57,13 +58,22 @@ export class PurchaseColumns {
     }
   }
 
-  #positionOf<T>(all: T[], one: T, name: string): number {
-    let position = this.#known.get(name);
-    if (position === undefined) {
-      position = all.push(one) - 1;
-      this.#known.set(name, position);
-    }
-    return position;
+  /** Purchases of one buyer mostly come together. */
+  #buyerAt(caller: string, seller: string): number {
+    const last = this.#buyer.at(-1) ?? 0;
+    const before = this.#buyers[last];
+    if (before?.caller === caller && before.seller === seller) return last;
+    return kept(this.#buyerByName, `${caller}\0${seller}`, () => this.#buyers.push({ caller, seller }) - 1);
+  }
+
+  #journeyAt(of: pb.Purchase.$Properties): number {
+    const { run, fromStop, toStop } = of;
+    const bucket = runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
+    const byStops = kept(this.#journeysByRun, bucket, () => new Map<number, number[]>());
+    const positions = kept(byStops, (fromStop ?? 0) * STOPS_MAX + (toStop ?? 0), (): number[] => []);
+    for (const position of positions) if (isSame(this.#journeys[position]!, of)) return position;
+    positions.push(this.#journeys.length);
+    return this.#journeys.push(journeyOf(of)) - 1;
   }
 
   finish(rangeVersion: number): pb.Purchases.$Properties {
@@ -94,6 +104,14 @@ export class PurchaseColumns {
   }
 }
 
+function kept<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
+  const found = map.get(key);
+  if (found !== undefined) return found;
+  const made = make();
+  map.set(key, made);
+  return made;
+}
+
 const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
 
 /** All of a purchase but who travels, and on which terms. */
@@ -107,16 +125,12 @@ const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
   currency: of.currency ?? '',
 });
 
-const nameOf = ({
-  run,
-  fromStop,
-  toStop,
-  fromStation,
-  toStation,
-  class: of,
-  currency,
-}: pb.Purchase.$Properties) =>
-  [run?.line, run?.train, run?.date, fromStop, toStop, fromStation, toStation, of, currency].join('\0');
+/** Of two journeys between the same stops of one run. */
+const isSame = (known: pb.Purchase.$Properties, of: pb.Purchase.$Properties): boolean =>
+  known.class === (of.class ?? '') &&
+  known.fromStation === (of.fromStation ?? '') &&
+  known.toStation === (of.toStation ?? '') &&
+  known.currency === (of.currency ?? '');
 
 interface Journey {
   readonly bucket: BucketId;
