@@ -1,6 +1,6 @@
 /** What a node lets in: a rate per caller for queries, then the node's own limit, which callers share. The bounded,
  *  deadline-aware queue per group is the host's. */
-import { RailkvError } from '../../proto/errors.js';
+import { RailkvError, type Reason } from '../../proto/errors.js';
 import { NodeLimit, type Work } from './node-limit.js';
 import { TokenBuckets } from './token-bucket.js';
 
@@ -68,11 +68,7 @@ export class Admission {
   refuse(work: 'query' | 'sale', count: number): RailkvError {
     this.#refused[work] += count;
     this.#node.refused();
-    return new RailkvError(
-      'SERVER_BUSY',
-      'this node has as much in progress as it can finish in time: wait, then try again',
-      { retryAfterMs: this.#retryAfterMs() },
-    );
+    return comeBack('SERVER_BUSY', 'this node is at its limit: wait, then try again', this.#retryAfterMs());
   }
 
   figures(): AdmissionFigures {
@@ -83,12 +79,10 @@ export class Admission {
     const waitMs = this.#buckets.take(caller);
     if (waitMs === 0) return;
     this.#refused.rate += 1;
-    throw new RailkvError(
+    throw comeBack(
       'RATE_LIMITED',
       'this caller sends more queries than its rate allows: wait, then go on slower',
-      {
-        retryAfterMs: Math.max(waitMs, RETRY_MS_MIN),
-      },
+      Math.max(waitMs, RETRY_MS_MIN),
     );
   }
 
@@ -98,4 +92,13 @@ export class Admission {
     const delayMs = Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, limits.eventLoopDelay));
     return Math.round(delayMs * (0.5 + random()));
   }
+}
+
+/** Without a stack: it never leaves the node, and to take one costs more than a sale. */
+function comeBack(reason: Reason, message: string, retryAfterMs: number): RailkvError {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new RailkvError(reason, message, { retryAfterMs });
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
 }

@@ -8,13 +8,15 @@ import type { Work } from './node-limit.js';
 const SETTLING = new Set([13, 14, 15, 16, 17, 18, 19, 20, 21]);
 const FIRST_BODY_FIELD = 10;
 
+export const settles = (body: number): boolean => SETTLING.has(body);
+
 export function workOf(command: Uint8Array): Work {
-  return SETTLING.has(bodyField(command)) ? 'settle' : 'sale';
+  return settles(bodyField(command)) ? 'settle' : 'sale';
 }
 
 /** @returns the number of the first field of Command.body, or 0 when there is none */
-export function bodyField(command: Uint8Array): number {
-  const fields = new Fields(command);
+export function bodyField(command: Uint8Array, from = 0, to = command.length): number {
+  const fields = new Fields(command, from, to);
   while (fields.next()) if (fields.number >= FIRST_BODY_FIELD) return fields.number;
   return 0;
 }

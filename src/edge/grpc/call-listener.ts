@@ -34,7 +34,7 @@ export interface CallListenerParts {
   readonly admission: Admission;
   readonly limits: CallListenerLimits;
   readonly ended?: CallEnded;
-  readonly answered?: (outcomes: readonly pb.Outcome.$Properties[]) => void;
+  readonly answered?: (outcomes: readonly pb.Outcome.$Properties[], times?: number) => void;
   readonly audit?: Audit;
   /** Absent: plain text, and callers are who they say they are. */
   readonly security?: ClientSecurity | undefined;

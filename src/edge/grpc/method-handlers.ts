@@ -32,7 +32,7 @@ export interface HandlerParts {
   readonly log: Logger;
   readonly ended: CallEnded;
   /** Answers to commands, unary and streamed; a metric. */
-  readonly answered: (outcomes: readonly pb.Outcome.$Properties[]) => void;
+  readonly answered: (outcomes: readonly pb.Outcome.$Properties[], times?: number) => void;
   readonly audit: Audit;
   /** @throws RailkvError SHUTTING_DOWN once the node stops */
   readonly checkOpen: () => void;

@@ -4,7 +4,7 @@
 import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js';
 import { failureOf } from '../../edge/failure.js';
 import { grpcStatus } from '../../edge/grpc/call-status.js';
-import { cutStream } from '../../edge/grpc/http2-stream.js';
+import { cutStream, widenWindow } from '../../edge/grpc/http2-stream.js';
 import type { HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -26,6 +26,9 @@ export interface StreamLimits {
 
 /** What one message of answers is gathered up to: well below the 4 MiB that gRPC clients accept by default. */
 export const REPLY_BYTES = 512 * 1_024;
+
+/** What a caller may have under way unread: some 2,000 purchases for each round trip, or turn of a busy node. */
+const WINDOW_BYTES = 256 * 1_024;
 
 type Call = ServerDuplexStream<Buffer, Buffer>;
 
@@ -54,6 +57,7 @@ export class BatchStreams {
     try {
       parts.checkOpen();
       const { caller } = parts.contexts.of(call);
+      widenWindow(call, WINDOW_BYTES);
       const stream = new BatchStream(call, caller, path, parts, limits, this.taker, (reason) => {
         this.#open.delete(stream);
         parts.ended(path, reason, parts.clock.monotonicMs() - startedMs);

@@ -3,12 +3,12 @@
 import { decodeRequest, type HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { type AuditedAct, auditedCommand, resultOf } from '../../edge/identity/audit.js';
 import { RailkvError } from '../../proto/errors.js';
-import { pb } from '../../proto/index.js';
+import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
 import type { TicketsService } from '../node-api.js';
 import type { BatchStream, TakeBatch } from './batch-streams.js';
-import { countCommands, refuseBeyond } from './refused-commands.js';
+import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 
 const OUTCOMES_PER_MESSAGE = 1_000;
 
@@ -78,28 +78,35 @@ class CommandsOfStream {
   #refuseBeyond(room: number, bytes: Buffer): Buffer {
     const { admission, audit, answered } = this.parts;
     const { caller, from } = this.stream;
-    const { taken, refused } = refuseBeyond(room, bytes);
+    const { taken, refused, unusual } = refuseBeyond(room, bytes);
     if (refused.length === 0) return taken;
     const failure = failureFromError(admission.refuse('sale', refused.length));
-    for (const { command, buyer } of refused) {
+    for (const { command, buyer } of unusual) {
       const act = auditedCommand(caller, from, command, buyer);
       if (act) audit({ ...act, result: resultOf({ failure }) });
     }
-    answered(refused.map(() => ({ failure })));
-    // Encoded once for all of them: the encoder copies what it is given as unknown fields.
-    const $unknowns = [pb.Outcome.encode({ failure }).finish()];
-    this.#reply(refused.map(({ sequence }) => ({ sequence, $unknowns })));
+    answered([{ failure }], refused.length);
+    this.stream.reply(
+      refused.length,
+      inMessages(refused, (part) => refusalsOf(part, failure)),
+    );
     return taken;
   }
 
   #reply(outcomes: readonly pb.Outcome.$Properties[]): void {
-    const messages: Buffer[] = [];
-    for (let from = 0; from < outcomes.length; from += OUTCOMES_PER_MESSAGE) {
-      const part = outcomes.slice(from, from + OUTCOMES_PER_MESSAGE);
-      messages.push(TICKETS.executeStream.responseSerialize({ outcomes: part }));
-    }
-    this.stream.reply(outcomes.length, messages);
+    const { responseSerialize } = TICKETS.executeStream;
+    this.stream.reply(
+      outcomes.length,
+      inMessages(outcomes, (part) => responseSerialize({ outcomes: part })),
+    );
   }
+}
+
+function inMessages<T>(all: readonly T[], encode: (part: T[]) => Buffer): Buffer[] {
+  const messages: Buffer[] = [];
+  for (let from = 0; from < all.length; from += OUTCOMES_PER_MESSAGE)
+    messages.push(encode(all.slice(from, from + OUTCOMES_PER_MESSAGE)));
+  return messages;
 }
 
 const EMPTY = new Uint8Array(0);

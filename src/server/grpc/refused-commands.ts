@@ -1,10 +1,14 @@
 /** What there is no room for in a message of commands. Under overload most are refused, and each shall cost far less than a sale: nothing
  *  of it is decoded but its number. */
-import { workOf } from '../../edge/admission/command-kind.js';
+import { bodyField, settles } from '../../edge/admission/command-kind.js';
+import { COMMAND_ROLES } from '../../edge/identity/permissions.js';
 import { Fields } from '../../proto/fields.js';
+import { pb } from '../../proto/index.js';
 
 /** Of CommandBatch, SequencedCommand and Routed. */
 const FIELD = { commands: 1, sequence: 1, routed: 2, command: 3, buyer: 4 } as const;
+/** Of OutcomeBatch and Outcome: the first field of each, with its wire type. */
+const TAG = { outcomes: 10, sequence: 8 } as const;
 
 /** @returns how many commands are in the message, without a look into them */
 export function countCommands(message: Buffer): number {
@@ -13,47 +17,64 @@ export function countCommands(message: Buffer): number {
   return count;
 }
 
-export interface RefusedCommand {
-  readonly sequence: number;
-  readonly buyer: string;
-  readonly command: Uint8Array;
+export interface Refusing {
+  /** The message of those that are taken. */
+  readonly taken: Buffer;
+  /** Sequences of the others. */
+  readonly refused: readonly number[];
+  /** Those of them that are not a caller's purchase for itself: the audit log may want them. */
+  readonly unusual: readonly { readonly buyer: string; readonly command: Uint8Array }[];
 }
 
-/** @param room for so many sales; what settles is never refused
- *  @returns the message of those that are taken, and the others. Bytes that are no message are taken: whoever decodes them says so */
-export function refuseBeyond(
-  room: number,
-  message: Buffer,
-): { readonly taken: Buffer; readonly refused: readonly RefusedCommand[] } {
+/** Bytes that are no message are taken: whoever decodes them says so.
+ *  @param room for so many sales; what settles is never refused */
+export function refuseBeyond(room: number, message: Buffer): Refusing {
   const taken: Buffer[] = [];
-  const refused: RefusedCommand[] = [];
+  const refused: number[] = [];
+  const unusual: Refusing['unusual'][number][] = [];
   const fields = new Fields(message);
   let start = 0;
   let left = room;
   for (; fields.next(); start = fields.to) {
-    const each = look(message, fields);
-    const isSale = workOf(each.command) !== 'settle';
+    if (fields.number !== FIELD.commands) continue;
+    const { sequence, buyer, from, to } = look(message, fields);
+    const body = bodyField(message, from, to);
+    const isSale = !settles(body);
     if (isSale && left === 0) {
-      refused.push(each);
+      refused.push(sequence);
+      if (buyer !== '' || body !== COMMAND_ROLES.purchase.field)
+        unusual.push({ buyer, command: message.subarray(from, to) });
       continue;
     }
     if (isSale) left -= 1;
     taken.push(message.subarray(start, fields.to));
   }
-  if (fields.isBroken) return { taken: message, refused: [] };
-  return { taken: Buffer.concat(taken), refused };
+  if (fields.isBroken) return { taken: message, refused: [], unusual: [] };
+  return { taken: Buffer.concat(taken), refused, unusual };
 }
 
-function look(message: Buffer, { from, to }: Fields): RefusedCommand {
-  let sequence = 0;
-  let buyer = '';
-  let command: Uint8Array = EMPTY;
-  for (const fields = new Fields(message, from, to); fields.next(); ) {
-    if (fields.number === FIELD.sequence) sequence = fields.value;
-    else if (fields.number === FIELD.routed) buyer = buyerIn(message, fields);
-    else if (fields.number === FIELD.command) command = message.subarray(fields.from, fields.to);
+/** An OutcomeBatch that tells each of them the same, which is encoded once. */
+export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Properties): Buffer {
+  const told = pb.Outcome.encode({ failure }).finish();
+  const writer = pb.OutcomeBatch.encode({});
+  for (const sequence of sequences)
+    writer.uint32(TAG.outcomes).fork().uint32(TAG.sequence).uint64(sequence).raw(told).ldelim();
+  const { buffer, byteOffset, length } = writer.finish();
+  return Buffer.from(buffer, byteOffset, length);
+}
+
+/** @returns of one SequencedCommand; its command stands at [from, to) */
+function look(message: Buffer, at: Fields) {
+  const found = { sequence: 0, buyer: '', from: 0, to: 0 };
+  for (const fields = new Fields(message, at.from, at.to); fields.next(); ) {
+    if (fields.number === FIELD.sequence) found.sequence = fields.value;
+    else if (fields.number === FIELD.routed) found.buyer = buyerIn(message, fields);
+    else if (fields.number === FIELD.command) {
+      found.from = fields.from;
+      found.to = fields.to;
+    }
   }
-  return { sequence, buyer, command };
+  return found;
 }
 
 function buyerIn(message: Buffer, { from, to }: Fields): string {
@@ -61,5 +82,3 @@ function buyerIn(message: Buffer, { from, to }: Fields): string {
     if (fields.number === FIELD.buyer) return message.toString('utf8', fields.from, fields.to);
   return '';
 }
-
-const EMPTY = new Uint8Array(0);

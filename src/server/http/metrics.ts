@@ -197,10 +197,11 @@ export class NodeMetrics {
   }
 
   /** Of commands, unary or streamed. */
-  outcomes(outcomes: readonly pb.Outcome.$Properties[]): void {
+  outcomes(outcomes: readonly pb.Outcome.$Properties[], times = 1): void {
     for (const { answer, failure } of outcomes) {
-      add(this.#commands, failure?.reason ?? answer?.refusal?.reason ?? DONE);
-      if (answer?.order?.state && !answer.repeated && !answer.refusal) add(this.#orders, answer.order.state);
+      add(this.#commands, failure?.reason ?? answer?.refusal?.reason ?? DONE, times);
+      if (answer?.order?.state && !answer.repeated && !answer.refusal)
+        add(this.#orders, answer.order.state, times);
     }
   }
 
@@ -245,6 +246,6 @@ function figuresText(figures: ScrapedFigures): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-function add(counts: Map<string, number>, key: string): void {
-  counts.set(key, (counts.get(key) ?? 0) + 1);
+function add(counts: Map<string, number>, key: string, times = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + times);
 }

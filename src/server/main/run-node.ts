@@ -165,7 +165,7 @@ class NodeRun {
       admission: this.#admission,
       limits,
       ended: (path, reason, elapsedMs) => this.#metrics.callEnded(path, reason, elapsedMs),
-      answered: (outcomes) => this.#metrics.outcomes(outcomes),
+      answered: (outcomes, times) => this.#metrics.outcomes(outcomes, times),
       audit: (line) => this.#auditLog.record(line),
       security: credentials && clientSecurity(credentials, cluster.name, env),
     });
