@@ -12,19 +12,26 @@ import { builtTree, ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 import { publishTrain, soldOn } from './cluster/trains.js';
 import { percentile } from './load/latencies.js';
-import { cpuUsOf, memoryMbOf } from './load/process-usage.js';
+import { cpuUsOf, residentMb } from './load/process-usage.js';
 import type { CallerLoad, CallerResult, StreamLoad } from './load/stream-load.js';
 import { markdown } from './peers/table.js';
 
-const { seconds, times, against, output } = developmentCommand('bench --overload')
+const { seconds, times, every, against, output } = developmentCommand('bench --overload')
   .description('Offers a cluster more purchases than it can take, however slowly it answers.')
   .option('--seconds <s>', 'of each measurement', positive, 5)
   .option('--times <list>', 'the peak, separated by commas', counts, [1, 2, 5, 10])
+  .option(
+    '--every <ms>',
+    'each caller writes a message this often: the shorter, the dearer for both sides',
+    positive,
+    10,
+  )
   .option('--against <tree>', 'another built tree, measured before and after this one', builtTree)
   .addOption(new Option('-o, --output <form>', 'what is printed').choices(['table', 'json']).default('table'))
   .parse()
   .opts<{
     readonly seconds: number;
+    readonly every: number;
     readonly times: readonly number[];
     readonly against?: string;
     readonly output: 'table' | 'json';
@@ -77,11 +84,19 @@ class Overload {
     const before = { terms: await this.terms(), silences: this.silences(), cpuUs: cpuUsOf(cluster.pids) };
     let memoryMb = 0;
     const look = setInterval(() => {
-      memoryMb = Math.max(memoryMb, ...memoryMbOf(cluster.pids));
+      memoryMb = Math.max(memoryMb, ...cluster.pids.map(residentMb));
     }, LOOK_MS);
     const startMs = performance.now();
     const named = callers.map((caller) => ({ ...caller, name: `${caller.name}-${this.trains}` }));
-    const load = { address, routed: { group, epoch }, run, callers: named, warmupMs: WARMUP_MS, measureMs };
+    const load = {
+      address,
+      routed: { group, epoch },
+      run,
+      callers: named,
+      everyMs: every,
+      warmupMs: WARMUP_MS,
+      measureMs,
+    };
     const results = await offer(load).finally(() => clearInterval(look));
     const cpuUs = cpuUsOf(cluster.pids).reduce((all, us, i) => all + us - (before.cpuUs[i] ?? 0), 0);
     const nodeCores = cpuUs / 1_000 / (performance.now() - startMs);
@@ -157,7 +172,10 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
   try {
     const client = await cluster.connect();
     const overload = new Overload(cluster, client);
-    const closed = crowd(1_000_000).map((caller) => ({ ...caller, atOnce: PEAK_AT_ONCE / CALLERS }));
+    const closed = crowd((PEAK_AT_ONCE * 1_000) / every).map((caller) => ({
+      ...caller,
+      atOnce: PEAK_AT_ONCE / CALLERS,
+    }));
     await overload.step('warm-up', closed);
     const steps = [await overload.step('peak: 1,000 under way', closed)];
     const peak = soldASecond(steps[0]?.callers ?? []);

@@ -49,6 +49,10 @@ export const cpuUsOf = (pids: readonly number[]): number[] =>
 export const memoryMbOf = (pids: readonly number[]): number[] =>
   families(pids).map((family) => [...family.keys()].reduce((sum, pid) => sum + memoryMb(pid), 0));
 
+/** Of one process. The kernel keeps this count, so that asking often disturbs nobody. */
+export const residentMb = (pid: number): number =>
+  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1_024;
+
 function memoryMb(pid: number): number {
   try {
     const kib = /^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1];

@@ -56,7 +56,7 @@ export class PurchaseBytes {
     const batch = Buffer.allocUnsafe(parts.reduce((sum, { bytes }) => sum + bytes.length, 0));
     let at = 0;
     for (const [i, { bytes, sequenceAt, digitsAt }] of parts.entries()) {
-      bytes.copy(batch, at);
+      batch.set(bytes, at);
       writeVarint(batch, at + sequenceAt, FIRST_SEQUENCE + from + i);
       for (const place of digitsAt) writeDigits(batch, at + place, from + i);
       at += bytes.length;

@@ -3,6 +3,7 @@
 import { Client, type ClientDuplexStream, credentials, Metadata } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type { RunKey } from '../../src/client/index.js';
+import { KnownTexts } from '../../src/proto/known-texts.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
 import { type Latencies, LatencyCounts } from './latencies.js';
 import { FIRST_SEQUENCE, PurchaseBytes, type Routed } from './purchase-bytes.js';
@@ -13,6 +14,8 @@ export interface StreamLoad {
   readonly routed: Routed;
   readonly run: RunKey;
   readonly callers: readonly CallerLoad[];
+  /** Each caller writes what is due this often; the wait counts in its latencies. */
+  readonly everyMs: number;
   readonly warmupMs: number;
   readonly measureMs: number;
 }
@@ -44,7 +47,6 @@ export interface CallerResult {
 }
 
 const BATCH_MAX = 1_000;
-const TICK_MS = 1;
 /** After the load: for answers that are on their way. */
 const LAST_ANSWERS_MS = 2_000;
 const bytesAsTheyAre = (bytes: Buffer): Buffer => bytes;
@@ -175,7 +177,14 @@ class CallerStream {
 
 /** Of a Failure or a Refusal: the first field of both. */
 function reasonIn(reader: protobuf.Reader, end: number): string {
-  return reader.pos < end && reader.uint32() >>> 3 === FIELD.reason ? reader.string() : 'UNNAMED';
+  return reader.pos < end && reader.uint32() >>> 3 === FIELD.reason ? textAt(reader) : 'UNNAMED';
+}
+
+const texts = new KnownTexts();
+
+function textAt(reader: protobuf.Reader): string {
+  const length = reader.uint32();
+  return texts.read(reader.buf, reader.pos, reader.pos + length);
 }
 
 /** @returns undefined when the answer is an order */
@@ -197,7 +206,7 @@ process.once('message', (message) => {
   const timer = setInterval(() => {
     const nowMs = performance.now();
     for (const caller of callers) caller.tick(nowMs);
-  }, TICK_MS);
+  }, load.everyMs);
   setTimeout(
     () => {
       clearInterval(timer);
