@@ -14,9 +14,11 @@ describe('the codec', () => {
     const bodies = [{ kvDelete: { key: 'k' } }, { setSale: { open: true } }];
     const command = pb.Command.decode(Buffer.concat(bodies.map((body) => pb.Command.encode(body).finish())));
     expect(Object.keys(command)).toEqual(['setSale']);
-    const answers = [{ order: { state: 'sold' } }, { asked: { requestId: 'r' } }];
-    const parts = answers.map((answer) => pb.Outcome.encode({ answer }).finish());
-    expect(Object.keys(pb.Outcome.decode(Buffer.concat(parts)).answer ?? {})).toEqual(['asked']);
+    const halves = [{ bootstrap: {} }, { registerLines: {} }];
+    const parts = halves.map((half) => pb.PlacementEntry.encode({ command: half }).finish());
+    expect(Object.keys(pb.PlacementEntry.decode(Buffer.concat(parts)).command ?? {})).toEqual([
+      'registerLines',
+    ]);
   });
 
   it('gives back every number that can be held', () => {
