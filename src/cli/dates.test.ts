@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { addDays, checkTimezone, dateIn, daysBetween, isoIn, parseDate, parseSpan, timeIn } from './dates.js';
+import { addDays, daysBetween } from '../proto/dates.js';
+import { checkTimezone, dateIn, isoIn, parseDate, parseSpan, timeIn } from './dates.js';
 import { UsageError } from './usage-error.js';
 
 describe('dates on the command line', () => {

@@ -1,23 +1,13 @@
-/** Dates on the command line (`2026-12-01`, `today`, `+28d`) and times of day in answers. A date is a calendar date, no
- *  instant: arithmetic is done in UTC, where each day has 24 hours. */
+/** Dates on the command line (`2026-12-01`, `today`, `+28d`) and times of day in answers. */
+
+import { addDays } from '../proto/dates.js';
 import { dateIn, isoIn, isTimezone, timeIn } from '../text/clocks.js';
 import { UsageError } from './usage-error.js';
 
 export { dateIn, isoIn, timeIn };
 
-const DAY_MS = 86_400_000;
-
 /** The zone of the sample timetable, by which a day is told unless RAILKV_TIMEZONE or --timezone name another. */
 export const DEFAULT_TIMEZONE = 'Asia/Shanghai';
-
-export function addDays(date: string, days: number): string {
-  return new Date(Date.parse(`${date}T00:00:00Z`) + days * DAY_MS).toISOString().slice(0, 10);
-}
-
-/** Whole days from one date to another; negative when `to` is earlier. */
-export function daysBetween(from: string, to: string): number {
-  return Math.round((Date.parse(`${to}T00:00:00Z`) - Date.parse(`${from}T00:00:00Z`)) / DAY_MS);
-}
 
 const two = (value: number): string => String(value).padStart(2, '0');
 

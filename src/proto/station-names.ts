@@ -1,6 +1,9 @@
 /** When two spellings are one name to whoever looks for a station: capitals, accents, full-width letters, hyphens and
  *  brackets make no difference. For reads, never for what replicas keep: Unicode grows. */
 
+/** Names of one station besides its own; the catalogue keeps no more. */
+export const ALSO_MAX = 32;
+
 /** Accents of the Latin, Greek and Cyrillic scripts. Marks of other scripts are letters to their readers. */
 const ACCENTS = /[\u0300-\u036f]/g;
 const NO_ACCENT_BUT_OWN_LETTER: ReadonlyMap<string, string> = new Map([

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ALSO_MAX, Catalogue } from './catalogue.js';
+import { ALSO_MAX } from '../proto/station-names.js';
+import { Catalogue } from './catalogue.js';
 
 function chinese(): Catalogue {
   const catalogue = new Catalogue();

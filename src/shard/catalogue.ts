@@ -3,7 +3,7 @@
 
 import { compareText, partitionPoint } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
-import { beginsWith, foldedSpellings, foldName } from '../proto/station-names.js';
+import { ALSO_MAX, beginsWith, foldedSpellings, foldName } from '../proto/station-names.js';
 import { nearNames } from './near-names.js';
 
 export interface CatalogueLine {
@@ -34,8 +34,6 @@ export interface CatalogueChange {
   readonly stations: readonly string[];
 }
 
-/** Names of one station besides its own; more are not kept. */
-export const ALSO_MAX = 32;
 const NEAR_MAX = 5;
 
 /** Names are looked up in one Unicode form, since keyboards and feeds differ in theirs. */

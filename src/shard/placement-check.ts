@@ -4,7 +4,7 @@
 import type { Reason } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
-import { ALSO_MAX } from './catalogue.js';
+import { ALSO_MAX } from '../proto/station-names.js';
 
 export interface PlacementRefusal {
   readonly kind: 'refused';

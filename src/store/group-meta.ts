@@ -1,20 +1,12 @@
 /** What a node keeps about one group beside its rows: who the replica is, which keys it owns, and up to where its rows are
  *  applied. Written in the same batch as the rows it describes, so the two never disagree. */
+
+import type { Epoch } from '../proto/epoch.js';
 import { pb } from '../proto/index.js';
+import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
 import type { Configuration } from '../raft/message.js';
 import type { Digest } from './digest.js';
-
-export interface KeyRange {
-  readonly start: Uint8Array;
-  /** Empty: to the end of the key space. */
-  readonly end: Uint8Array;
-}
-
-export interface Epoch {
-  readonly confVersion: number;
-  readonly rangeVersion: number;
-}
 
 export interface Member {
   readonly replica: ReplicaId;

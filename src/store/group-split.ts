@@ -2,12 +2,13 @@
  *  first rows. No other row moves: keys do not know their group. */
 
 import { fail } from '../env/invariant.js';
+import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import type { BucketId, RowKey } from './bucket.js';
 import { type BucketDigest, decodeBucketDigest, EMPTY_BUCKET, minusRow, plusRow } from './bucket-digest.js';
 import { addDigest, type Digest, rowHash, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
-import type { GroupMeta, GroupSeed, KeyRange } from './group-meta.js';
+import type { GroupMeta, GroupSeed } from './group-meta.js';
 import type { GroupState, Position } from './group-state.js';
 import { toLatin1 } from './latin1.js';
 import { digestOp } from './loaded-bucket.js';

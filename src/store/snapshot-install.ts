@@ -2,15 +2,10 @@
  *  completion the group has no state: a crash in between finds the intent, and the next start puts the staged rows in place
  *  from the beginning. Nobody else is needed for that. */
 import { pb } from '../proto/index.js';
+import type { KeyRange } from '../proto/range-map.js';
 import { STATE_FORMAT } from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
-import {
-  decodeConfiguration,
-  decodeMembers,
-  decodeRange,
-  type GroupMeta,
-  type KeyRange,
-} from './group-meta.js';
+import { decodeConfiguration, decodeMembers, decodeRange, type GroupMeta } from './group-meta.js';
 import { startLog } from './log-start.js';
 import type { LogStore } from './log-store.js';
 import type { Staged, Staging } from './staging.js';

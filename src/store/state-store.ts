@@ -3,10 +3,11 @@
 
 import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
+import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { ZERO_DIGEST } from './digest.js';
 import type { Op, Pair } from './engine.js';
-import { encodeGroupMeta, type GroupMeta, type KeyRange } from './group-meta.js';
+import { encodeGroupMeta, type GroupMeta } from './group-meta.js';
 import { GroupState, type GroupStateParts } from './group-state.js';
 import {
   gapsBetween,

@@ -1,7 +1,8 @@
 /** Whether all replicas have come together: of each group, on every sound node that carries it, the same index, and at the same
  *  index the same rows, to the byte; and nothing of it on those that no longer do. */
 import { compareKeys, inRange } from '../../src/proto/keys.js';
-import type { GroupMeta, KeyRange } from '../../src/store/group-meta.js';
+import type { KeyRange } from '../../src/proto/range-map.js';
+import type { GroupMeta } from '../../src/store/group-meta.js';
 import type { Cluster } from './cluster.js';
 import { newestMetas } from './members.js';
 import type { SimNode } from './sim-node.js';

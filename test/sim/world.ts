@@ -1,12 +1,12 @@
 /** What a simulation shows to those who watch it: everything that happens, in order, and the parts that live. Workloads call
  *  through it, checkers judge by it; neither may change what the simulated nodes do, except as a client can. */
 import type { RailkvClient } from '../../src/client/api.js';
+import type { KeyRange } from '../../src/proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../src/raft/ids.js';
 import type { Configuration, HardState, Message } from '../../src/raft/message.js';
 import type { Role } from '../../src/raft/ready.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
 import type { RailNode } from '../../src/server/node.js';
-import type { KeyRange } from '../../src/store/group-meta.js';
 import type { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { NodeClock } from './virtual-clock.js';

@@ -1,6 +1,7 @@
 /** An order with its tickets, for people and for programs. */
 import { formatAmount, type Order } from '../../client/index.js';
-import { dateIn, daysBetween, isoIn, timeIn } from '../dates.js';
+import { daysBetween } from '../../proto/dates.js';
+import { dateIn, isoIn, timeIn } from '../dates.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 import { storyJson } from './order-story.js';

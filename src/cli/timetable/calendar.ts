@@ -1,8 +1,8 @@
 /** Which services run on the dates asked for: calendar.txt by weekday, then calendar_dates.txt, which adds and removes. */
 
+import { addDays, daysBetween } from '../../proto/dates.js';
 import type { CsvRow } from '../../text/table.js';
 import { wholeNumber } from '../../text/whole-number.js';
-import { addDays, daysBetween } from '../dates.js';
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';

@@ -3,8 +3,9 @@
 
 import type { RunKey } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
+import { addDays } from '../../proto/dates.js';
 import { numbersOf } from '../../proto/train-names.js';
-import { addDays, dateIn, parseDate } from '../dates.js';
+import { dateIn, parseDate } from '../dates.js';
 import { type Calendar, readCalendar } from './calendar.js';
 import type { TripProblem } from './calls.js';
 import { checkPeriod } from './feed-period.js';

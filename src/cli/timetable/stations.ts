@@ -1,7 +1,7 @@
 /** Stations of a feed. A platform counts as its parent station. A station's code is its stop_code where no other station could
  *  be meant by it, else its stop_id: it does not depend on whether the others have one, and stays when a stop is added. */
 
-import { isAlike } from '../../proto/station-names.js';
+import { ALSO_MAX, isAlike } from '../../proto/station-names.js';
 import type { CsvRow } from '../../text/table.js';
 import { checkTimezone } from '../dates.js';
 import { readTable } from './csv-table.js';
@@ -33,8 +33,6 @@ interface Stop {
 
 /** The state machine takes names of at most so many characters. */
 const NAME_LENGTH_MAX = 64;
-/** The catalogue keeps no more of one station. */
-export const ALSO_MAX = 32;
 
 /** Ids as they are published: those of a railway that is kept apart from others begin with its key. */
 export const publishedId =

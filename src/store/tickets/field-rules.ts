@@ -26,7 +26,6 @@ const NAME = /^[^\p{Cc}\p{Cs}]{1,64}$/u;
 const DATE = /^\d{4}-\d{2}-\d{2}$/;
 const ZERO = 0x30;
 const DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-const DAY_MS = 86_400_000;
 
 export const isName = (text: string | null | undefined): text is string => NAME.test(text ?? '');
 
@@ -58,9 +57,4 @@ export function runProblem(
   if (!isName(run.line)) return nameProblem(`${field}.line`, run.line);
   if (!isName(run.train)) return nameProblem(`${field}.train`, run.train);
   return { field: `${field}.date`, message: 'must be a date, as 2026-12-01' };
-}
-
-/** @param date a valid one */
-export function addDays(date: string, days: number): string {
-  return new Date(Date.parse(`${date}T00:00:00Z`) + days * DAY_MS).toISOString().slice(0, 10);
 }

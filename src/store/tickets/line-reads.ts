@@ -1,9 +1,11 @@
 /** What a line offers: the trains between two stations on a day, and all its runs by page. */
+
+import { addDays } from '../../proto/dates.js';
 import { pb } from '../../proto/index.js';
 import type { BucketId } from '../bucket.js';
 import { runBuckets } from './buckets.js';
 import { refuseProblem } from './command.js';
-import { addDays, isDate, isName } from './field-rules.js';
+import { isDate, isName } from './field-rules.js';
 import { LIST_LIMIT_MAX } from './limits.js';
 import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from './line-index.js';
 import type { PreparedAnswer, Question } from './question.js';

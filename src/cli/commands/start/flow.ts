@@ -1,9 +1,9 @@
 /** What `start` does, in order: look, refuse or initialise, start the nodes, wait, publish the sample, show the screen, stay,
  *  stop. Everything that touches the machine is handed in. */
 import type { RailkvClient } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
 import type { StopSignals } from '../../../server/main/stop-signals.js';
 import { markSamplePending, pendingSample, unmarkSamplePending } from '../../data-directory.js';
-import { addDays } from '../../dates.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import type { Colours } from '../../output/colour.js';
 import { CommandFailed, complaintOf, renderComplaint } from '../../output/errors.js';

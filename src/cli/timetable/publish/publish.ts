@@ -10,8 +10,8 @@ import {
   type RunSummary,
 } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
+import { ALSO_MAX } from '../../../proto/station-names.js';
 import { inParallel } from '../../in-parallel.js';
-import { ALSO_MAX } from '../stations.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import { isAsClosed, looksLike, nameOf, PresentRuns } from './present-runs.js';
 import type { Former } from './same-railway.js';

@@ -3,7 +3,7 @@
  *  knows of the last one: placement's map would not know whose the keys between are. */
 import { boundaryOf, describeKey } from '../../../proto/boundary.js';
 import { compareKeys, inRange, SPACE_LINES } from '../../../proto/keys.js';
-import type { KeyRange } from '../../../store/group-meta.js';
+import type { KeyRange } from '../../../proto/range-map.js';
 import { isDate } from '../../../store/tickets/field-rules.js';
 import type { Refused, Step } from './plan-change.js';
 

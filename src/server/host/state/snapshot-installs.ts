@@ -6,9 +6,9 @@
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
 import { RailkvError } from '../../../proto/errors.js';
+import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
-import type { KeyRange } from '../../../store/group-meta.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
 import type { Staged } from '../../../store/staging.js';
 import type { PeerTransport } from '../../peer-transport.js';

@@ -2,9 +2,9 @@
  *  compared and opened again as after a restart. */
 
 import { fail } from '../../../env/invariant.js';
+import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { BucketId, BucketStore, RowKey, Rows } from '../../bucket.js';
-import type { KeyRange } from '../../group-meta.js';
 import { ownedSpans, owns } from '../../physical-key.js';
 import { BUCKET_EVENTS } from '../buckets.js';
 
