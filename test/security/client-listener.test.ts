@@ -22,7 +22,10 @@ import {
   serve,
   token,
   transport,
+  useListeners,
 } from './listener.js';
+
+useListeners();
 
 const tlsOf = (name: string): TlsOptions => ({
   ca: ca(),

@@ -19,22 +19,28 @@ import type { Services } from '../../src/server/node-api.js';
 import { until } from '../until.js';
 import { ChangingTls, TestAuthority } from './certificates.js';
 
-export const main = new TestAuthority('main')
-  .node('n1')
-  .caller('alice', 'buyer')
-  .caller('old', 'buyer', -1)
-  .caller('olga', 'operator');
-export const other = new TestAuthority('other').caller('alice', 'operator').node('n1');
-afterAll(() => {
-  for (const authority of [main, other]) authority.remove();
-});
+export let main: TestAuthority;
+export let other: TestAuthority;
 
 export const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 export const METADATA: CallMetadata = { caller: 'somebody-else' };
 export const CLEANUP: (() => Promise<unknown> | undefined)[] = [];
-afterEach(async () => {
-  for (const clean of CLEANUP.splice(0).reverse()) await clean();
-});
+
+/** At the top of a file of tests: it gets authorities of its own. */
+export function useListeners(): void {
+  main = new TestAuthority('main')
+    .node('n1')
+    .caller('alice', 'buyer')
+    .caller('old', 'buyer', -1)
+    .caller('olga', 'operator');
+  other = new TestAuthority('other').caller('alice', 'operator').node('n1');
+  afterEach(async () => {
+    for (const clean of CLEANUP.splice(0).reverse()) await clean();
+  });
+  afterAll(() => {
+    for (const authority of [main, other]) authority.remove();
+  });
+}
 
 export interface Served {
   readonly address: string;

@@ -26,7 +26,10 @@ import {
   slowWay,
   token,
   transport,
+  useListeners,
 } from './listener.js';
+
+useListeners();
 
 describe('a listener with TLS', () => {
   it('takes up new certificates for new connections, and a token key that was added', async () => {
