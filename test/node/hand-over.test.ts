@@ -42,3 +42,18 @@ it.each(Object.entries(DELAYS))('a leader sells on while its successor has much 
   goOn();
   await cluster.until(() => cluster.leaderOf(group) === next, 'it takes over');
 });
+
+it('a leader sleeps only once no copy has much to apply: asleep it would not know who can take over', async () => {
+  const { cluster, group } = await trainOnSale({}, 200);
+  onTestFinished(() => cluster.shutDown());
+  const { time } = cluster;
+  const leader = await cluster.waitForLeader(group);
+  const { raft } = leader.running.core.host.get(group)!;
+  const behind = cluster.live().find((node) => node !== leader)!;
+  const goOn = DELAYS['apply']!(behind, group, time.nowMs);
+  for (let n = 0; n < 150; n += 1) await cluster.execute(group, purchase(time.nowMs, `order-${n}`));
+  await cluster.run(6_000);
+  expect(raft.asleep).toBe(false);
+  goOn();
+  await cluster.until(() => raft.asleep, 'it sleeps');
+});

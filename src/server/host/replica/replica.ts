@@ -20,6 +20,7 @@ import type { GroupState } from '../../../store/group-state.js';
 import type { StateMachine } from '../../../store/state-machine.js';
 import { Applier } from './applying.js';
 import { BucketLoads } from './bucket-loads.js';
+import { CAUGHT_UP_ENTRIES } from './caught-up.js';
 import { DigestTurn } from './digest-turn.js';
 import { Freshness } from './freshness.js';
 import { GroupMembers } from './group-members.js';
@@ -177,10 +178,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.idleTicks += 1;
     this.raft.tick(pace);
     if (this.#reads.tick(pace.election)) this.idleTicks = 0;
-    if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) {
-      this.idleTicks = 0;
-      this.backlogs.clear(); // nobody will say that they are worked off
-    }
+    if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) this.idleTicks = 0;
     // What group 0 has applied is acted on in its next turn.
     if (this.group === 0 || this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
   }
@@ -198,8 +196,16 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
       this.idleTicks >= this.#host.node.config.limits.quiesceAfterTicks &&
       this.inFlight.size === 0 &&
       this.#waiting === 0 &&
-      this.#applying.size === 0
+      this.#applying.size === 0 &&
+      !this.#hearsOfBacklog()
     );
+  }
+
+  /** A sleeper would not hear that it is worked off, nor know who can take over. */
+  #hearsOfBacklog(): boolean {
+    for (const [id, unapplied] of this.backlogs)
+      if (unapplied > CAUGHT_UP_ENTRIES && !this.#hearing.isSilent(id)) return true;
+    return false;
   }
 
   /** Whose node is dead for long is no reason to stay awake: its return wakes the group (waking.ts), and so does a message. One
