@@ -1,8 +1,12 @@
 import { defineConfig } from 'vitest/config';
 import { ForksPoolWorker, type PoolOptions } from 'vitest/node';
 
+const POOL = 'processes';
+
 /** Says how a test process ended that nobody ended: by itself vitest tells neither the exit code nor the signal. */
 class TestProcess extends ForksPoolWorker {
+  /** A process takes another file only where this is the name of its pool. */
+  override readonly name = POOL;
   #isAsked = false;
 
   override async start(): Promise<void> {
@@ -28,6 +32,6 @@ export default defineConfig({
     isolate: false,
     restoreMocks: true,
     maxWorkers: 2,
-    pool: { name: 'processes', createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
+    pool: { name: POOL, createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
   },
 });
