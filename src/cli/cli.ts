@@ -3,26 +3,43 @@ import type { Command } from 'commander';
 import type { ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { type Invocation, invoke, type Result } from './invocation.js';
+import { repeatsOptions } from './output/pasteable.js';
 import { wrap } from './output/table.js';
 
 export interface Cli {
   readonly host: CliHost;
-  /** Runs the work of `command` and keeps its exit code. @param kind whether it may change something in the cluster */
+  /** Runs the work of `command` and keeps its exit code.
+   *  @param kind whether it may change something in the cluster; what `serves` suggests other commands only when it fails */
   run(
     command: Command,
-    kind: 'reads' | 'changes',
+    kind: 'reads' | 'changes' | 'serves',
     work: (invocation: Invocation) => Promise<Result>,
   ): Promise<void>;
   /** Sets the exit code of a command that writes its own output. */
   finish(code: ExitCode): void;
 }
 
-export function makeCli(host: CliHost, finish: (code: ExitCode) => void): Cli {
+/** @param addOthers loads the commands that were not asked for */
+export function makeCli(
+  host: CliHost,
+  finish: (code: ExitCode) => void,
+  addOthers: () => Promise<void>,
+): Cli {
   return {
     host,
     finish,
     async run(command, kind, work) {
-      await invoke(host, command, kind === 'changes', work, finish);
+      const needsOthers = repeatsOptions(command);
+      if (needsOthers && kind !== 'serves') await addOthers();
+      const attempt = async (invocation: Invocation): Promise<Result> => {
+        try {
+          return await work(invocation);
+        } catch (error) {
+          if (needsOthers) await addOthers().catch(() => {}); // railkv may have been replaced on disk meanwhile
+          throw error;
+        }
+      };
+      await invoke(host, command, kind === 'changes', attempt, finish);
     },
   };
 }

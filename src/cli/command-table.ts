@@ -43,9 +43,12 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   kv: async () => (await import('./commands/kv.js')).addKv,
 };
 
-/** The command of that name. For any other word all of them: help, completion and "did you mean" need each. */
-export function loadCommands(name = ''): Promise<AddCommand[]> {
-  const named = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
+/** Adds the command of that name. For any other word all that are not there yet: help, completion and "did you mean" need each. */
+export async function addCommands(program: Command, cli: Cli, only = ''): Promise<void> {
   const completion = async () => (await import('./commands/completion.js')).addCompletion;
-  return Promise.all((named ? [named] : [...Object.values(COMMANDS), completion]).map((load) => load()));
+  const wanted = Object.entries({ ...COMMANDS, completion })
+    .filter(([name]) => name === only || !Object.hasOwn(COMMANDS, only))
+    .filter(([name]) => !program.commands.some((command) => command.name() === name));
+  const adders: AddCommand[] = await Promise.all(wanted.map(([, load]) => load()));
+  for (const add of adders) add(program, cli);
 }

@@ -1,12 +1,11 @@
 /** The whole command line: every command, its help and what happens to a wrong one. Runs nothing by itself. */
 import { Command, CommanderError } from 'commander';
-import { makeCli } from './cli.js';
-import { loadCommands } from './command-table.js';
+import { type Cli, makeCli } from './cli.js';
+import { addCommands } from './command-table.js';
 import { EXIT, type ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { coloursFor } from './output/colour.js';
 import { complaintOf, renderComplaint } from './output/errors.js';
-import { repeatsOptions } from './output/pasteable.js';
 import { OutputLost } from './terminal.js';
 
 const OVERVIEW = `
@@ -30,7 +29,7 @@ export async function runCli(
     code = finished;
     ending(code);
   };
-  const program = await buildProgram(host, finish, repeatsOptions(args) ? undefined : args[0]);
+  const program = await buildProgram(host, finish, args[0]);
   try {
     await program.parseAsync(helpOfKnown(program, args), { from: 'user' });
     return code;
@@ -66,7 +65,7 @@ export async function buildProgram(
   finish: (code: ExitCode) => void,
   only?: string,
 ): Promise<Command> {
-  const cli = makeCli(host, finish);
+  const cli: Cli = makeCli(host, finish, () => addCommands(program, cli));
   const program = new Command('railkv')
     .description('A Raft-replicated ticket store: publish trains, sell each seat once.')
     .version(host.version, '-V, --version', 'print the version')
@@ -82,6 +81,6 @@ export async function buildProgram(
       getErrHasColors: () => false,
     })
     .exitOverride();
-  for (const add of await loadCommands(only)) add(program, cli);
+  await addCommands(program, cli, only);
   return program;
 }

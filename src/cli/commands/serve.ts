@@ -68,7 +68,7 @@ export function addServe(parent: Command, cli: Cli): void {
       ),
     )
     .action((values: ServeValues) =>
-      cli.run(command, 'reads', async ({ terminal, host }) => {
+      cli.run(command, 'serves', async ({ terminal, host }) => {
         const check = values.data === undefined ? checkFile(values) : checkJoin(values);
         if (threadPoolProblem(terminal.env)) return { human: '', json: {}, exitCode: await runAgain() };
         const exitCode =

@@ -6,10 +6,8 @@ import { shellWord } from './shell-word.js';
 const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as'] as const;
 type Repeated = (typeof REPEATED)[number];
 
-/** Whether a command line has such an option: suggestions then look up what every other command takes. */
-export function repeatsOptions(args: readonly string[]): boolean {
-  return args.some((arg) => [...REPEATED, 'caller'].some((name) => arg.split('=')[0] === `--${name}`));
-}
+/** Whether such an option was typed: suggestions then look up what other commands take. */
+export const repeatsOptions = (typed: Command): boolean => givenTo(typed).length > 0;
 
 /** @param text in which commands are named as `railkv group show 2`; all else stays as it is. REFERENCE is the order that was typed */
 export function pasteable(text: string, typed: Command): string {
@@ -26,12 +24,16 @@ function typedOrder(typed: Command): string | undefined {
   return `${shellWord(reference)}${typeof buyer === 'string' ? ` --buyer ${shellWord(buyer)}` : ''}`;
 }
 
-function repeated(text: string, typed: Command): string {
-  const given = REPEATED.flatMap((name) => {
+function givenTo(typed: Command): { readonly name: Repeated; readonly value: string }[] {
+  return REPEATED.flatMap((name) => {
     const option = optionOf(typed, name)?.attributeName() ?? '';
     const value: unknown = typed.getOptionValue(option);
     return typed.getOptionValueSource(option) === 'cli' && typeof value === 'string' ? [{ name, value }] : [];
   });
+}
+
+function repeated(text: string, typed: Command): string {
+  const given = givenTo(typed);
   if (given.length === 0) return text;
   const root = rootOf(typed);
   const repeat = (suggested: string): string => {
