@@ -2,7 +2,6 @@
  *  Each move lowers the sum of the squares of what nodes carry, so the moves come to an end. */
 
 import { compareText } from '../../env/sorted.js';
-import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { ClusterPicture, NodeEntry, PictureGroup } from './cluster-picture.js';
 import { couldMove, tolerated } from './could-move.js';
@@ -41,7 +40,7 @@ const ascending = (a: NodeEntry, b: NodeEntry): number =>
   a.copies.size - b.copies.size || compareText(a.node.node, b.node.node);
 
 function pick(picture: ClusterPicture, from: NodeEntry, to: NodeEntry, movable: Movable): Word | undefined {
-  let led: GroupId | undefined;
+  let led: Word | undefined; // a copy that leads moves only where no other can
   for (const [zones, groups] of from.byZones) {
     if (!fitsZones(zones, from.node.zone, to.node.zone)) continue;
     for (const id of groups) {
@@ -49,11 +48,10 @@ function pick(picture: ClusterPicture, from: NodeEntry, to: NodeEntry, movable: 
       if (group === undefined || to.carried.has(id) || to.copies.has(id) || !movable(group)) continue;
       if (!keepsApart(picture, group, from, to)) continue;
       if (!leads(group, from.node.node)) return move(picture, group, from, to);
-      led ??= id;
+      led ??= move(picture, group, from, to);
     }
   }
-  const group = led === undefined ? undefined : picture.group(led);
-  return group === undefined ? undefined : move(picture, group, from, to);
+  return led;
 }
 
 /** Whether the new node's zone holds no more of the group's other copies than the old one's. */

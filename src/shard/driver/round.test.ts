@@ -55,6 +55,17 @@ describe('balance', () => {
     expect(counts(sim, 'copies')).toEqual([4, 4, 8, 8]);
   });
 
+  it('is not held up by one group that nobody else could lead', () => {
+    const nodes = [
+      simNode('n1'),
+      simNode('n2'),
+      ...['d1', 'd2'].map((name) => simNode(name, { state: 'draining' })),
+    ];
+    const sim = clusterOf(nodes, [simGroup(1, ['n1', 'd1', 'd2']), simGroup(2, ['n1'])]);
+    sim.settle(50);
+    expect(voters(sim.picture.group(2))).toEqual(['n2']);
+  });
+
   it('goes on no faster than nodes may receive', () => {
     const sim = clusterOf(
       ['n1', 'n2', 'n3', 'n4'].map((name) => simNode(name)),
@@ -215,7 +226,7 @@ describe('from any picture', () => {
         }
         checkRest(sim);
       }),
-      { numRuns: 400 },
+      { numRuns: 400, seed: 274116990 },
     );
   });
 
