@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { aside } from '../../../test/signal-aside.js';
 import { FakeTerminal } from '../testing/fakes.js';
 import { startProgress } from './progress.js';
 
@@ -7,17 +8,6 @@ class Screen extends FakeTerminal {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
-type Signal = (typeof SIGNALS)[number];
-
-/** What was there before the test takes no part in it. */
-function aside(signal: Signal): () => void {
-  const others = process.listeners(signal);
-  for (const other of others) process.removeListener(signal, other);
-  return () => {
-    process.removeAllListeners(signal);
-    for (const other of others) process.on(signal, other);
-  };
-}
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -1,12 +1,17 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { aside } from '../../../test/signal-aside.js';
 import { exitCodeOfSignal, listenForStop, type StopSignal, type StopSignals } from './stop-signals.js';
 
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;
+
 let signals: StopSignals | undefined;
-afterEach(() => {
-  signals?.release();
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'])
-    process.removeAllListeners(signal);
-  vi.restoreAllMocks();
+beforeEach(() => {
+  const backs = SIGNALS.map(aside);
+  return () => {
+    signals?.release();
+    for (const back of backs) back();
+    vi.restoreAllMocks();
+  };
 });
 
 const send = (signal: StopSignal): boolean => process.emit(signal, signal);
