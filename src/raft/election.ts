@@ -131,6 +131,9 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
     raft.electionElapsed = 0;
     raft.vote = message.from;
   }
+  // Two that promise each other would both stand and split the votes, which costs another timeout: the lower id goes first.
+  if (pre && raft.role === 'preCandidate' && message.from < raft.id)
+    raft.becomeFollower(raft.term, NO_REPLICA);
   // With the term of the request: to a pre-candidate ours would look out of date.
   raft.sendWhenDurable(outgoing.voteGrant(type, message.from, raft.id, message.term, committedEntry(raft)));
 }

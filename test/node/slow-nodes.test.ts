@@ -69,6 +69,20 @@ it.each(Object.entries(SLOWNESS))(
   },
 );
 
+it('two that ask for votes at once, since disks have just become slow, do not split them', async () => {
+  const node = await start();
+  const others = cluster.nodes.filter((other) => other !== node);
+  const led = ledBy(node);
+  const next = led.map((group) => node.replica(group)!.term + 1);
+  node.clock.gate.pause();
+  for (const { store } of others) store.weather = { syncMsMin: 800, syncMsMax: 900, readMsMax: 0 };
+  cluster.network.weather = { ...CALM, delayMsMin: 150, delayMsMax: 200 };
+  const heirOf = (group: number) =>
+    others.map((other) => other.replica(group)).find((each) => each?.isLeader);
+  await cluster.until(() => led.every(heirOf), 'others lead', 60_000);
+  expect(led.map((group) => heirOf(group)?.term)).toEqual(next);
+});
+
 it('a node that is slow alone hands its leaders to the others, and gets them back once it is quick', async () => {
   const node = await start();
   const led = ledBy(node);
