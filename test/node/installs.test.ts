@@ -1,5 +1,5 @@
 /** Snapshots that are cut short, by their sender or by the receiver's power: what the receiver had stays. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
@@ -128,6 +128,7 @@ describe('a copy that takes a snapshot', () => {
       return harm(serve(request));
     };
     await cluster.finish(behind.start());
+    const installs = vi.spyOn(behind.running.core.store, 'installStaged');
     const replica = hosted(behind)!;
     const { index } = replica.applied;
     await cluster.until(() => pulls >= 3, 'it is sent again and again');
@@ -139,6 +140,6 @@ describe('a copy that takes a snapshot', () => {
     await cluster.until(() => (hosted(behind)?.applied.index ?? 0) > index, 'a whole one is installed');
     await cluster.until(() => !behind.running.core.installs.isInstalling(group), 'all is done');
     expect(behind.disk.keys('state').filter((key) => key[0] === 4)).toEqual([]);
-    expect(behind.running.core.installs.installed).toBe(1);
+    expect(installs.mock.calls.filter(([{ meta }]) => meta.group === group)).toHaveLength(1);
   });
 });
