@@ -197,4 +197,8 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     found:
       'a learner that joined after its operator had ended was taken for one that a person had brought, and stood in the way of a decommission for ever',
   },
+  {
+    seed: 152000388,
+    found: 'a group with one copy left waited a minute for its repair, because one operator of it had failed',
+  },
 ];

@@ -226,6 +226,19 @@ describe('the driver', () => {
     expect(history(driven)[0]).toMatchObject({ result: 'failed', message: 'LAST_COPY: not today' });
   });
 
+  it('tries a repair that failed again within seconds, and more rarely while it keeps failing', () => {
+    const { group = 0, replicas = [] } = driven.machine.view.groupForLine('l3') ?? {};
+    const failures = (): number => history(driven).filter(({ result }) => result === 'failed').length;
+    driven.refusing.set(group, 'not today');
+    driven.damaged.set(replicas[1]?.node ?? '', [group]);
+    driven.run(15);
+    expect(failures()).toBe(2);
+    driven.run(105);
+    expect(failures()).toBe(5);
+    driven.run(180);
+    expect(failures()).toBe(8);
+  });
+
   it('makes damaged copies again', () => {
     const group = driven.machine.view.groupForLine('l3');
     const node = group?.replicas[1]?.node ?? '';

@@ -35,8 +35,6 @@ const ORDER_AGAIN_MS = 2_000;
 const WORDS_MS = 5_000;
 /** A cancelled operator's leader is told for so long. */
 const CANCEL_MS = 20_000;
-/** A group whose operator failed is left alone for so long. */
-const COOL_MS = 60_000;
 const MINUTE_MS = 60_000;
 
 interface Cancelled {
@@ -169,10 +167,13 @@ export class PlacementDriver {
       if (operator === undefined || operator.result === 'running' || operator.node !== '') continue;
       this.#ordered.delete(id);
       this.#worded.delete(id);
-      if (operator.result === 'done') continue;
+      if (operator.result === 'done') {
+        agenda.succeeded(operator.group);
+        continue;
+      }
       this.#cancelled.set(id, { operator, untilMs: nowMs + CANCEL_MS });
       if (operator.result === 'failed' || operator.result === 'timed-out')
-        agenda.cooling.set(operator.group, nowMs + COOL_MS);
+        agenda.failed(operator.group, nowMs);
     }
     for (const [id, { untilMs }] of this.#cancelled) if (untilMs <= nowMs) this.#cancelled.delete(id);
   }

@@ -19,6 +19,10 @@ export interface RoundLimits {
 
 export const ROUND: RoundLimits = { checksMax: 4_096, decisionsMax: 256 };
 
+/** A group whose operator failed is left alone: briefly, since it may be short of copies, and twice as long after each further one. */
+const COOL_MS_MIN = 5_000;
+const COOL_MS_MAX = 60_000;
+
 /** What is remembered between rounds. */
 export class Agenda {
   /** To be looked at by the checkers. */
@@ -31,12 +35,24 @@ export class Agenda {
   readonly hot = new Map<GroupId, number>();
   /** Groups whose operator failed, and until when they are left alone. */
   readonly cooling = new Map<GroupId, number>();
+  /** Operators of a group that failed in a row. */
+  readonly #failures = new Map<GroupId, number>();
   /** Version of the picture in which nothing was left to balance. */
   balancedAt = -1;
   leadersBalancedAt = -1;
 
   touch(group: GroupId): void {
     this.dirty.add(group);
+  }
+
+  failed(group: GroupId, nowMs: number): void {
+    const earlier = this.#failures.get(group) ?? 0;
+    this.#failures.set(group, earlier + 1);
+    this.cooling.set(group, nowMs + Math.min(COOL_MS_MAX, COOL_MS_MIN * 2 ** earlier));
+  }
+
+  succeeded(group: GroupId): void {
+    this.#failures.delete(group);
   }
 
   /** Nodes came, went or changed: groups without a place for a copy may have one now. */
@@ -51,6 +67,7 @@ export class Agenda {
     this.waiting.delete(group);
     this.hot.delete(group);
     this.cooling.delete(group);
+    this.#failures.delete(group);
   }
 }
 
