@@ -22,10 +22,19 @@ export type Loop = Omit<Load, 'caller'>;
 /** Callers' names are scopes of request ids: none comes twice in a run. */
 let loads = 0;
 
+/** Kept from one load to the next, as the servers are: until its code is compiled, a new process takes several times the CPU a call. */
+const kept = new Map<string, LoadChild>();
+
+function childFor(name: string): LoadChild {
+  const child = kept.get(name) ?? new LoadChild();
+  kept.set(name, child);
+  return child;
+}
+
 /** @param processes share the load @param servers their process ids */
 export async function drive(load: Loop, processes: number, servers: readonly number[]): Promise<Driven> {
   loads += 1;
-  const children = Array.from({ length: processes }, () => new LoadChild());
+  const children = Array.from({ length: processes }, (_, i) => childFor(`${servers} ${load.module} ${i}`));
   await Promise.all(
     children.map((child, i) =>
       child.prepare({
@@ -72,17 +81,22 @@ export function percentiles(latenciesMs: readonly number[]): Pick<Driven, 'p50Ms
   return { p50Ms: at(0.5), p99Ms: at(0.99) };
 }
 
+/** Ends with this process, and keeps it alive only while it works. */
 class LoadChild {
   private readonly process: ChildProcess = fork(join(import.meta.dirname, 'load-process.js'));
 
   async prepare(load: Load): Promise<void> {
+    this.process.ref();
     this.process.send(load);
     await this.next();
   }
 
   async run(): Promise<LoadResult> {
     this.process.send('go');
-    return (await this.next()) as LoadResult;
+    const result = (await this.next()) as LoadResult;
+    this.process.unref();
+    this.process.channel?.unref();
+    return result;
   }
 
   private next(): Promise<unknown> {

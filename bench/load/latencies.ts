@@ -14,7 +14,9 @@ export class LatencyCounts {
   }
 
   all(): Latencies {
-    return Object.fromEntries([...this.counts.entries()].filter(([, count]) => count > 0));
+    const all: Record<number, number> = {};
+    for (const [tenths, count] of this.counts.entries()) if (count > 0) all[tenths] = count;
+    return all;
   }
 }
 

@@ -113,17 +113,21 @@ class LoadRun {
   }
 }
 
-/** The first message says what to do, the second that all others are ready too. */
-process.once('message', (message) => {
-  void (async () => {
-    const load = message as Load;
+const told = (): Promise<unknown> => new Promise((resolve) => process.once('message', resolve));
+
+/** One load after the other: a message says what to do, the next that all others are ready too. */
+async function serve(): Promise<void> {
+  for (;;) {
+    const load = (await told()) as Load;
     const { open } = (await import(pathToFileURL(load.module).href)) as { open: Open<object> };
     const requests = await open(load.options, load.caller);
-    const told = new Promise((resolve) => process.once('message', resolve));
     process.send?.('ready');
-    await told;
+    await told();
     const result = await new LoadRun(requests, load).run();
     await requests.close();
-    process.send?.(result, () => process.exit(0));
-  })();
-});
+    process.send?.(result);
+  }
+}
+
+process.once('disconnect', () => process.exit(0));
+void serve();

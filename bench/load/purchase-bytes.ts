@@ -47,15 +47,17 @@ export class PurchaseBytes {
   private readonly templates: readonly Template[];
 
   constructor(caller: string, run: RunKey, routed: Routed) {
-    this.templates = Array.from({ length: LEGS }, (_, leg) => template(caller, run, routed, leg));
+    this.templates = Array.from({ length: LEGS }, (_, n) => template(caller, run, routed, wanted(n, 1).leg));
   }
 
   /** Messages of a batch are its purchases one behind the other. @param from the first of them, counted from 0 */
   batch(from: number, count: number): Buffer {
-    const parts = Array.from({ length: count }, (_, i) => this.templates[wanted(from + i, 1).leg]!);
-    const batch = Buffer.allocUnsafe(parts.reduce((sum, { bytes }) => sum + bytes.length, 0));
-    let at = 0;
-    for (const [i, { bytes, sequenceAt, digitsAt }] of parts.entries()) {
+    const { templates } = this;
+    let length = 0;
+    for (let i = 0; i < count; i += 1) length += templates[(from + i) % LEGS]!.bytes.length;
+    const batch = Buffer.allocUnsafe(length);
+    for (let i = 0, at = 0; i < count; i += 1) {
+      const { bytes, sequenceAt, digitsAt } = templates[(from + i) % LEGS]!;
       batch.set(bytes, at);
       writeVarint(batch, at + sequenceAt, FIRST_SEQUENCE + from + i);
       for (const place of digitsAt) writeDigits(batch, at + place, from + i);
@@ -73,9 +75,9 @@ function writeVarint(into: Buffer, at: number, value: number): void {
 }
 
 function writeDigits(into: Buffer, at: number, value: number): void {
-  let left = value;
+  let left = value | 0;
   for (let i = at + DIGITS - 1; i >= at; i -= 1) {
     into[i] = 0x30 + (left % 10);
-    left = Math.floor(left / 10);
+    left = (left / 10) | 0;
   }
 }
