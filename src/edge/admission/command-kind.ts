@@ -15,8 +15,9 @@ export function workOf(command: Uint8Array): Work {
 }
 
 /** @returns the number of the first field of Command.body, or 0 when there is none */
-export function bodyField(command: Uint8Array, from = 0, to = command.length): number {
-  const fields = new Fields(command, from, to);
+export const bodyField = (command: Uint8Array): number => bodyAmong(new Fields(command));
+
+export function bodyAmong(fields: Fields): number {
   while (fields.next()) if (fields.number >= FIRST_BODY_FIELD) return fields.number;
   return 0;
 }

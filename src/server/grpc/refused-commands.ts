@@ -1,6 +1,6 @@
 /** What there is no room for in a message of commands. Under overload most are refused, and each shall cost far less than a sale: nothing
  *  of it is decoded but its number. */
-import { bodyField, settles } from '../../edge/admission/command-kind.js';
+import { bodyAmong, settles } from '../../edge/admission/command-kind.js';
 import { COMMAND_ROLES } from '../../edge/identity/permissions.js';
 import { Fields } from '../../proto/fields.js';
 import { pb } from '../../proto/index.js';
@@ -29,16 +29,16 @@ export interface Refusing {
 /** Bytes that are no message are taken: whoever decodes them says so.
  *  @param room for so many sales; what settles is never refused */
 export function refuseBeyond(room: number, message: Buffer): Refusing {
-  const taken: Buffer[] = [];
+  const taken: { readonly from: number; to: number }[] = [];
   const refused: number[] = [];
   const unusual: Refusing['unusual'][number][] = [];
   const fields = new Fields(message);
+  const glance = new Glance(message);
   let start = 0;
   let left = room;
   for (; fields.next(); start = fields.to) {
     if (fields.number !== FIELD.commands) continue;
-    const { sequence, buyer, from, to } = look(message, fields);
-    const body = bodyField(message, from, to);
+    const { sequence, buyer, from, to, body } = glance.at(fields);
     const isSale = !settles(body);
     if (isSale && left === 0) {
       refused.push(sequence);
@@ -47,10 +47,12 @@ export function refuseBeyond(room: number, message: Buffer): Refusing {
       continue;
     }
     if (isSale) left -= 1;
-    taken.push(message.subarray(start, fields.to));
+    const last = taken.at(-1);
+    if (last?.to === start) last.to = fields.to;
+    else taken.push({ from: start, to: fields.to });
   }
   if (fields.isBroken) return { taken: message, refused: [], unusual: [] };
-  return { taken: Buffer.concat(taken), refused, unusual };
+  return { taken: Buffer.concat(taken.map(({ from, to }) => message.subarray(from, to))), refused, unusual };
 }
 
 /** An OutcomeBatch that tells each of them the same, which is encoded once. */
@@ -63,22 +65,43 @@ export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Pr
   return Buffer.from(buffer, byteOffset, length);
 }
 
-/** @returns of one SequencedCommand; its command stands at [from, to) */
-function look(message: Buffer, at: Fields) {
-  const found = { sequence: 0, buyer: '', from: 0, to: 0 };
-  for (const fields = new Fields(message, at.from, at.to); fields.next(); ) {
-    if (fields.number === FIELD.sequence) found.sequence = fields.value;
-    else if (fields.number === FIELD.routed) found.buyer = buyerIn(message, fields);
-    else if (fields.number === FIELD.command) {
-      found.from = fields.from;
-      found.to = fields.to;
-    }
-  }
-  return found;
-}
+/** What has to be known of a SequencedCommand, for one after the other of a message. */
+class Glance {
+  sequence = 0;
+  buyer = '';
+  /** Its command stands at [from, to). */
+  from = 0;
+  to = 0;
+  /** The field that says which kind it is. */
+  body = 0;
+  readonly #outer: Fields;
+  readonly #inner: Fields;
 
-function buyerIn(message: Buffer, { from, to }: Fields): string {
-  for (const fields = new Fields(message, from, to); fields.next(); )
-    if (fields.number === FIELD.buyer) return message.toString('utf8', fields.from, fields.to);
-  return '';
+  constructor(private readonly message: Buffer) {
+    this.#outer = new Fields(message);
+    this.#inner = new Fields(message);
+  }
+
+  at({ from, to }: Fields): this {
+    this.sequence = 0;
+    this.buyer = '';
+    this.from = 0;
+    this.to = 0;
+    for (const fields = this.#outer.over(from, to); fields.next(); ) {
+      if (fields.number === FIELD.sequence) this.sequence = fields.value;
+      else if (fields.number === FIELD.routed) this.buyer = this.#buyerIn(fields);
+      else if (fields.number === FIELD.command) {
+        this.from = fields.from;
+        this.to = fields.to;
+      }
+    }
+    this.body = bodyAmong(this.#inner.over(this.from, this.to));
+    return this;
+  }
+
+  #buyerIn({ from, to }: Fields): string {
+    for (const fields = this.#inner.over(from, to); fields.next(); )
+      if (fields.number === FIELD.buyer) return this.message.toString('utf8', fields.from, fields.to);
+    return '';
+  }
 }
