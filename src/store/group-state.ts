@@ -28,7 +28,7 @@ import {
 import { type BucketChanges, RowsView } from './rows-view.js';
 import { scanAll } from './scan-all.js';
 import { seal, unseal } from './sealed.js';
-import { inSlices } from './slices.js';
+import { costOf, inSlices, WRITE_SLICE } from './slices.js';
 import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
 import { StoreError } from './store-error.js';
 
@@ -56,8 +56,6 @@ export interface GroupStateParts {
 
 /** Bookkeeping of a row in the overlay. */
 const ROW_BYTES = 64;
-/** Rows of a checkpoint encoded in one turn of the event loop: a few milliseconds. */
-const SLICE_ROWS = 1_000;
 
 export class GroupState implements BucketStore {
   readonly #loaded = new Map<BucketId, LoadedBucket>();
@@ -320,10 +318,10 @@ export class GroupState implements BucketStore {
       for (const bucket of begun)
         for (const op of bucket.checkpointOps()) {
           ops.push(op);
-          yield 1;
+          yield costOf(op);
         }
     };
-    await inSlices(this.parts.env.clock, steps(), SLICE_ROWS);
+    await inSlices(this.parts.env.clock, steps(), WRITE_SLICE);
   }
 
   /** After a split: another range, and nothing loaded. */

@@ -5,6 +5,7 @@ import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
 import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
 import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range } from '../engine.js';
+import { costOf, WRITE_SLICE } from '../slices.js';
 import { StoreError } from '../store-error.js';
 import { requireReadable } from './database-files.js';
 import { lostFrom } from './opened-path.js';
@@ -15,8 +16,6 @@ const WRITE_BUFFER_BYTES = 32 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
 const NEXT_PAIRS = 1000;
-/** Operations handed to a batch in one turn of the event loop: about two milliseconds. */
-const SLICE_OPS = 2_000;
 
 const TABLE = /\.(ldb|sst)$/;
 const LEVELS = 7;
@@ -122,13 +121,13 @@ export class LevelEngine implements Engine {
 
   async write(ops: readonly Op[], options: { readonly sync: boolean }): Promise<void> {
     const batch = this.database.batch();
-    let left = SLICE_OPS;
+    let left = WRITE_SLICE;
     for (const op of ops) {
       if (op.type === 'put') batch.put(op.key, op.value);
       else batch.del(op.key);
-      left -= 1;
+      left -= costOf(op);
       if (left > 0) continue;
-      left = SLICE_OPS;
+      left = WRITE_SLICE;
       await new Promise((resolve) => setImmediate(resolve));
     }
     await batch.write({ sync: options.sync });
