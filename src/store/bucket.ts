@@ -26,3 +26,6 @@ export interface BucketStore {
   /** Forgets a clean, loaded bucket. */
   forget(bucket: BucketId): void;
 }
+
+/** Sets a row of one bucket; undefined deletes it. */
+export type PutRow = (key: RowKey, value: Uint8Array | undefined) => void;

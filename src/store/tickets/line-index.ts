@@ -5,7 +5,7 @@ import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import { decodeKey } from '../../proto/keys.js';
 import { isNearlyCalled } from '../../proto/train-names.js';
-import type { BucketId, RowKey, Rows } from '../bucket.js';
+import type { BucketId, PutRow, RowKey, Rows } from '../bucket.js';
 import { dueRow, runBucket } from './buckets.js';
 import { NOTHING_OWED, owesAny, type Tally } from './owed-orders.js';
 import { type Stop, stopsOf, tripsBetween } from './run-plan.js';
@@ -211,7 +211,7 @@ export class LineIndex {
     return this.#dirtyTrains.size > 0 || this.#dirtyDue.size > 0;
   }
 
-  flush(put: (key: RowKey, value: Uint8Array | undefined) => void): void {
+  flush(put: PutRow): void {
     for (const train of this.#dirtyTrains) put(this.rowOf(this.line, train.name), encodeTrain(train));
     for (const key of this.#dirtyDue) {
       const due = this.due.get(key);

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { LONG_RUNS_ENTRY_FORMAT, SHARED_ROWS_ENTRY_FORMAT } from '../../proto/versions.js';
-import { runBucket } from './buckets.js';
+import { requestRow, runBucket } from './buckets.js';
 import { getOrder, missingOrder } from './reads.js';
 import { follow, MINUTE, publish, purchase, RUN, T0 } from './testing/commands.js';
 import { encodeEntry, Replica } from './testing/replica.js';
+import { sameHash } from './testing/same-hash.js';
 
 const BUCKET = runBucket(RUN.line, RUN.train, RUN.date);
 const DAY = 24 * 60 * MINUTE;
@@ -130,6 +131,43 @@ describe('orders of a run', () => {
       return state.bytes - before;
     };
     expect(grows(5 * MINUTE)).toBeGreaterThan(2 * grows(0));
+  });
+
+  it('are told apart where their ids have the same hash', () => {
+    const replica = onSale();
+    const ids = sameHash((id) => requestRow('ann', id));
+    for (const requestId of ids) {
+      expect(() => orderOf(replica, requestId)).toThrow('no such order');
+      expect(replica.one(T0, purchase({}, { requestId })).order?.ref?.orderId).toBe(requestId);
+    }
+    replica.restart();
+    replica.one(T0, follow('refund', ids[1]));
+    expect(ids.map((id) => orderOf(replica, id)?.state)).toEqual(['sold', 'refunded']);
+  });
+
+  it('give a ticket each to passengers with the same hash, together or apart', () => {
+    const replica = onSale();
+    const [one, other] = sameHash();
+    const buy = (requestId: string, ...passengers: string[]): string =>
+      replica.one(T0, purchase({ passengers }, { requestId })).refusal?.reason ?? 'sold';
+    expect([buy('a', one, other), buy('b', other)]).toEqual(['sold', 'PASSENGER_HOLDS_TRAIN']);
+    replica.restart();
+    replica.one(T0, follow('refund', 'a'));
+    expect([buy('c', one), buy('d', other)]).toEqual(['sold', 'sold']);
+    replica.one(T0, follow('refund', 'c'));
+    expect([buy('e', other), buy('f', one)]).toEqual(['PASSENGER_HOLDS_TRAIN', 'sold']);
+  });
+
+  it('are found behind others of their row that were swept', () => {
+    const replica = onSale(30);
+    sell(replica, 0, 3);
+    replica.one(T0, purchase({}, { requestId: 'stays' }));
+    replica.checkpoint();
+    sell(replica, 3, 9, T0 + 2 * DAY);
+    expect(rowsOf(replica)[0]?.ids.slice(0, 2)).toEqual(['stays', 'r3']);
+    const states = ['stays', 'r8'].map((id) => orderOf(replica, id)?.state);
+    expect(states).toEqual(['sold', 'refunded']);
+    expect(() => orderOf(replica, 'r0')).toThrow('no such order');
   });
 
   it('keep names in any script', () => {

@@ -1,6 +1,6 @@
 /** A hash bucket of plain keys: their values, and the request ids of commands on them. */
 import { pb } from '../../proto/index.js';
-import type { BucketId, RowKey, Rows } from '../bucket.js';
+import type { BucketId, PutRow, RowKey, Rows } from '../bucket.js';
 import { rowComponents } from './buckets.js';
 import { RequestTable } from './request-table.js';
 
@@ -45,7 +45,7 @@ export class PlainBucket {
     this.#dirty.add(key);
   }
 
-  flush(put: (key: RowKey, value: Uint8Array | undefined) => void): void {
+  flush(put: PutRow): void {
     for (const key of this.#dirty) {
       const value = this.values.get(key);
       put(key, value === undefined ? undefined : pb.PlainRow.encode({ value }).finish());

@@ -56,7 +56,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     outcome: { kind: 'order', order },
   };
   run.place(record, at.sharesRows);
-  at.state.touch(run);
+  at.state.orderPlaced(run);
   if (holdMs > 0) at.state.noteDue(run);
   const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
   at.events.add(kind, run, caller, requestId);

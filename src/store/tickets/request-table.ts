@@ -3,11 +3,12 @@
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
-import type { RowKey } from '../bucket.js';
+import type { PutRow, RowKey } from '../bucket.js';
 import { damage } from './damage.js';
 import { dueHeap } from './heap.js';
 import { ENDED_ORDER_KEPT_MS, NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
-import { OrderRows, SharedRow } from './order-rows.js';
+import type { OrderPlace } from './order-index.js';
+import { OrderRows } from './order-rows.js';
 import { type RequestRecord, recordOf, requestRowOf } from './request-record.js';
 
 /** What a record, and an order at rest, are taken to weigh in memory. */
@@ -15,8 +16,8 @@ const RECORD_BYTES = 600;
 const AT_REST_BYTES = 300;
 
 export class RequestTable {
-  /** A record that has a row of its own, or the row that an order shares. */
-  readonly #records = new Map<RowKey, RequestRecord | SharedRow>();
+  /** Those that have a row of their own. */
+  readonly #records = new Map<RowKey, RequestRecord>();
   readonly #orderRows = new OrderRows();
   readonly #old = dueHeap();
   readonly #dirty = new Set<RowKey>();
@@ -26,17 +27,20 @@ export class RequestTable {
 
   /** What is done to the record counts once `changed` is told. */
   get(key: RowKey): RequestRecord | undefined {
-    const found = this.#records.get(key);
-    return found instanceof SharedRow ? found.get(key) : found;
+    return this.#records.get(key) ?? this.#orderRows.get(key);
+  }
+
+  at(place: OrderPlace): RequestRecord | undefined {
+    return typeof place === 'number' ? this.#orderRows.at(place) : this.#records.get(place);
   }
 
   *values(): Generator<RequestRecord> {
-    for (const key of this.#records.keys()) yield this.get(key) ?? fail('it is there');
+    yield* this.#records.values();
+    yield* this.#orderRows.values();
   }
 
   get bytes(): number {
-    const { count } = this.#orderRows;
-    return (this.#records.size - count) * RECORD_BYTES + count * AT_REST_BYTES;
+    return this.#records.size * RECORD_BYTES + this.#orderRows.count * AT_REST_BYTES;
   }
 
   get isDirty(): boolean {
@@ -44,17 +48,18 @@ export class RequestTable {
   }
 
   /** @param sharesRow it is an order, which goes into a row with others of its run */
-  add(record: RequestRecord, sharesRow = false): void {
-    if (this.#records.has(record.key)) fail('a request id was recorded twice');
-    this.#records.set(record.key, sharesRow ? this.#orderRows.add(record) : record);
-    if (!sharesRow) this.#dirty.add(record.key);
-    if (record.untilMs > 0) this.#old.push({ atMs: record.untilMs, key: record.key });
+  add(record: RequestRecord, sharesRow = false): OrderPlace {
+    if (this.get(record.key) !== undefined) fail('a request id was recorded twice');
+    this.#sweepLater(record);
+    if (sharesRow) return this.#orderRows.add(record);
+    this.#records.set(record.key, record);
+    this.#dirty.add(record.key);
+    return record.key;
   }
 
   changed(record: RequestRecord): void {
-    const found = this.#records.get(record.key);
-    if (found instanceof SharedRow) this.#orderRows.changed(found, record);
-    else this.#dirty.add(record.key);
+    if (this.#records.has(record.key)) this.#dirty.add(record.key);
+    else this.#orderRows.changed(record);
   }
 
   /** An order has changed. @param untilMs how long it stays; 0: for as long as it lives, or owes something */
@@ -89,10 +94,8 @@ export class RequestTable {
         continue;
       }
       forgottenMs = Math.max(forgottenMs, lastNotAfterMs(record));
-      const found = this.#records.get(top.key);
-      this.#records.delete(top.key);
-      if (found instanceof SharedRow) this.#orderRows.remove(found, top.key);
-      else this.#dirty.add(top.key);
+      if (this.#records.delete(top.key)) this.#dirty.add(top.key);
+      else this.#orderRows.remove(top.key);
       this.swept(top.key);
       swept += 1;
     }
@@ -102,29 +105,35 @@ export class RequestTable {
   /** A row as it was loaded. @throws StoreError DAMAGED */
   adopt(key: RowKey, value: Uint8Array, caller: string, requestId: string): RequestRecord {
     const record = recordOf(key, caller, requestId, pb.RequestRow.decode(value));
-    this.#keep(record, record);
+    if (this.get(key) !== undefined) throw damage('a request id has two rows');
+    this.#records.set(key, record);
+    this.#sweepLater(record);
     return record;
   }
 
   /** A row of several orders. @throws StoreError DAMAGED */
-  adoptOrders(rowKey: RowKey, value: Uint8Array): readonly RequestRecord[] {
-    const { row, records } = this.#orderRows.adopt(rowKey, value);
-    for (const record of records) this.#keep(record, row);
-    return records;
+  adoptOrders(rowKey: RowKey, value: Uint8Array): readonly (readonly [OrderPlace, RequestRecord])[] {
+    const placed = this.#orderRows.adopt(rowKey, value);
+    for (const [, record] of placed) {
+      if (this.#records.has(record.key)) throw damage('a request id has two rows');
+      this.#sweepLater(record);
+    }
+    return placed;
   }
 
-  #keep({ key, untilMs }: RequestRecord, as: RequestRecord | SharedRow): void {
-    if (this.#records.has(key)) throw damage('a request id has two rows');
-    this.#records.set(key, as);
+  #sweepLater({ key, untilMs }: RequestRecord): void {
     if (untilMs > 0) this.#old.push({ atMs: untilMs, key });
   }
 
-  flush(put: (key: RowKey, value: Uint8Array | undefined) => void): void {
+  /** Only the rows of orders that have become full. */
+  flushFilled(put: PutRow): void {
+    this.#orderRows.flushFilled(put);
+  }
+
+  flush(put: PutRow): void {
     for (const key of this.#dirty) {
       const record = this.#records.get(key);
-      // An id that was swept may have come again, as an order that shares its row.
-      const isGone = record === undefined || record instanceof SharedRow;
-      put(key, isGone ? undefined : pb.RequestRow.encode(requestRowOf(record)).finish());
+      put(key, record && pb.RequestRow.encode(requestRowOf(record)).finish());
     }
     this.#dirty.clear();
     this.#orderRows.flush(put);

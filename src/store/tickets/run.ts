@@ -5,7 +5,7 @@
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import { decodeKey } from '../../proto/keys.js';
-import type { BucketId, RowKey, Rows } from '../bucket.js';
+import type { BucketId, PutRow, RowKey, Rows } from '../bucket.js';
 import { inventoryRow, ROW_RUN, rowComponents } from './buckets.js';
 import { damage } from './damage.js';
 import { dueHeap } from './heap.js';
@@ -22,6 +22,7 @@ import {
   SOLD,
   type TicketStatus,
 } from './order.js';
+import { OrderIndex, type OrderPlace } from './order-index.js';
 import { OWES, owesOf, RunOwes } from './owed-orders.js';
 import type { RequestRecord } from './request-record.js';
 import { RequestTable } from './request-table.js';
@@ -47,8 +48,8 @@ export class Run {
   readonly classes = new Map<string, Inventory>();
   readonly requests = new RequestTable((swept) => this.owes.forget(swept));
   readonly owes: RunOwes;
-  /** Who has a live ticket, and the request of which order. */
-  readonly #passengers = new Map<string, RowKey>();
+  /** Who has a live ticket, and in which order. */
+  readonly #passengers = new OrderIndex();
   readonly #holds = dueHeap();
   /** No hold was made later than this. */
   #lastHeldMs = 0;
@@ -101,12 +102,11 @@ export class Run {
 
   /** Takes the seats of a new order and records it under its request id. @param sharesRow with other orders of the run */
   place(record: OrderRecord, sharesRow: boolean): void {
-    this.#occupy(record);
-    this.requests.add(record, sharesRow);
+    this.#occupy(record, this.requests.add(record, sharesRow));
     this.#dirtyClasses.add(record.outcome.order.className);
   }
 
-  #occupy(record: OrderRecord): void {
+  #occupy(record: OrderRecord, place: OrderPlace): void {
     const { order } = record.outcome;
     const inventory = this.classOf(order);
     let held = false;
@@ -115,8 +115,11 @@ export class Run {
       inventory.take(order.seats[at]!, order.fromStop, order.toStop, state === HELD ? 'held' : 'sold');
       held ||= state === HELD;
       const passenger = order.passengers[at]!;
-      if (this.#passengers.has(passenger)) fail('a passenger has two live tickets of one run');
-      this.#passengers.set(passenger, record.key);
+      // This very order may be found, by somebody of its party with the same hash.
+      const { key } = this.liveOrderOf(passenger) ?? record;
+      if (key !== record.key || order.passengers.indexOf(passenger) < at)
+        fail('a passenger has two live tickets of one run');
+      this.#passengers.add(passenger, place);
     }
     if (held) this.noteHold(record);
     this.#noteOwes(record);
@@ -124,9 +127,12 @@ export class Run {
 
   /** The order in which somebody has a live ticket. */
   liveOrderOf(passenger: string): OrderRecord | undefined {
-    const key = this.#passengers.get(passenger);
-    const record = key === undefined ? undefined : this.requests.get(key);
-    return isOrder(record) ? record : undefined;
+    const place = this.#passengers.candidate(passenger);
+    const record = place === undefined ? undefined : this.requests.at(place);
+    if (!isOrder(record)) return undefined;
+    const { passengers, states } = record.outcome.order;
+    const state = states[passengers.indexOf(passenger)];
+    return state !== undefined && isLive(state) ? record : undefined;
   }
 
   /** A new one, or one that ends at another time than before. */
@@ -170,11 +176,11 @@ export class Run {
     const inventory = this.classOf(order);
     for (const at of tickets) {
       const was = order.states[at] === HELD ? 'held' : 'sold';
+      const passenger = order.passengers[at]!;
+      if (this.liveOrderOf(passenger)?.key !== record.key)
+        fail('the ticket that ends is not the live one of its passenger');
       moveTicket(order, at, as);
       inventory.release(order.seats[at]!, order.fromStop, order.toStop, was);
-      const passenger = order.passengers[at]!;
-      if (this.#passengers.get(passenger) !== record.key)
-        fail('the ticket that ends is not the live one of its passenger');
       this.#passengers.delete(passenger);
     }
     this.#dirtyClasses.add(order.className);
@@ -221,9 +227,10 @@ export class Run {
       if (key.startsWith('r')) {
         const [caller, requestId] = rowComponents(key);
         const record = run.requests.adopt(key, value, caller ?? '', requestId ?? '');
-        if (isOrder(record)) run.#occupy(record);
+        if (isOrder(record)) run.#occupy(record, key);
       } else if (key.startsWith('o')) {
-        for (const record of run.requests.adoptOrders(key, value)) if (isOrder(record)) run.#occupy(record);
+        for (const [place, record] of run.requests.adoptOrders(key, value))
+          if (isOrder(record)) run.#occupy(record, place);
       } else continue;
       yield value.length;
     }
@@ -243,7 +250,7 @@ export class Run {
     }
   }
 
-  flush(put: (key: RowKey, value: Uint8Array | undefined) => void): void {
+  flush(put: PutRow): void {
     if (this.#dirtyPlan) {
       const { publish } = this.plan ?? fail('a run without a plan was changed');
       put(ROW_RUN, pb.RunRow.encode({ plan: publish, closed: this.closed, planVersion: 1 }).finish());

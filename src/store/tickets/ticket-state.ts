@@ -70,6 +70,8 @@ export class TicketState {
   readonly dueRuns = new DueRuns();
   readonly owes = new GroupOwes();
   readonly #touched = new Set<Run | PlainBucket | LineIndex>();
+  /** Runs in which the entry that is being applied has placed orders. */
+  readonly #selling = new Set<Run>();
   #uses = 0;
   /** Commands applied since the last flush. */
   #unflushed = 0;
@@ -250,6 +252,10 @@ export class TicketState {
     this.#touched.add(changed);
   }
 
+  orderPlaced(run: Run): void {
+    this.#selling.add(run);
+  }
+
   advance(timeMs: number): number {
     if (!this.#clockKnown) fail('an entry was applied before the group rows were loaded');
     if (timeMs > this.timeMs) {
@@ -347,8 +353,12 @@ export class TicketState {
   // --- rows ---
 
   /** Every so many commands, so that a checkpoint finds little left to encode and does not stop the node for seconds; rows
-   *  that stay hot are still encoded once for many commands. */
+   *  that stay hot are still encoded once for many commands. Full rows of orders at once: what is decoded of them is still in the
+   *  processor's cache, and dies young. */
   flushWhenMany(commands: number): void {
+    for (const { requests, bucket } of this.#selling)
+      requests.flushFilled((row, value) => this.store.put(bucket, row, value));
+    this.#selling.clear();
     this.#unflushed += commands;
     if (this.#unflushed >= FLUSH_COMMANDS) this.flush();
   }
