@@ -132,8 +132,11 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
     raft.vote = message.from;
   }
   // Two that promise each other would both stand and split the votes, which costs another timeout: the lower id goes first.
-  if (pre && raft.role === 'preCandidate' && message.from < raft.id)
+  // Once a term, since it may hear nobody and ask more often than the others can answer each other.
+  if (pre && raft.role === 'preCandidate' && message.from < raft.id && raft.withdrewIn !== raft.term) {
+    raft.withdrewIn = raft.term;
     raft.becomeFollower(raft.term, NO_REPLICA);
+  }
   // With the term of the request: to a pre-candidate ours would look out of date.
   raft.sendWhenDurable(outgoing.voteGrant(type, message.from, raft.id, message.term, committedEntry(raft)));
 }

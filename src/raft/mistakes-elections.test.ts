@@ -213,3 +213,19 @@ test('a promise left over from an earlier round would count in this one', () => 
   solo.step('preVoteResp', 2, { term: 7 });
   expect(solo.node.role).toBe('candidate');
 });
+
+describe('two that ask for pre-votes at once', () => {
+  test('the higher withdraws only once a term: the lower may hear nothing, and ask for ever', () => {
+    const solo = new Solo(undefined, {}, 2);
+    const term = solo.node.term + 1;
+    const meetsTheLower = (): string => {
+      solo.node.campaign();
+      solo.settle();
+      solo.step('preVote', 1, { term, index: solo.node.lastIndex, logTerm: solo.node.term });
+      return solo.node.role;
+    };
+    expect([meetsTheLower(), meetsTheLower()]).toEqual(['follower', 'preCandidate']);
+    solo.step('preVoteResp', 3, { term });
+    expect(solo.node.role).toBe('candidate');
+  });
+});

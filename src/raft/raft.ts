@@ -65,6 +65,8 @@ export class Raft {
   succession: Succession | undefined;
   /** Waits longer, since somebody has a longer log. */
   yielding = false;
+  /** When it last gave up asking for pre-votes, in favour of another. */
+  withdrewIn: Term | undefined;
 
   /** Appends handed out and not reported back. */
   appendsInFlight = 0;
