@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { OrderIndex, type OrderPlace } from './order-index.js';
+import { OrderIndex, type OrderPlace, textHash } from './order-index.js';
 import { sameHash } from './testing/same-hash.js';
 
 const TWINS = sameHash();
@@ -24,6 +24,17 @@ describe('an index of orders', () => {
       }
     });
     fc.assert(property, { seed: 1, numRuns: 100 });
+  });
+
+  it('finds texts that were chosen to crowd around the end of its table', () => {
+    const names: string[] = [];
+    for (let n = 0; names.length < 600; n += 1)
+      if (((textHash(`n${n}`) + 8) & 1023) < 16) names.push(`n${n}`);
+    const index = new OrderIndex();
+    for (const [at, name] of names.entries()) index.add(name, at);
+    for (const [at, name] of names.entries()) if (at % 3 === 0) index.delete(name);
+    const expected = names.map((_, at) => (at % 3 === 0 ? undefined : at));
+    expect(names.map((name) => index.candidate(name))).toEqual(expected);
   });
 
   it('offers the order of another text with the same hash: who asks has to look', () => {

@@ -1,8 +1,8 @@
 /** Finds an order by a text, such as a request id or a passenger, and keeps only a hash of the text. A Map would keep a string for each of
  *  hundreds of thousands of orders: the collector copies it twice, and each look-up waits for memory several times instead of once.
  *
- *  Open addressing with linear probing. Of texts with one hash all but the first go into a Map, so nobody who chooses such texts can make
- *  a look-up decode more than one order. */
+ *  Open addressing with linear probing. Callers choose the texts: one whose hash is taken, or that finds no slot nearby, goes into a Map.
+ *  So no look-up decodes more than one order, or walks far. */
 import { fail } from '../../env/invariant.js';
 import type { RowKey } from '../bucket.js';
 
@@ -10,6 +10,8 @@ import type { RowKey } from '../bucket.js';
 export type OrderPlace = number | RowKey;
 
 const FREE = 0;
+/** By chance hardly any stands further from where its search begins. */
+const DISTANCE_MAX = 128;
 const NUMBER_MAX = 2 ** 31 - 1;
 
 /** FNV-1a, with the high bits folded into those that choose a slot. Never FREE. */
@@ -23,6 +25,8 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
   /** A hash, then its number. A power of two long, and at most half full. */
   #slots = new Int32Array(8);
   #taken = 0;
+  /** None stands further from where its search begins. */
+  #reach = 0;
   #others: Map<string, Place> | undefined;
 
   /** @returns the place of a text that is here. For any other nearly always undefined, but it may be the place of another text */
@@ -30,19 +34,17 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
     const other = this.#others?.get(text);
     if (other !== undefined || this.#taken === 0) return other;
     const at = this.#slotOf(textHash(text));
-    return this.#slots[at] === FREE ? undefined : this.#slots[at + 1];
+    return at < 0 ? undefined : this.#slots[at + 1];
   }
 
   /** @param text is not here */
   add(text: string, place: Place): void {
     const hash = textHash(text);
-    const at = this.#slotOf(hash);
-    if (this.#slots[at] !== FREE || typeof place !== 'number' || place > NUMBER_MAX) {
+    if (typeof place !== 'number' || place > NUMBER_MAX || !this.#insert(hash, place, DISTANCE_MAX)) {
       this.#others ??= new Map();
       this.#others.set(text, place);
       return;
     }
-    this.#fill(at, hash, place);
     this.#taken += 1;
     if (4 * this.#taken > this.#slots.length) this.#grow();
   }
@@ -52,27 +54,45 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
     if (this.#others?.delete(text) === true) return;
     const slots = this.#slots;
     let at = this.#slotOf(textHash(text));
-    if (slots[at] === FREE) fail('an order was taken out of an index that does not have it');
+    if (at < 0) fail('an order was taken out of an index that does not have it');
     slots[at] = FREE;
     this.#taken -= 1;
     // Those behind it move up, where the gap would end the search for them.
     const mask = slots.length - 1;
     for (let next = (at + 2) & mask; slots[next] !== FREE; next = (next + 2) & mask) {
+      const gap = (next - at) & mask;
+      if (gap > this.#reach) return;
       const hash = slots[next]!;
-      if (((next - (hash << 1)) & mask) < ((next - at) & mask)) continue;
+      if (((next - (hash << 1)) & mask) < gap) continue;
       this.#fill(at, hash, slots[next + 1]!);
       slots[next] = FREE;
       at = next;
     }
   }
 
-  /** The one that has this hash, or the free one that it would get. */
+  /** @returns -1 when none has it */
   #slotOf(hash: number): number {
     const slots = this.#slots;
-    const mask = slots.length - 1;
-    let at = (hash << 1) & mask;
-    while (slots[at] !== FREE && slots[at] !== hash) at = (at + 2) & mask;
-    return at;
+    for (let distance = 0; distance <= this.#reach; distance += 2) {
+      const at = ((hash << 1) + distance) & (slots.length - 1);
+      if (slots[at] === hash) return at;
+      if (slots[at] === FREE) break;
+    }
+    return -1;
+  }
+
+  /** @returns false when the hash is here already, or no slot is free within the distance */
+  #insert(hash: number, number: number, distanceMax: number): boolean {
+    const slots = this.#slots;
+    for (let distance = 0; distance <= distanceMax; distance += 2) {
+      const at = ((hash << 1) + distance) & (slots.length - 1);
+      if (slots[at] === hash) break;
+      if (slots[at] !== FREE) continue;
+      this.#fill(at, hash, number);
+      this.#reach = Math.max(this.#reach, distance);
+      return true;
+    }
+    return false;
   }
 
   #fill(at: number, hash: number, number: number): void {
@@ -83,7 +103,8 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
   #grow(): void {
     const old = this.#slots;
     this.#slots = new Int32Array(2 * old.length);
+    this.#reach = 0;
     for (let at = 0; at < old.length; at += 2)
-      if (old[at] !== FREE) this.#fill(this.#slotOf(old[at]!), old[at]!, old[at + 1]!);
+      if (old[at] !== FREE) this.#insert(old[at]!, old[at + 1]!, old.length);
   }
 }
