@@ -34,6 +34,9 @@ export interface Submission extends Asker {
   readonly commands: readonly pb.SequencedCommand.$Properties[];
 }
 
+/** `confirm`: it is refused without the log, if this is still the leader. `stale`: it came by a route that holds no more. */
+type Way = 'log' | 'confirm' | 'stale';
+
 export class Proposals implements ProposalSource {
   /** Of the commands that came here. */
   readonly load = new LoadSample();
@@ -79,10 +82,18 @@ export class Proposals implements ProposalSource {
     const toLog = new CommandPart(asker);
     const toConfirm = new CommandPart(asker);
     const failures: pb.Outcome.$Properties[] = [];
+    // Made once: after a split thousands come by the old route, and each such error costs more than a sale.
+    let stale: pb.Failure.$Properties | undefined;
     for (const item of submission.commands) {
       const sequence = item.sequence ?? 0;
       try {
-        const part = this.#admit(submission, item) === 'confirm' ? toConfirm : toLog;
+        const way = this.#admit(submission, item);
+        if (way === 'stale') {
+          stale ??= this.#stale();
+          failures.push({ sequence, failure: stale });
+          continue;
+        }
+        const part = way === 'confirm' ? toConfirm : toLog;
         const { command, routed } = item;
         part.add(command ?? NOTHING, this.#lastPurchase, sequence, this.#lastId, routed?.maybeDone ?? false);
         if (part === toLog) this.#countId(this.#lastId, 1);
@@ -112,12 +123,11 @@ export class Proposals implements ProposalSource {
     );
   }
 
-  /** @returns 'confirm' when it is refused without the log, if this is still the leader
-   *  @throws RailkvError when the command may not be proposed. */
-  #admit({ caller, role, seller }: Submission, item: pb.SequencedCommand.$Properties): 'log' | 'confirm' {
+  /** @throws RailkvError when the command may not be proposed. */
+  #admit({ caller, role, seller }: Submission, item: pb.SequencedCommand.$Properties): Way {
     const { range, epoch } = this.replica.meta;
     const asked = item.routed?.epoch?.rangeVersion ?? 0;
-    if (asked !== 0 && asked !== epoch.rangeVersion) throw this.gates.epochStale(this.replica);
+    if (asked !== 0 && asked !== epoch.rangeVersion) return 'stale';
     const bytes = item.command ?? NOTHING;
     if (bytes.length > this.limits.entryBytesMax)
       throw new RailkvError('MESSAGE_TOO_LARGE', `a command has at most ${this.limits.entryBytesMax} bytes`);
@@ -131,7 +141,7 @@ export class Proposals implements ProposalSource {
     const mayBeNew = command.publish || isOfLongRun(command) || isOfLedger(command);
     const tooNew = mayBeNew ? this.gates.levelObstacle(command) : undefined;
     if (tooNew !== undefined) throw tooNew;
-    if (!inRange(commandKey(command), range.start, range.end)) throw this.gates.epochStale(this.replica);
+    if (!inRange(commandKey(command), range.start, range.end)) return 'stale';
     const run = commandRun(command);
     this.#lastId = run === undefined ? '' : `${caller}\0${command.requestId}`;
     if (run !== undefined)
