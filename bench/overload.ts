@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Option } from 'commander';
 import type { RailkvClient } from '../src/client/index.js';
-import { counts, developmentCommand, positive } from '../test/command-line.js';
+import { count, counts, developmentCommand, positive } from '../test/command-line.js';
 import { BenchCluster } from './cluster/bench-cluster.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
@@ -15,11 +15,13 @@ import { percentile } from './load/latencies.js';
 import { cpuUsOf, residentMb } from './load/process-usage.js';
 import type { CallerLoad, CallerResult, StreamLoad } from './load/stream-load.js';
 import { markdown } from './peers/table.js';
+import { median, spreadOf } from './statistics.js';
 
-const { seconds, times, every, against, output } = developmentCommand('bench --overload')
+const { seconds, times, turns, every, against, output } = developmentCommand('bench --overload')
   .description('Offers a cluster more purchases than it can take, however slowly it answers.')
   .option('--seconds <s>', 'of each measurement', positive, 5)
   .option('--times <list>', 'the peak, separated by commas', counts, [1, 2, 5, 10])
+  .option('--turns <n>', 'of all measurements: the table has their medians', count, 3)
   .option(
     '--every <ms>',
     'each caller writes a message this often: the shorter, the dearer for both sides',
@@ -31,6 +33,7 @@ const { seconds, times, every, against, output } = developmentCommand('bench --o
   .parse()
   .opts<{
     readonly seconds: number;
+    readonly turns: number;
     readonly every: number;
     readonly times: readonly number[];
     readonly against?: string;
@@ -58,6 +61,8 @@ interface Step {
   readonly elections: number;
   /** How often a node did not hear another one in time. */
   readonly silences: number;
+  /** Its sales, to those of the peaks just before and after it: the speed of a machine drifts. */
+  readonly ofPeak?: number;
   readonly wrong?: string;
 }
 
@@ -101,6 +106,7 @@ class Overload {
     const cpuUs = cpuUsOf(cluster.pids).reduce((all, us, i) => all + us - (before.cpuUs[i] ?? 0), 0);
     const nodeCores = cpuUs / 1_000 / (performance.now() - startMs);
     const [answered, sold] = [sum(results, ({ orders }) => orders), await soldOn(client, [run])];
+    const other = results.flatMap(({ refused }) => Object.keys(refused)).find((why) => why !== 'SERVER_BUSY');
     return {
       name,
       isClosed: callers.some(({ atOnce }) => atOnce !== undefined),
@@ -109,6 +115,7 @@ class Overload {
       memoryMb,
       elections: (await this.terms()) - before.terms,
       silences: this.silences() - before.silences,
+      ...(other !== undefined && { wrong: `purchases were refused as ${other}, which is no overload` }),
       ...(sold < answered && { wrong: `${answered} orders were answered, and ${sold} seats are sold` }),
     };
   }
@@ -138,32 +145,51 @@ function offer(load: StreamLoad): Promise<CallerResult[]> {
 const crowd = (rate: number): CallerLoad[] =>
   Array.from({ length: CALLERS }, (_, i) => ({ name: `caller-${i + 1}`, rate: rate / CALLERS }));
 
-function row({ name, isClosed, callers, nodeCores, memoryMb, elections, silences }: Step): string[] {
-  const p99 = (of: (result: CallerResult) => CallerResult['soldMs']): string => {
-    const ms = percentile(callers.map(of), 0.99);
-    return Number.isNaN(ms) ? '-' : ms.toFixed(1);
+/** @param steps the same one of each turn */
+function row(steps: readonly Step[]): string[] {
+  const callers = steps.flatMap((step) => step.callers);
+  const ms = (of: (result: CallerResult) => CallerResult['soldMs']): string => {
+    const both = [0.5, 0.99].map((share) => percentile(callers.map(of), share));
+    return both.some(Number.isNaN) ? '-' : both.map((each) => each.toFixed(0)).join(', ');
   };
-  const aSecond = (of: (result: CallerResult) => number): string => (sum(callers, of) / seconds).toFixed(0);
+  const aSecond = (of: (result: CallerResult) => number): string =>
+    median(steps.map((step) => sum(step.callers, of) / seconds)).toFixed(0);
+  const share = spreadOf(steps.map(({ ofPeak = 1 }) => Math.round(100 * ofPeak)));
+  const { name, isClosed } = steps[0]!;
   return [
     name,
     isClosed ? '' : aSecond(({ offered }) => offered),
     aSecond(({ sold }) => sold),
-    p99(({ soldMs }) => soldMs),
+    isClosed ? '' : `${share.median} (${share.lowest} to ${share.highest})`,
+    ms(({ soldMs }) => soldMs),
     aSecond(refusedOf),
-    p99(({ refusedMs }) => refusedMs),
-    p99(({ lateMs }) => lateMs),
+    ms(({ refusedMs }) => refusedMs),
+    ms(({ lateMs }) => lateMs),
     aSecond(({ unread }) => unread),
-    nodeCores.toFixed(2),
-    memoryMb.toFixed(0),
-    String(elections),
-    String(silences),
+    median(steps.map(({ nodeCores }) => nodeCores)).toFixed(2),
+    isClosed ? '' : steps.map(({ memoryMb }) => memoryMb.toFixed(0)).join(', '),
+    String(steps.reduce((all, { elections }) => all + elections, 0)),
+    String(steps.reduce((all, { silences }) => all + silences, 0)),
   ];
 }
 
 const HEADINGS = [
-  ...['offered', 'a second', 'sold', 'p99, ms', 'refused', 'p99, ms', 'sent late, p99, ms', 'not read'],
-  ...['cores of nodes', 'memory of a node, MB', 'elections', 'peers silent'],
+  ...['offered', 'a second', 'sold', '% of peak', 'p50, p99, ms', 'refused', 'p50, p99, ms', 'sent late, ms'],
+  ...['not read', 'cores of nodes', 'MB of a node, each turn', 'elections', 'peers silent'],
 ];
+
+/** The last asks for GREEDY times as much as each of the others. */
+function withGreedy(rate: number): CallerLoad[] {
+  const others = crowd((rate * CALLERS) / (CALLERS - 1 + GREEDY)).slice(1);
+  return [...others, { name: 'greedy', rate: GREEDY * others[0]!.rate }];
+}
+
+const GREEDY_STEP = `2 x peak, one caller for ${GREEDY}`;
+const LOADS = [
+  ...times.map((factor) => ({ name: `${factor} x peak`, callers: (peak: number) => crowd(factor * peak) })),
+  { name: GREEDY_STEP, callers: (peak: number) => withGreedy(2 * peak) },
+];
+
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
 async function measure(dist: string): Promise<{ readonly peak: number; readonly steps: readonly Step[] }> {
@@ -171,25 +197,32 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
   const cluster = await BenchCluster.start(directory, dist, 1, 2);
   try {
     const client = await cluster.connect();
+    // The generator does not follow a line that is split.
+    await client.operations.setSettings({ splitCommandsPerSecond: 10_000_000 });
     const overload = new Overload(cluster, client);
     const closed = crowd((PEAK_AT_ONCE * 1_000) / every).map((caller) => ({
       ...caller,
       atOnce: PEAK_AT_ONCE / CALLERS,
     }));
     await overload.step('warm-up', closed);
-    const steps = [await overload.step('peak: 1,000 under way', closed)];
-    const peak = soldASecond(steps[0]?.callers ?? []);
-    say(`peak: ${peak.toFixed(0)} sales a second`);
-    for (const factor of times) {
-      const step = await overload.step(`${factor} x peak`, crowd(factor * peak));
+    const steps: Step[] = [];
+    const peaks: number[] = [];
+    const findPeak = async (): Promise<void> => {
+      const step = await overload.step('peak: 1,000 under way', closed);
       steps.push(step);
-      say(`${step.name}: ${soldASecond(step.callers).toFixed(0)} sales a second`);
-    }
-    const others = crowd((2 * peak * CALLERS) / (CALLERS - 1 + GREEDY)).slice(1);
-    const greedy = { ...others[0]!, name: 'greedy', rate: GREEDY * others[0]!.rate };
-    steps.push(await overload.step(`2 x peak, one caller for ${GREEDY}`, [...others, greedy]));
+      peaks.push(soldASecond(step.callers));
+    };
+    await findPeak();
+    for (let turn = 1; turn <= turns; turn += 1)
+      for (const { name, callers } of LOADS) {
+        const step = await overload.step(name, callers(median(peaks)));
+        await findPeak();
+        const [sold, peak] = [soldASecond(step.callers), median(peaks.slice(-2))];
+        steps.push({ ...step, ofPeak: sold / peak });
+        say(`turn ${turn} of ${turns}: ${name}: ${sold.toFixed(0)} sales a second, peak ${peak.toFixed(0)}`);
+      }
     await client.close();
-    return { peak, steps };
+    return { peak: median(peaks), steps };
   } finally {
     await cluster.stop();
     removeScratch(directory);
@@ -199,11 +232,13 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
 function tableOf(steps: readonly Step[]): string {
   const share = (of: readonly CallerResult[]): string =>
     `${((100 * sum(of, ({ granted }) => granted)) / sum(of, ({ offered }) => offered)).toFixed(0)}%`;
-  const callers = steps.at(-1)?.callers ?? [];
-  const [one, rest] = [callers.slice(-1), callers.slice(0, -1)];
+  const named = (name: string): Step[] => steps.filter((step) => step.name === name);
+  const one = named(GREEDY_STEP).flatMap(({ callers }) => callers.slice(-1));
+  const rest = named(GREEDY_STEP).flatMap(({ callers }) => callers.slice(0, -1));
+  const names = [...new Set(steps.map(({ name }) => name))];
   return [
-    markdown([HEADINGS, ...steps.map(row)]),
-    `one caller who asks for ${GREEDY} times as much as each of ${rest.length} others gets ${share(one)} of it, and they get ${share(rest)}`,
+    markdown([HEADINGS, ...names.map(named).map(row)]),
+    `one caller who asks for ${GREEDY} times as much as each of ${CALLERS - 1} others gets ${share(one)} of it, and they get ${share(rest)}`,
     ...steps.flatMap(({ name, wrong }) => (wrong === undefined ? [] : [`WRONG: ${name}: ${wrong}`])),
   ].join('\n\n');
 }

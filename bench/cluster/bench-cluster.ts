@@ -9,7 +9,7 @@ import {
 } from '../../src/client/index.js';
 import { NodeProcesses } from '../../test/cluster/node-processes.js';
 import { certificatesFor } from '../../test/cluster/operations/certificates.js';
-import { type Driven, drive, type Loop } from '../load/drive.js';
+import { type Driven, dismissLoadOf, drive, type Loop } from '../load/drive.js';
 import { memoryMbOf } from '../load/process-usage.js';
 import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';
 import { profileFlags } from './builds.js';
@@ -121,6 +121,7 @@ export class BenchCluster {
   }
 
   async stop(): Promise<void> {
+    dismissLoadOf(this.pids);
     await this.processes.endAll('SIGTERM');
   }
 }

@@ -26,15 +26,20 @@ let loads = 0;
 const kept = new Map<string, LoadChild>();
 
 function childFor(name: string): LoadChild {
-  const child = kept.get(name) ?? new LoadChild();
+  const child = kept.get(name) ?? new LoadChild(() => kept.delete(name));
   kept.set(name, child);
   return child;
+}
+
+/** These servers get no more load: the processes that made it end. */
+export function dismissLoadOf(servers: readonly number[]): void {
+  for (const [name, child] of kept) if (name.startsWith(`${servers}:`)) child.end();
 }
 
 /** @param processes share the load @param servers their process ids */
 export async function drive(load: Loop, processes: number, servers: readonly number[]): Promise<Driven> {
   loads += 1;
-  const children = Array.from({ length: processes }, (_, i) => childFor(`${servers} ${load.module} ${i}`));
+  const children = Array.from({ length: processes }, (_, i) => childFor(`${servers}: ${load.module} ${i}`));
   await Promise.all(
     children.map((child, i) =>
       child.prepare({
@@ -84,6 +89,14 @@ export function percentiles(latenciesMs: readonly number[]): Pick<Driven, 'p50Ms
 /** Ends with this process, and keeps it alive only while it works. */
 class LoadChild {
   private readonly process: ChildProcess = fork(join(import.meta.dirname, 'load-process.js'));
+
+  constructor(ended: () => void) {
+    this.process.once('exit', ended);
+  }
+
+  end(): void {
+    this.process.kill();
+  }
 
   async prepare(load: Load): Promise<void> {
     this.process.ref();

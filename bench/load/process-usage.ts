@@ -49,9 +49,10 @@ export const cpuUsOf = (pids: readonly number[]): number[] =>
 export const memoryMbOf = (pids: readonly number[]): number[] =>
   families(pids).map((family) => [...family.keys()].reduce((sum, pid) => sum + memoryMb(pid), 0));
 
-/** Of one process. The kernel keeps this count, so that asking often disturbs nobody. */
+/** Of one process, without mapped files such as the tables of LevelDB, which the system takes back when it needs the room.
+ *  The kernel keeps this count, so that asking often disturbs nobody. */
 export const residentMb = (pid: number): number =>
-  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1_024;
+  Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1_024;
 
 function memoryMb(pid: number): number {
   try {

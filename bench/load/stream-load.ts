@@ -69,7 +69,7 @@ class CallerStream {
   private granted = 0;
   private orders = 0;
   private unread = 0;
-  private unanswered = 0;
+  unanswered = 0;
   private isFull = false;
   private fromMs = Number.POSITIVE_INFINITY;
   private toMs = Number.POSITIVE_INFINITY;
@@ -203,16 +203,14 @@ process.once('message', (message) => {
   const callers = load.callers.map((caller) => new CallerStream(load, caller));
   const startMs = performance.now();
   for (const caller of callers) caller.begin(startMs, load);
+  const endMs = startMs + load.warmupMs + load.measureMs;
   const timer = setInterval(() => {
     const nowMs = performance.now();
     for (const caller of callers) caller.tick(nowMs);
+    const waits = callers.some(({ unanswered }) => unanswered > 0);
+    if (nowMs < endMs + (waits ? LAST_ANSWERS_MS : 0)) return;
+    clearInterval(timer);
+    const results = callers.map((caller) => caller.result());
+    process.send?.(results, () => process.exit(0));
   }, load.everyMs);
-  setTimeout(
-    () => {
-      clearInterval(timer);
-      const results = callers.map((caller) => caller.result());
-      process.send?.(results, () => process.exit(0));
-    },
-    load.warmupMs + load.measureMs + LAST_ANSWERS_MS,
-  );
 });
