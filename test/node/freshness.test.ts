@@ -110,3 +110,22 @@ it('a replica that slept through a change of its leader does not call itself new
   const { asOf } = await cluster.readRun(behind!, { routed: { group: group! }, run: RUN });
   expect(asOf?.ageMs).toBeGreaterThanOrEqual(5_000);
 });
+
+it.each(['leads', 'follows'])(
+  'a replica that %s is as old as the entry that waits for its rows',
+  async (role) => {
+    cluster = await Cluster.start({ seed: 1 });
+    const [group] = await cluster.registerLines([lineEntry()]);
+    await cluster.execute(group!, publish(cluster.time.nowMs, RUN, 5));
+    await cluster.run(20_000);
+    const leader = cluster.leaderOf(group!)!;
+    const slow = role === 'leads' ? leader : cluster.live().find((node) => node !== leader)!;
+    slow.replica(group!)!.state.load = () => new Promise(() => {});
+    const sinceMs = cluster.time.nowMs;
+    await cluster.execute(group!, publish(sinceMs, { ...RUN, train: 'G99' }, 5));
+    await cluster.run(20_000);
+    const { asOf } = await cluster.readRun(slow, { routed: { group: group! }, run: RUN });
+    expect(asOf?.ageMs).toBeGreaterThanOrEqual(20_000);
+    expect(asOf?.ageMs).toBeLessThan(AGE_UNKNOWN_MS);
+  },
+);

@@ -201,4 +201,8 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 152000388,
     found: 'a group with one copy left waited a minute for its repair, because one operator of it had failed',
   },
+  {
+    seed: 160001523,
+    found: 'a replica called itself fresh while committed entries waited for their rows',
+  },
 ];

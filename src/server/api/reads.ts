@@ -10,6 +10,7 @@ import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import type { NodeView } from '../host/node-view.js';
 import { reach } from '../host/peers/reach.js';
+import { upToDateMs } from '../host/replica/freshness.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import { monotonicDeadline } from './call-deadline.js';
 
@@ -144,18 +145,7 @@ function catchesUp({ liveness }: Pick<NodeView, 'liveness'>, replica: HostedRepl
 /** How long ago the replica last knew that it was up to date. */
 function ageOf({ env, liveness }: Pick<NodeView, 'env' | 'liveness'>, replica: HostedReplica): number {
   const nowMs = env.clock.monotonicMs();
-  let freshMs: number;
-  if (replica.isLeader) {
-    // Since a majority was last known to hear this node: until then nobody else was elected.
-    const heardMs: number[] = [];
-    for (const { node, learner } of replica.members.values())
-      if (!learner) heardMs.push(Math.min(nowMs, liveness.sentAfterMs(node)));
-    freshMs = heardMs.sort((a, b) => b - a)[Math.floor(heardMs.length / 2)] ?? nowMs;
-  } else {
-    const leader = replica.leaderNode;
-    // Asleep it holds everything, as long as its leader's node lives: that one wakes it before it changes anything.
-    freshMs = replica.asleep && leader !== undefined ? liveness.sentAfterMs(leader) : replica.freshMs;
-  }
+  const freshMs = upToDateMs(replica, liveness);
   return Number.isFinite(freshMs) ? Math.max(0, Math.round(nowMs - freshMs)) : AGE_UNKNOWN_MS;
 }
 

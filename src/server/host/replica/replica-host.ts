@@ -23,6 +23,8 @@ export interface ReplicaNode {
     isAway(node: string, group: GroupId): boolean;
     /** How many times as long as configured a peer is waited for; undefined: it is not heard. */
     patienceWith(node: string): number | undefined;
+    /** What is heard of a node now was sent after this, monotonic ms. */
+    sentAfterMs(node: string): number;
   };
   readonly roster: {
     halted(replica: HostedReplica, reason: string): void;

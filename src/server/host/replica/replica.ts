@@ -9,7 +9,6 @@ import { fail } from '../../../env/invariant.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
 import type { ConfChange, Entry, HardState, Message } from '../../../raft/message.js';
-import type { Hearing } from '../../../raft/quiescence.js';
 import { type ConfChangeResult, RawNode, type TransferRefusal } from '../../../raft/raw-node.js';
 import type { AppendRequest, Ready, Role, StorageResponse } from '../../../raft/ready.js';
 import type { Pace } from '../../../raft/tick.js';
@@ -20,15 +19,15 @@ import type { GroupState } from '../../../store/group-state.js';
 import type { StateMachine } from '../../../store/state-machine.js';
 import { Applier } from './applying.js';
 import { BucketLoads } from './bucket-loads.js';
-import { CAUGHT_UP_ENTRIES } from './caught-up.js';
 import { DigestTurn } from './digest-turn.js';
-import { Freshness } from './freshness.js';
+import { Freshness, ledUntilMs } from './freshness.js';
 import { GroupMembers } from './group-members.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { InFlight, type Waiter } from './in-flight.js';
 import { decodeConfChange, encodeConfChange } from './raft-codec.js';
 import { type ReadRequest, ReadRounds } from './read-rounds.js';
 import type { ProposalSource, ReplicaHost, ReplicaOptions } from './replica-host.js';
+import { hearingOf, hearsOfBacklog } from './resting.js';
 
 /** Of the core in one pump: it asks for less each time. */
 const TURNS_MAX = 10_000;
@@ -63,7 +62,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   readonly #members: GroupMembers;
   readonly #reads: ReadRounds;
   readonly #applying: Applier<Answer>;
-  readonly #freshness: Freshness;
+  readonly #freshness = new Freshness();
   #inbox: Message[] = [];
   /** All that waits there was sent after this, monotonic ms. */
   #inboxSentMs = Number.NEGATIVE_INFINITY;
@@ -108,7 +107,6 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
       encodeConfChange,
     });
     this.digestTurn = new DigestTurn(env.clock, limits);
-    this.#freshness = new Freshness(env.clock);
     this.buckets = new BucketLoads(this, host.loads, env.clock);
     this.#applying = new Applier(this, host, meta.applied);
     this.#reads = new ReadRounds(this.raft, this.#applying, limits);
@@ -178,7 +176,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.idleTicks += 1;
     this.raft.tick(pace);
     if (this.#reads.tick(pace.election)) this.idleTicks = 0;
-    if (this.isLeader && this.#mayRest() && this.raft.quiesce(this.#hearing)) this.idleTicks = 0;
+    if (this.isLeader && this.#mayRest()) this.#rest();
     // What group 0 has applied is acted on in its next turn.
     if (this.group === 0 || this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
   }
@@ -196,28 +194,13 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
       this.idleTicks >= this.#host.node.config.limits.quiesceAfterTicks &&
       this.inFlight.size === 0 &&
       this.#waiting === 0 &&
-      this.#applying.size === 0 &&
-      !this.#hearsOfBacklog()
+      this.#applying.size === 0
     );
   }
 
-  /** A sleeper would not hear that it is worked off, nor know who can take over. */
-  #hearsOfBacklog(): boolean {
-    for (const [id, unapplied] of this.backlogs)
-      if (unapplied > CAUGHT_UP_ENTRIES && !this.#hearing.isSilent(id)) return true;
-    return false;
-  }
-
-  /** Whose node is dead for long is no reason to stay awake: its return wakes the group (waking.ts), and so does a message. One
-   *  that is still to come to a node that lives says nothing when it could: it has to be spoken to. */
-  get #hearing(): Hearing {
-    return {
-      isSilent: (id) => {
-        const node = this.members.get(id)?.node;
-        return node === undefined || this.#host.node.liveness.isAway(node, this.group);
-      },
-      leavesSilent: this.idleTicks >= this.#host.node.config.limits.quiesceDeadTicks,
-    };
+  #rest(): void {
+    const hearing = hearingOf(this, this.idleTicks, this.#host.node);
+    if (!hearsOfBacklog(this, hearing) && this.raft.quiesce(hearing)) this.idleTicks = 0;
   }
 
   stir(): void {
@@ -294,6 +277,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   pump(): void {
     if (this.closed) return;
     const { applied } = this.#applying;
+    const { commit } = this.raft;
     this.#pumping = true;
     this.#stepInput();
     this.source?.offer();
@@ -306,6 +290,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
       this.#stepInput();
     }
     this.#pumping = false;
+    if (this.isLeader && this.raft.commit !== commit) this.#noteOwnCommit(commit);
     this.#applying.runWaiters();
     // What was applied made room for those who wait.
     if (this.#applying.applied !== applied && this.#waiting > 0) this.#host.wake(this);
@@ -332,7 +317,14 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   #noteCommit(message: Message): void {
     const { leader, applied } = this;
     if (message.from !== leader || message.term !== this.raft.term) return;
-    this.#freshness.heard(message, applied.index, this.#inboxSentMs);
+    this.#freshness.heard(message, applied, this.#inboxSentMs);
+  }
+
+  #noteOwnCommit(from: LogIndex): void {
+    const ledMs = ledUntilMs(this, this.#host.node.liveness);
+    // Until this turn the older index was all.
+    this.#freshness.committed(from, this.term, this.applied, ledMs);
+    this.#freshness.committed(this.raft.commit, this.term, this.applied, ledMs);
   }
 
   #carryOut(ready: Ready): void {
@@ -402,9 +394,8 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   }
 
   #appliedMore(): void {
-    const { index } = this.applied;
-    this.raft.applied(index);
-    this.#freshness.applied(index, this.role === 'leader');
+    this.raft.applied(this.applied.index);
+    this.#freshness.applied(this.applied);
   }
 
   /** The store has cut the rows as the log ordered: a machine over what is left takes over. */
