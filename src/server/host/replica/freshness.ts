@@ -1,4 +1,4 @@
-/** How old what a replica has applied may be: when it was last known to have all that was committed. */
+/** How old what a replica has applied may be: when it was last known to have all that its leader had committed. */
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
 import type { Position } from '../../../store/group-state.js';
