@@ -1,3 +1,4 @@
+/** For tests of what happens when hashes collide. */
 import { textHash } from '../order-index.js';
 
 /** @param as what is hashed of a name  @returns two names that an OrderIndex cannot tell apart by their hashes */
