@@ -22,7 +22,7 @@ import { planSale, type SaleSize } from './sale-plan.js';
 const SCENARIOS = ['kill-leaders', 'kill-all', 'power-cut', 'change-quorum', 'move', 'split'] as const;
 
 interface Flags {
-  readonly nodes: number;
+  readonly nodes?: number;
   readonly ackQuorum: number;
   readonly scenario: (typeof SCENARIOS)[number];
   readonly seats: number;
@@ -40,7 +40,7 @@ const values = developmentCommand('demo')
     'Sells a hot train and a hundred others to thousands of buyers while nodes die or change, then has every row of every ' +
       'replica audited by another process against what the buyers were told. Exit code 1 when anything is wrong.',
   )
-  .option('--nodes <n>', 'node processes', count, 3)
+  .option('--nodes <n>', 'node processes (default: 3, and 4 for a move)', count)
   .option('--ack-quorum <n>', 'copies that hold a sale before it is answered', count, 2)
   .addOption(
     new Option('--scenario <name>', 'what happens in the sale').choices(SCENARIOS).default('kill-leaders'),
@@ -61,6 +61,7 @@ const values = developmentCommand('demo')
   .option('--keep', 'keeps the data and logs of the cluster')
   .parse()
   .opts<Flags>();
+const nodeCount = values.nodes ?? (values.scenario === 'move' ? 4 : 3);
 
 interface Kill {
   readonly nodes: readonly string[];
@@ -106,7 +107,7 @@ class Demo {
   buyers!: BuyerProcesses;
 
   async start(): Promise<void> {
-    const nodes = values.nodes;
+    const nodes = nodeCount;
     const replicas = values.scenario === 'move' ? Math.min(3, nodes) : nodes;
     const recorder = this.powerCut ? buildRecorder(this.directory) : undefined;
     this.cluster = await NodeProcesses.create({
@@ -251,7 +252,7 @@ class Demo {
   async changeQuorum(): Promise<void> {
     const group = await this.hotGroup();
     const before = values.ackQuorum;
-    for (const [at, ackQuorum] of [values.nodes, 1, before].entries()) {
+    for (const [at, ackQuorum] of [nodeCount, 1, before].entries()) {
       await this.told(0.2 + at * 0.2);
       await this.change('set-ack-quorum', group, String(ackQuorum));
     }
@@ -260,21 +261,16 @@ class Demo {
   /** Every copy of the hot line's group in turn, its leader's included, to a node that has none; and back for the last. */
   async move(): Promise<void> {
     const group = await this.hotGroup();
-    const carriers = async (): Promise<string[]> => {
-      const route = (await this.railkv.cluster.routes()).find((each) => String(each.group) === group);
-      return (route?.replicas ?? []).map(({ nodeId }) => nodeId);
-    };
-    const movers = await carriers();
-    if (movers.length >= this.cluster.nodes.length) throw new Error('a move needs more nodes than copies');
+    const route = (await this.railkv.cluster.routes()).find((each) => String(each.group) === group);
+    const movers = (route?.replicas ?? []).map(({ nodeId }) => nodeId);
+    // Counted here: routes tell of a move only some time after it is done.
+    const free = this.cluster.nodes.map(({ id }) => id).filter((id) => !movers.includes(id));
     for (const [at, from] of movers.entries()) {
+      const to = free.shift();
+      if (to === undefined) throw new Error('a move needs more nodes than copies: give --nodes 4 or more');
       await this.told(0.1 + at * 0.1);
-      const taken = await carriers();
-      const to = this.cluster.nodes
-        .map(({ id }) => id)
-        .find((id) => !taken.includes(id) && !movers.includes(id));
-      const target = to ?? movers.find((id) => !taken.includes(id));
-      if (target === undefined) throw new Error('no node without a copy is left');
-      await this.change('move-replica', group, '--from', from, '--to', target);
+      await this.change('move-replica', group, '--from', from, '--to', to);
+      free.push(from);
     }
   }
 
