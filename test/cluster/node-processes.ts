@@ -1,9 +1,9 @@
-/** A cluster of real node processes in a directory of its own, on ports that were free a moment ago. */
+/** A cluster of real node processes in a directory of its own, on ports that are kept for it. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../../src/cli/commands/start/ports.js';
 import { PARENT_PIPE_ENV } from '../../src/cli/parent-pipe.js';
 import { projectRoot } from './project-root.js';
 
@@ -46,19 +46,9 @@ export interface NodeAddresses {
   readonly http: string;
 }
 
-/** @returns that many different ports, free when asked. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer();
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
-}
+/** @returns that many different ports, which no other test is given */
+export const freePorts = (count: number): Promise<number[]> =>
+  Promise.all(Array.from({ length: count }, freePort));
 
 /** How long a process may take to be ready: on a machine that is busy with other things a start takes minutes. */
 export const START_MS_MAX = 300_000;
@@ -173,11 +163,7 @@ export class NodeProcesses {
 
   /** Starts one more node, on loopback, which asks the others to be let in. */
   async join(id: string, { zone, host }: NodeLabels): Promise<void> {
-    // A node that is dead has let go of its ports, and they are its own all the same.
-    const given = new Set(this.nodes.flatMap((node) => [node.peer, node.client, node.http]));
-    let addresses: string[];
-    do addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-    while (addresses.some((address) => given.has(address)));
+    const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const [peer, client, http] = addresses as [string, string, string];
     const labels = host === undefined ? [`zone=${zone}`] : [`zone=${zone}`, `host=${host}`];
     this.#joining.set(id, [

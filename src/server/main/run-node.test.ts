@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type Server } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
+import { freePorts } from '../../../test/cluster/node-processes.js';
 import { until } from '../../../test/until.js';
 import { call } from '../../edge/grpc/testing.js';
 import { silentLogger } from '../../env/env.js';
@@ -20,14 +21,6 @@ afterEach(async () => {
   for (const clean of CLEANUP.splice(0).reverse()) await clean();
 });
 
-async function freePort(): Promise<number> {
-  const server: Server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return typeof address === 'object' && address !== null ? address.port : 0;
-}
-
 /** A cluster of one node, whose peer address alone has to be known beforehand. */
 async function oneNode(http = '127.0.0.1:0'): Promise<ClusterConfig> {
   return parseClusterConfig(
@@ -37,7 +30,7 @@ async function oneNode(http = '127.0.0.1:0'): Promise<ClusterConfig> {
       'dataDirectory: data',
       'logLevel: error',
       'nodes:',
-      `  - { id: n1, peer: 127.0.0.1:${await freePort()}, client: 127.0.0.1:0, http: ${http} }`,
+      `  - { id: n1, peer: 127.0.0.1:${(await freePorts(1))[0]}, client: 127.0.0.1:0, http: ${http} }`,
     ].join('\n'),
     'cluster.yaml',
   );

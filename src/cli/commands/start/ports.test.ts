@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CommandFailed } from '../../output/errors.js';
-import { type Address, checkPortsFree, findHolder } from './ports.js';
+import { type Address, checkPortsFree, findHolder, freePort } from './ports.js';
 
 const address = (port: number): Address => ({
   node: 'n1',
@@ -68,6 +68,20 @@ describe('ports', () => {
       process.kill(-(started.pid ?? 0));
       await rm(folder, { recursive: true });
     }
+  });
+
+  it.runIf(process.platform === 'linux')('are given to nobody else once they were found free', async () => {
+    const found = await Promise.all(Array.from({ length: 100 }, freePort));
+    await checkPortsFree(found.map((port) => address(port))); // their owner listens, and stops
+    const given: number[] = [];
+    while (given.length < 1_000) {
+      const server = createServer().listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      given.push((server.address() as { port: number }).port);
+      await once(server.close(), 'close');
+    }
+    expect(given.filter((port) => found.includes(port))).toEqual([]);
+    expect(new Set(found).size).toBe(100);
   });
 
   it('are really tried', async () => {

@@ -1,6 +1,8 @@
 /** Whether the addresses of the nodes are free, asked before anything is started; and who has them when they are not. */
+
+import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { parseAddress } from '../../../edge/address.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import type { ListeningNode } from '../../listening-node.js';
@@ -80,16 +82,20 @@ export async function checkPortsFree(
   }
 }
 
-/** @returns a port of loopback on which nobody listens now */
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' ? (address?.port ?? 0) : 0));
-    });
-  });
+/** A port of loopback on which nobody listens, for a process that is started later, or again. On Linux it is kept for that one as long as
+ *  this process lives: while a connection to a port stands, only who asks for it by its number is given it. */
+export async function freePort(): Promise<number> {
+  const keep = (socket: Socket): Socket => socket.unref().on('error', () => {});
+  const server = createServer(keep).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  try {
+    if (process.platform === 'linux')
+      await Promise.all([once(server, 'connection'), once(keep(connect(port, '127.0.0.1')), 'connect')]);
+  } finally {
+    server.close();
+  }
+  return port;
 }
 
 function tryToListen(address: Address): Promise<string | undefined> {
