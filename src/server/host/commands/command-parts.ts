@@ -12,8 +12,8 @@ export interface Asker extends Sender {
 }
 
 export class CommandPart {
-  /** Encoded, as they came. */
-  readonly commands: Uint8Array[] = [];
+  /** Encoded, as they came; until they are proposed. */
+  readonly commands: (Uint8Array | undefined)[] = [];
   /** The same, decoded and valid, where it is a purchase. */
   readonly purchases: (pb.Command.$Properties | undefined)[] = [];
   /** The caller's, echoed in the outcomes. */
@@ -60,6 +60,12 @@ export class Share {
 
   get open(): boolean {
     return this.#open;
+  }
+
+  /** The entry has the commands: the garbage collector need not copy them while it is under way. */
+  proposed(): void {
+    this.part.commands.fill(undefined, this.from, this.to);
+    this.part.purchases.fill(undefined, this.from, this.to);
   }
 
   /** @param at of the share's first answer among the entry's

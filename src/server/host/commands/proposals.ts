@@ -258,6 +258,7 @@ export class Proposals implements ProposalSource {
       );
       if (result === 'ok') {
         if (nameDigest) digestTurn.named();
+        for (const share of shares) share.proposed();
         continue;
       }
       this.#putBack(shares);
