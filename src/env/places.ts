@@ -16,6 +16,10 @@ export class Places<T extends object> {
     return place;
   }
 
+  at(place: number): T | undefined {
+    return this.#items[place];
+  }
+
   /** Nothing happens where another one has the place by now, or nobody. */
   leave(place: number, item: T): void {
     if (this.#items[place] !== item) return;

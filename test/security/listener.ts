@@ -16,6 +16,7 @@ import { TICKETS } from '../../src/proto/services.js';
 import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import { ClientServer } from '../../src/server/grpc/client-server.js';
 import type { Services } from '../../src/server/node-api.js';
+import { relayTo } from '../../src/server/relay/testing.js';
 import { until } from '../until.js';
 import { ChangingTls, TestAuthority } from './certificates.js';
 
@@ -141,7 +142,7 @@ export async function serve(): Promise<Served> {
   const server = new ClientServer({
     env: { ...testEnv, clock },
     clusterId: 'c-1',
-    services,
+    relay: relayTo(services),
     admission: new Admission({ limits: DEFAULT_LIMITS, nowMs: clock.monotonicMs, random: () => 0.5 }),
     limits: { ...DEFAULT_LIMITS, drain: 0 },
     audit: (line) => served.audit.push(line),

@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs';
 import type { Command } from 'commander';
 import { silentLogger } from '../../env/env.js';
 import type { NodeAddress } from '../../server/host/node-config.js';
+import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
 import { readKnownCluster, writeKnownCluster } from '../../server/main/known-cluster.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { nodeConfig, type RunOptions, runNode } from '../../server/main/run-node.js';
@@ -182,6 +183,7 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
       exitCode: EXIT.removed,
       next: `its copies are elsewhere: remove ${directory}, and join as a new node if the machine is to serve again`,
     });
+  tuneGarbageCollector();
   const signals = listenForStop();
   const started = runNode({ ...options, environment: process.env }, (parts) => new RailNode(parts));
   const node = await endWhenToldTo(started, signals);

@@ -3,7 +3,6 @@
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
 import type { Admission } from '../admission/admission.js';
 import type { Audit } from '../identity/audit.js';
 import { CallContexts, type ContextLimits, callerFromMetadata } from './call-context.js';
@@ -29,12 +28,11 @@ export interface CallListenerLimits extends ContextLimits {
 }
 
 export interface CallListenerParts {
-  readonly env: Env;
+  readonly env: Pick<Env, 'clock' | 'log'>;
   readonly clusterId: string;
   readonly admission: Admission;
   readonly limits: CallListenerLimits;
   readonly ended?: CallEnded;
-  readonly answered?: (outcomes: readonly pb.Outcome.$Properties[], times?: number) => void;
   readonly audit?: Audit;
   /** Absent: plain text, and callers are who they say they are. */
   readonly security?: ClientSecurity | undefined;
@@ -93,7 +91,6 @@ export class CallListener {
       clock: env.clock,
       log: env.log,
       ended: parts.ended ?? (() => {}),
-      answered: parts.answered ?? (() => {}),
       audit: parts.audit ?? (() => {}),
       checkOpen: () => this.#checkOpen(),
     };

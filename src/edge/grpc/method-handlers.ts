@@ -31,8 +31,6 @@ export interface HandlerParts {
   readonly clock: Clock;
   readonly log: Logger;
   readonly ended: CallEnded;
-  /** Answers to commands, unary and streamed; a metric. */
-  readonly answered: (outcomes: readonly pb.Outcome.$Properties[], times?: number) => void;
   readonly audit: Audit;
   /** @throws RailkvError SHUTTING_DOWN once the node stops */
   readonly checkOpen: () => void;
@@ -75,7 +73,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
   parts: HandlerParts,
   method: Method<Request, Decoded, Response, DecodedResponse>,
   work: Work | ((request: Decoded) => Work),
-  run: (context: CallContext, request: Decoded) => Promise<Response>,
+  run: (context: CallContext, request: Decoded, encoded: Buffer) => Promise<Response>,
 ): handleUnaryCall<Buffer, Buffer> {
   const { clock, admission } = parts;
   return (call, respond) => {
@@ -98,7 +96,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       audited = auditOf(method.path, context.caller, call.getPeer(), request);
       admission.admit(typeof work === 'function' ? work(request) : work, context.caller.id);
       admitted = context.caller.id;
-      run(context, request).then((response) => {
+      run(context, request, call.request).then((response) => {
         let bytes: Buffer;
         try {
           bytes = method.responseSerialize(response);
@@ -133,7 +131,7 @@ export function serverStreamHandler<
   parts: HandlerParts,
   method: Method<Request, Decoded, Response, DecodedResponse>,
   work: Work,
-  run: (context: CallContext, request: Decoded) => AsyncIterable<Response>,
+  run: (context: CallContext, request: Decoded, encoded: Buffer) => AsyncIterable<Response>,
 ): handleServerStreamingCall<Buffer, Buffer> {
   return (call) => {
     parts.reading.complete(call);
@@ -154,7 +152,7 @@ export function serverStreamHandler<
           contexts.checkCurrent(call); // a scan may outlive what its caller showed when it began
           return method.responseSerialize(response);
         };
-        await writeAll(call, run(context, request), encode);
+        await writeAll(call, run(context, request, call.request), encode);
         call.end();
       } catch (error) {
         const failure = failureOf(error, parts.log, { path: method.path });

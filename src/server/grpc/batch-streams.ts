@@ -7,7 +7,6 @@ import { grpcStatus } from '../../edge/grpc/call-status.js';
 import { cutStream, widenWindow } from '../../edge/grpc/http2-stream.js';
 import type { HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
 import { withNothingRead } from '../../proto/nothing-read.js';
 import type { Caller } from '../../proto/principal.js';
 import { failureFromError } from '../../proto/status-details.js';
@@ -95,6 +94,7 @@ export class BatchStream {
   readonly #take: TakeBatch;
   #unanswered = 0;
   #paused = false;
+  #held = false;
   #halfClosed = false;
   #draining = false;
   #ended = false;
@@ -144,6 +144,19 @@ export class BatchStream {
     this.#settle();
   }
 
+  get unanswered(): number {
+    return this.#unanswered;
+  }
+
+  /** The message that is being taken is the last for now. @returns how to read on */
+  hold(): () => void {
+    this.#held = true;
+    return () => {
+      this.#held = false;
+      this.#settle();
+    };
+  }
+
   checkStall(): void {
     if (this.#ended || this.#outbox.stalledMs < this.limits.streamStall) return;
     const error = new RailkvError(
@@ -165,7 +178,7 @@ export class BatchStream {
     try {
       this.parts.contexts.checkCurrent(this.call);
     } catch (error) {
-      this.#fail(failureOf(error, this.parts.log, { path: this.path }));
+      this.fail(error);
     }
   }
 
@@ -181,7 +194,7 @@ export class BatchStream {
       this.parts.contexts.checkCurrent(this.call);
       this.#take(bytes);
     } catch (error) {
-      this.#fail(failureOf(error, this.parts.log, { path: this.path }));
+      this.fail(error);
     }
     if (this.#isFull() && !this.#paused && !this.#ended) {
       this.#paused = true;
@@ -191,7 +204,9 @@ export class BatchStream {
 
   #isFull(): boolean {
     return (
-      this.#unanswered >= this.limits.streamCommands || this.#outbox.queuedBytes >= this.limits.streamReplies
+      this.#held ||
+      this.#unanswered >= this.limits.streamCommands ||
+      this.#outbox.queuedBytes >= this.limits.streamReplies
     );
   }
 
@@ -207,17 +222,16 @@ export class BatchStream {
       this.#finish('OK');
       this.call.end();
     } else if (this.#draining) {
-      this.#fail(
-        failureFromError(
-          new RailkvError('SHUTTING_DOWN', 'this node stops: everything sent was answered; go on elsewhere'),
-        ),
+      this.fail(
+        new RailkvError('SHUTTING_DOWN', 'this node stops: everything sent was answered; go on elsewhere'),
       );
     }
   }
 
   /** Answers already written still go out before the status. */
-  #fail(failure: pb.Failure.$Properties): void {
+  fail(error: unknown): void {
     if (this.#ended) return;
+    const failure = failureOf(error, this.parts.log, { path: this.path });
     const status: StatusObject = grpcStatus(failure);
     this.#finish(failure.reason ?? 'INTERNAL');
     this.call.emit('error', status);

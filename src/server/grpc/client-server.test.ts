@@ -357,7 +357,7 @@ describe('the listener', () => {
 
 describe('a node that stops', () => {
   it('lets a call in progress end, and refuses new ones as not done', async () => {
-    let finish = (): void => {};
+    let finish: (() => void) | undefined;
     server = await TestServer.start({
       kv: {
         get: () =>
@@ -368,11 +368,11 @@ describe('a node that stops', () => {
     });
     const client = server.client();
     const running = call(client, KV.get, {});
-    await until(() => server?.admission.figures().inFlight !== 0);
+    await until(() => finish !== undefined);
     const stopped = server.server.stop();
     const late = await failure(call(client, KV.get, {}));
     expect(['SHUTTING_DOWN', 'UNREACHABLE']).toContain(late.reason);
-    finish();
+    finish?.();
     expect((await running).found).toBe(true);
     await stopped;
   });

@@ -1,36 +1,35 @@
 /** The server for clients: every service of the node, health and reflection, on the node's client address. Adapts and
  *  guards; decides nothing about tickets. */
-import type { UntypedServiceImplementation } from '@grpc/grpc-js';
+import type { UntypedHandleCall } from '@grpc/grpc-js';
 import { workOf } from '../../edge/admission/command-kind.js';
 import type { Work } from '../../edge/admission/node-limit.js';
 import { CallListener, type CallListenerParts } from '../../edge/grpc/call-listener.js';
 import { type HandlerParts, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
-import { authoriseKey, mayUseServiceKeys } from '../../edge/identity/permissions.js';
 import type { pb } from '../../proto/index.js';
 import {
-  ADMIN,
   answeredInBytes,
   CLIENT_SERVICES,
   KV,
+  type Method,
   OWED,
   PLACEMENT,
+  QUERIES,
   TICKETS,
 } from '../../proto/services.js';
-import { errorFromFailure } from '../../proto/status-details.js';
 import type { Limits } from '../config/limits.js';
-import type { Services } from '../node-api.js';
+import type { Relay } from '../relay/relay.js';
 import { BatchStreams } from './batch-streams.js';
-import { takeCommands } from './execute-stream.js';
+import { type CommandParts, takeCommands } from './execute-stream.js';
 import { takeFollowers } from './follow-stream.js';
-import { operationsHandlers } from './operations-handlers.js';
-import { Queries } from './query-stream.js';
+import { takeQueries } from './query-stream.js';
 
 export interface ClientServerParts extends CallListenerParts {
-  readonly services: Services;
+  readonly relay: Relay;
   readonly limits: Limits;
+  readonly refused?: CommandParts['refused'];
 }
 
-type Handlers = UntypedServiceImplementation;
+type AnyMethod = Method<unknown, unknown, unknown, unknown>;
 
 export class ClientServer {
   readonly #listener: CallListener;
@@ -39,36 +38,32 @@ export class ClientServer {
   readonly #followed: BatchStreams;
 
   constructor(parts: ClientServerParts) {
-    const { limits, services } = parts;
+    const { limits, relay, refused = () => {} } = parts;
     this.#listener = new CallListener(parts, Object.keys(CLIENT_SERVICES), () => {
       this.#commands.sweep();
       this.#queries.sweep();
       this.#followed.sweep();
     });
     const { handlers } = this.#listener;
-    const queries = new Queries(handlers);
-    const streams = (path: string, taker: ConstructorParameters<typeof BatchStreams>[3]): BatchStreams =>
-      new BatchStreams(path, handlers, limits, taker);
-    this.#commands = streams(TICKETS.executeStream.path, takeCommands(handlers, services.tickets));
-    this.#queries = streams(TICKETS.queryStream.path, queries.taker);
-    this.#listener.add(TICKETS, {
-      ...ticketsHandlers(handlers, services, queries),
-      executeStream: this.#commands.handler,
-      queryStream: this.#queries.handler,
-    });
-    this.#listener.add(KV, kvHandlers(services, queries));
-    this.#listener.add(PLACEMENT, {
-      ...placementHandlers(handlers, services, queries),
-      ...operationsHandlers(handlers, services),
-    });
-    this.#listener.add(ADMIN, adminHandlers(handlers, services));
-    this.#followed = streams(OWED.follow.path, takeFollowers(services.owed));
-    this.#listener.add(OWED, {
-      follow: this.#followed.handler,
-      listOwed: unaryHandler(handlers, OWED.listOwed, 'settle', ({ deadlineMs }, request) =>
-        services.owed.listOwed(request, deadlineMs),
-      ),
-    });
+    const ofStreams = new Map<string, UntypedHandleCall>();
+    const streams = (
+      { path }: AnyMethod,
+      taker: ConstructorParameters<typeof BatchStreams>[3],
+    ): BatchStreams => {
+      const made = new BatchStreams(path, handlers, limits, taker);
+      ofStreams.set(path, made.handler);
+      return made;
+    };
+    this.#commands = streams(TICKETS.executeStream, takeCommands({ ...handlers, refused }, relay));
+    this.#queries = streams(TICKETS.queryStream, takeQueries(handlers, relay));
+    this.#followed = streams(OWED.follow, takeFollowers(relay));
+    for (const methods of Object.values(CLIENT_SERVICES)) {
+      const named = Object.entries<AnyMethod>(methods).map(([name, method]) => [
+        name,
+        ofStreams.get(method.path) ?? relayed(handlers, relay, method),
+      ]);
+      this.#listener.add(methods, Object.fromEntries(named));
+    }
   }
 
   /** @returns the address it listens on. @throws ListenError */
@@ -98,70 +93,22 @@ export class ClientServer {
   }
 }
 
-const commandWork = (request: pb.ExecuteRequest): Work => workOf(request.command);
-
-function ticketsHandlers(parts: HandlerParts, { tickets }: Services, queries: Queries): Handlers {
-  return {
-    execute: unaryHandler(parts, TICKETS.execute, commandWork, async ({ caller, deadlineMs }, request) => {
-      const outcome = await tickets.execute(caller, request, deadlineMs);
-      parts.answered([outcome]);
-      // A failed unary call ends with its status; only an item of a batch carries its failure as a message.
-      if (outcome.failure) throw errorFromFailure(outcome.failure);
-      return outcome;
-    }),
-    queryLine: queries.handler(answeredInBytes(TICKETS.queryLine), ({ deadlineMs }, request) =>
-      tickets.queryLine(request, deadlineMs),
-    ),
-    getRun: queries.handler(answeredInBytes(TICKETS.getRun), ({ deadlineMs }, request) =>
-      tickets.getRun(request, deadlineMs),
-    ),
-    listRuns: queries.handler(TICKETS.listRuns, ({ deadlineMs }, request) =>
-      tickets.listRuns(request, deadlineMs),
-    ),
-    getOrder: queries.handler(TICKETS.getOrder, ({ caller, deadlineMs }, request) =>
-      tickets.getOrder(caller, request, deadlineMs),
-    ),
-  };
+/** What operators ask is never shed: they have to see, and to change, an overloaded cluster. */
+function workOfMethod(path: string): Work {
+  if (QUERIES.has(path) || path === KV.scan.path || path === PLACEMENT.getCluster.path) return 'query';
+  return path === PLACEMENT.registerLines.path ? 'sale' : 'settle';
 }
 
-function kvHandlers({ kv }: Services, queries: Queries): Handlers {
-  return {
-    get: queries.handler(KV.get, async ({ caller, deadlineMs }, request) => {
-      authoriseKey(caller.role, request.key);
-      return await kv.get(request, deadlineMs);
-    }),
-    scan: queries.handler(KV.scan, ({ caller, deadlineMs }, request) =>
-      kv.scan(request, deadlineMs, mayUseServiceKeys(caller.role)),
-    ),
-  };
-}
+const commandWork = (request: unknown): Work => workOf((request as pb.ExecuteRequest).command);
 
-function placementHandlers(parts: HandlerParts, { placement }: Services, queries: Queries): Handlers {
-  return {
-    getCluster: queries.handler(PLACEMENT.getCluster, (_, request) => placement.getCluster(request)),
-    getRoutes: queries.handler(PLACEMENT.getRoutes, (_, request) => placement.getRoutes(request)),
-    registerLines: unaryHandler(parts, PLACEMENT.registerLines, 'sale', ({ caller, deadlineMs }, request) =>
-      placement.registerLines(caller, request, deadlineMs),
-    ),
-    findStations: queries.handler(answeredInBytes(PLACEMENT.findStations), ({ deadlineMs }, request) =>
-      placement.findStations(request, deadlineMs),
-    ),
-    listLines: queries.handler(PLACEMENT.listLines, (_, request) => placement.listLines(request)),
-  };
-}
-
-/** Never shed: an operator has to see an overloaded node. */
-function adminHandlers(parts: HandlerParts, { admin }: Services): Handlers {
-  return {
-    nodeStatus: unaryHandler(parts, ADMIN.nodeStatus, 'settle', (_, request) => admin.nodeStatus(request)),
-    scanReplica: serverStreamHandler(parts, ADMIN.scanReplica, 'settle', (_, request) =>
-      admin.scanReplica(request),
-    ),
-    changeGroup: unaryHandler(parts, ADMIN.changeGroup, 'settle', ({ caller }, request) =>
-      admin.changeGroup(caller, request),
-    ),
-    recover: unaryHandler(parts, ADMIN.recover, 'settle', (_, request) => admin.recover(request)),
-    scrub: serverStreamHandler(parts, ADMIN.scrub, 'settle', (_, request) => admin.scrub(request)),
-    nodeTraffic: unaryHandler(parts, ADMIN.nodeTraffic, 'settle', (_, request) => admin.nodeTraffic(request)),
-  };
+function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHandleCall {
+  const method = answeredInBytes(given);
+  const work = workOfMethod(method.path);
+  if (method.responseStream)
+    return serverStreamHandler(parts, method, work, (context, _, request) =>
+      relay.serverStream(context, request),
+    );
+  return unaryHandler(parts, method, given === TICKETS.execute ? commandWork : work, (context, _, request) =>
+    relay.unary(context, request),
+  );
 }

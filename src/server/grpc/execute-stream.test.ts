@@ -37,6 +37,22 @@ const answers = (sequences: number[], bytes = 0): pb.Outcome.$Properties[] =>
   sequences.map((sequence) => ({ sequence, answer: { requestId: `r-${sequence}`.padEnd(bytes, 'x') } }));
 
 describe('a stream of commands', () => {
+  it('ends when the node takes no batch, which is counted off', async () => {
+    server = await TestServer.start({});
+    const stream = openStream(server.client());
+    stream.send(1, 2);
+    expect(await stream.status).toMatchObject({ reason: 'INTERNAL' });
+    expect(server.admission.figures().inFlight).toBe(0);
+  });
+
+  it('takes nothing that is audited whose outcome would come with another sequence', async () => {
+    const { server } = await start();
+    const stream = openStream(server.client(), pb.Command.encode({ setSale: {} }).finish());
+    stream.send({ low: -1, high: -1 } as unknown as number); // 2^64 - 1
+    expect(await stream.status).toMatchObject({ reason: 'INVALID_REQUEST' });
+    expect(server.admission.figures().inFlight).toBe(0);
+  });
+
   it('answers in any order and in parts, and ends well once everything is answered', async () => {
     const { server, batches } = await start();
     const stream = openStream(server.client());
@@ -90,8 +106,10 @@ describe('a stream of commands', () => {
     stream.resume();
     expect(await stream.status).toMatchObject({ reason: 'SERVER_BUSY' });
     batches[0]?.reply(answers([0]));
-    for (; answered < batches.length; answered += 1) batches[answered]?.reply(answers([answered]));
-    expect(server.admission.figures().inFlight).toBe(0);
+    await until(() => {
+      for (; answered < batches.length; answered += 1) batches[answered]?.reply(answers([answered]));
+      return server.admission.figures().inFlight === 0;
+    });
   });
 
   it('refuses what the node has no room for item by item, and lets through what settles', async () => {
@@ -99,7 +117,7 @@ describe('a stream of commands', () => {
     const client = server.client();
     const sales = openStream(client, pb.Command.encode({ purchase: {} }).finish());
     sales.send(1, 2, 3, 4);
-    await until(() => sales.outcomes.length === 2);
+    await until(() => sales.outcomes.length === 2 && batches.length === 1);
     expect(sales.outcomes.map((outcome) => [outcome.sequence, outcome.failure?.reason])).toEqual([
       [3, 'SERVER_BUSY'],
       [4, 'SERVER_BUSY'],
@@ -110,7 +128,8 @@ describe('a stream of commands', () => {
     await until(() => batches.length === 2);
     expect(batches[1]?.sequences).toEqual([5, 6]);
     for (const batch of batches) batch.reply(answers(batch.sequences));
-    expect(server.admission.figures()).toMatchObject({ inFlight: 0, refused: { sale: 2 } });
+    await until(() => server.admission.figures().inFlight === 0);
+    expect(server.admission.figures().refused.sale).toBe(2);
   });
 
   it('counts settling commands of a mixed batch apart from the sales granted', async () => {
@@ -121,7 +140,7 @@ describe('a stream of commands', () => {
     expect(batches[0]?.sequences).toEqual([1, 2, 3]);
     expect(server.admission.figures().inFlight).toBe(3);
     batches[0]?.reply(answers([1, 2, 3]));
-    expect(server.admission.figures().inFlight).toBe(0);
+    await until(() => server.admission.figures().inFlight === 0);
   });
 
   it('ends with INVALID_REQUEST at a batch that is too long', async () => {
@@ -152,7 +171,7 @@ describe('a stream of commands', () => {
     await stream.status;
     await until(() => server.ended.length === 1);
     batches[0]?.reply(answers([1, 2]));
-    expect(server.admission.figures().inFlight).toBe(0);
+    await until(() => server.admission.figures().inFlight === 0);
     expect(server.server.figures().streams).toBe(0);
   });
 });

@@ -6,24 +6,30 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
-import type { TicketsService } from '../node-api.js';
+import { OUTCOMES_PER_MESSAGE } from '../relay/method-shapes.js';
+import type { Relay } from '../relay/relay.js';
 import type { BatchStream, TakeBatch } from './batch-streams.js';
 import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 
-const OUTCOMES_PER_MESSAGE = 1_000;
+const { path, requestDeserialize, responseDeserialize } = TICKETS.executeStream;
+
+export interface CommandParts extends HandlerParts {
+  /** So many were not let in; a metric. */
+  readonly refused: (commands: number) => void;
+}
 
 export const takeCommands =
-  (parts: HandlerParts, tickets: TicketsService) =>
+  (parts: CommandParts, relay: Relay) =>
   (stream: BatchStream): TakeBatch => {
-    const commands = new CommandsOfStream(stream, parts, tickets);
+    const commands = new CommandsOfStream(stream, parts, relay);
     return (bytes) => commands.take(bytes);
   };
 
 class CommandsOfStream {
   constructor(
     private readonly stream: BatchStream,
-    private readonly parts: HandlerParts,
-    private readonly tickets: TicketsService,
+    private readonly parts: CommandParts,
+    private readonly relay: Relay,
   ) {}
 
   take(bytes: Buffer): void {
@@ -33,19 +39,22 @@ class CommandsOfStream {
     this.stream.expect(count);
     const room = admission.salesRoom(caller.id);
     const taken = count <= room ? bytes : this.#refuseBeyond(room, bytes);
-    const { commands } = decodeRequest(TICKETS.executeStream.requestDeserialize, taken);
+    const { commands } = decodeRequest(requestDeserialize, taken);
     if (commands.length === 0) return;
     const audited = this.#auditedAmong(commands);
     admission.begin(caller.id, commands.length);
     let open = commands.length;
-    this.tickets.executeBatch(caller, { commands }, contexts.defaultDeadline(), (outcomes) => {
-      open -= outcomes.length;
-      if (open < 0)
-        throw new Error(`more outcomes than commands: ${-open} too many in a batch of ${commands.length}`);
-      admission.release(caller.id, outcomes.length);
-      if (audited) this.#audit(audited, outcomes);
-      this.parts.answered(outcomes);
-      this.#reply(outcomes);
+    this.relay.begin({ path, caller, deadlineMs: contexts.defaultDeadline() }, taken, {
+      part: (outcomes, answered) => {
+        open -= answered;
+        admission.release(caller.id, answered);
+        if (audited) this.#audit(audited, responseDeserialize(outcomes).outcomes);
+        this.stream.reply(answered, [Buffer.from(outcomes)]);
+      },
+      failed: (error) => {
+        admission.release(caller.id, open);
+        this.stream.fail(error);
+      },
     });
   }
 
@@ -59,7 +68,14 @@ class CommandsOfStream {
       found ??= new Map();
       found.set(sequence ?? 0, act);
     }
-    if (found !== undefined && new Set(commands.map(({ sequence }) => sequence ?? 0)).size < commands.length)
+    if (found === undefined) return undefined;
+    const sequences = commands.map(({ sequence }) => sequence ?? 0);
+    if (sequences.includes(2 ** 64))
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        'a sequence is too large to be told back: keep them below 2^53',
+      );
+    if (new Set(sequences).size < commands.length)
       throw new RailkvError(
         'INVALID_REQUEST',
         'two commands of one message have the same sequence: number them anew, outcomes are told by it',
@@ -76,7 +92,7 @@ class CommandsOfStream {
 
   /** Answers what is refused. @returns the message of the rest */
   #refuseBeyond(room: number, bytes: Buffer): Buffer {
-    const { admission, audit, answered } = this.parts;
+    const { admission, audit } = this.parts;
     const { caller, from } = this.stream;
     const { taken, refused, unusual } = refuseBeyond(room, bytes);
     if (refused.length === 0) return taken;
@@ -85,28 +101,13 @@ class CommandsOfStream {
       const act = auditedCommand(caller, from, command, buyer);
       if (act) audit({ ...act, result: resultOf({ failure }) });
     }
-    answered([{ failure }], refused.length);
-    this.stream.reply(
-      refused.length,
-      inMessages(refused, (part) => refusalsOf(part, failure)),
-    );
+    this.parts.refused(refused.length);
+    for (let at = 0; at < refused.length; at += OUTCOMES_PER_MESSAGE) {
+      const part = refused.slice(at, at + OUTCOMES_PER_MESSAGE);
+      this.stream.reply(part.length, [refusalsOf(part, failure)]);
+    }
     return taken;
   }
-
-  #reply(outcomes: readonly pb.Outcome.$Properties[]): void {
-    const { responseSerialize } = TICKETS.executeStream;
-    this.stream.reply(
-      outcomes.length,
-      inMessages(outcomes, (part) => responseSerialize({ outcomes: part })),
-    );
-  }
-}
-
-function inMessages<T>(all: readonly T[], encode: (part: T[]) => Buffer): Buffer[] {
-  const messages: Buffer[] = [];
-  for (let from = 0; from < all.length; from += OUTCOMES_PER_MESSAGE)
-    messages.push(encode(all.slice(from, from + OUTCOMES_PER_MESSAGE)));
-  return messages;
 }
 
 const EMPTY = new Uint8Array(0);

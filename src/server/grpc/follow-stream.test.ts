@@ -62,7 +62,7 @@ describe('a stream of what orders owe', () => {
   it('ends when the node stops, which waits for no follower', async () => {
     const { node, server, errors } = await following();
     await server.stop();
-    await until(() => errors.length > 0);
+    await until(() => errors.length > 0 && node.ended > 0);
     expect(errors[0]).toContain('this node stops');
     expect(node.ended).toBe(1);
   });

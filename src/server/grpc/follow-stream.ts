@@ -1,13 +1,21 @@
 /** Follow: what a service says on its stream, and the orders that it is given. */
-import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { OWED } from '../../proto/services.js';
-import type { OwedService } from '../node-api.js';
+import { NO_MESSAGE } from '../relay/call-letters.js';
+import type { Relay } from '../relay/relay.js';
 import type { BatchStream, TakeBatch } from './batch-streams.js';
 
 export const takeFollowers =
-  (owed: OwedService) =>
+  (relay: Relay) =>
   (stream: BatchStream): TakeBatch => {
-    const followed = owed.follow((batch) => stream.reply(0, [OWED.follow.responseSerialize(batch)]));
-    stream.ended = () => followed.end();
-    return (bytes) => followed.take(decodeRequest(OWED.follow.requestDeserialize, bytes));
+    const context = { path: OWED.follow.path, caller: stream.caller, deadlineMs: Number.POSITIVE_INFINITY };
+    const followed = relay.stream(context, NO_MESSAGE, {
+      part: (batch) => stream.reply(0, [Buffer.from(batch)]),
+      failed: (error) => stream.fail(error),
+    });
+    stream.ended = followed.cancel;
+    return (bytes) => {
+      stream.expect(1);
+      followed.more(bytes);
+      relay.caughtUp(() => stream.reply(1, []));
+    };
   };

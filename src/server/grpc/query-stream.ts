@@ -1,42 +1,27 @@
 /** QueryStream: what unary queries ask, without a call for each. Whoever may ask, how much is let in and what is counted is as it is
  *  for the unary method. */
-import type { handleUnaryCall } from '@grpc/grpc-js';
 import { failureOf } from '../../edge/failure.js';
-import type { CallContext } from '../../edge/grpc/call-context.js';
-import { decodeRequest, type HandlerParts, unaryHandler } from '../../edge/grpc/method-handlers.js';
+import { decodeRequest, type HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { authoriseCall } from '../../edge/identity/permissions.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { type Method, QUERIES, queryName, TICKETS } from '../../proto/services.js';
+import { QUERIES, queryName, TICKETS } from '../../proto/services.js';
+import { NO_MESSAGE } from '../relay/call-letters.js';
+import type { Relay } from '../relay/relay.js';
 import { type BatchStream, REPLY_BYTES, type TakeBatch } from './batch-streams.js';
 
-interface Query {
-  readonly path: string;
-  answer(context: CallContext, request: Buffer): Promise<Buffer>;
-}
+/** Of unary queries, by the names that a stream has for them. */
+const PATHS: ReadonlyMap<string, string> = new Map([...QUERIES].map((path) => [queryName({ path }), path]));
 
-/** The unary queries of a node, by the names that a stream has for them. */
-export class Queries {
-  readonly #byName = new Map<string, Query>();
+/** Beyond so many the node sets the pace: a burst of what it answers at once waits in the connection, and is not refused. */
+const READ_AHEAD = 256;
 
-  constructor(private readonly parts: HandlerParts) {}
-
-  /** The handler of one of them, which from now on is answered over streams too if it may be. */
-  handler<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
-    method: Method<Request, Decoded, Response, DecodedResponse>,
-    run: (context: CallContext, request: Decoded) => Promise<Response>,
-  ): handleUnaryCall<Buffer, Buffer> {
-    const answer = async (context: CallContext, bytes: Buffer): Promise<Buffer> =>
-      method.responseSerialize(await run(context, decodeRequest(method.requestDeserialize, bytes)));
-    if (QUERIES.has(method.path)) this.#byName.set(queryName(method), { path: method.path, answer });
-    return unaryHandler(this.parts, method, 'query', run);
-  }
-
-  readonly taker = (stream: BatchStream): TakeBatch => {
-    const asked = new QueriesOfStream(stream, this.parts, this.#byName);
+export const takeQueries =
+  (parts: HandlerParts, relay: Relay) =>
+  (stream: BatchStream): TakeBatch => {
+    const asked = new QueriesOfStream(stream, parts, relay);
     return (bytes) => asked.take(bytes);
   };
-}
 
 class QueriesOfStream {
   /** Answered in this turn: they go together. */
@@ -45,21 +30,22 @@ class QueriesOfStream {
   constructor(
     private readonly stream: BatchStream,
     private readonly parts: HandlerParts,
-    private readonly queries: ReadonlyMap<string, Query>,
+    private readonly relay: Relay,
   ) {}
 
   take(bytes: Buffer): void {
     const batch = decodeRequest(TICKETS.queryStream.requestDeserialize, bytes);
     this.stream.expect(batch.queries.length);
     for (const query of batch.queries) this.#ask(query);
+    if (this.stream.unanswered >= READ_AHEAD) this.relay.caughtUp(this.stream.hold());
   }
 
   #ask({ sequence, method, request, timeoutMs }: pb.Query.$Properties): void {
     const { admission, clock, contexts, ended, log } = this.parts;
     const { caller } = this.stream;
     const startedMs = clock.monotonicMs();
-    const query = this.queries.get(method ?? '');
-    const path = query?.path ?? TICKETS.queryStream.path;
+    const known = PATHS.get(method ?? '');
+    const path = known ?? TICKETS.queryStream.path;
     let admitted = false;
     const reply = (reply: pb.QueryReply.$Properties): void => {
       if (admitted) admission.release(caller.id);
@@ -68,15 +54,16 @@ class QueriesOfStream {
     };
     const fail = (error: unknown): void => reply({ failure: failureOf(error, log, { path }) });
     try {
-      if (query === undefined)
+      if (known === undefined)
         throw new RailkvError('NOT_IMPLEMENTED', `a stream of queries takes no ${method}: call it alone`);
       authoriseCall(caller.role, path);
       const deadlineMs = timeoutMs ? contexts.within(timeoutMs) : contexts.defaultDeadline();
       admission.admit('query', caller.id);
       admitted = true;
-      query
-        .answer({ path, caller, deadlineMs }, (request ?? EMPTY) as Buffer)
-        .then((response) => reply({ response }), fail);
+      this.relay.begin({ path, caller, deadlineMs }, request?.length ? (request as Buffer) : NO_MESSAGE, {
+        done: (response) => reply({ response }),
+        failed: fail,
+      });
     } catch (error) {
       fail(error);
     }
@@ -103,5 +90,3 @@ class QueriesOfStream {
     this.stream.reply(replies.length, messages);
   }
 }
-
-const EMPTY = Buffer.alloc(0);

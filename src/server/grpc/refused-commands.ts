@@ -7,8 +7,6 @@ import { pb } from '../../proto/index.js';
 
 /** Of CommandBatch, SequencedCommand and Routed. */
 const FIELD = { commands: 1, sequence: 1, routed: 2, command: 3, buyer: 4 } as const;
-/** Of OutcomeBatch and Outcome: the first field of each, with its wire type. */
-const TAG = { outcomes: 10, sequence: 8 } as const;
 
 /** @returns how many commands are in the message, without a look into them */
 export function countCommands(message: Buffer): number {
@@ -55,14 +53,27 @@ export function refuseBeyond(room: number, message: Buffer): Refusing {
   return { taken: Buffer.concat(taken.map(({ from, to }) => message.subarray(from, to))), refused, unusual };
 }
 
-/** An OutcomeBatch that tells each of them the same, which is encoded once. */
+/** An OutcomeBatch that tells each of them the same. One outcome is encoded and repeated, and only its number is written anew: protobuf
+ *  lets a small number take as many bytes as the largest. */
 export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Properties): Buffer {
-  const told = pb.Outcome.encode({ failure }).finish();
-  const writer = pb.OutcomeBatch.encode({});
-  for (const sequence of sequences)
-    writer.uint32(TAG.outcomes).fork().uint32(TAG.sequence).uint64(sequence).raw(told).ldelim();
-  const { buffer, byteOffset, length } = writer.finish();
-  return Buffer.from(buffer, byteOffset, length);
+  const largest = sequences.reduce((most, sequence) => Math.max(most, sequence), 1);
+  const one = pb.OutcomeBatch.encode({
+    outcomes: [{ sequence: Math.min(largest, 2 ** 63), failure }],
+  }).finish();
+  const field = new Fields(one);
+  field.next(); // the outcome
+  field.over(field.from, field.to).next(); // its sequence
+  const message = Buffer.allocUnsafe(one.length * sequences.length).fill(one);
+  let start = 0;
+  for (const sequence of sequences) {
+    let left = sequence < 2 ** 64 ? sequence : 0; // the largest are rounded to it, and wrap as in the codec
+    const last = start + field.to - 1;
+    for (let at = start + field.from; at < last; at += 1, left = Math.floor(left / 128))
+      message[at] = left | 0x80;
+    message[last] = left;
+    start += one.length;
+  }
+  return message;
 }
 
 /** What has to be known of a SequencedCommand, for one after the other of a message. */

@@ -7,6 +7,7 @@ import type { pb } from '../../proto/index.js';
 import { TICKETS } from '../../proto/services.js';
 import { DEFAULT_LIMITS, type Limits } from '../config/limits.js';
 import type { Services } from '../node-api.js';
+import { relayTo } from '../relay/testing.js';
 import { ClientServer } from './client-server.js';
 
 type Partly<T> = { readonly [K in keyof T]?: Partial<T[K]> };
@@ -53,7 +54,7 @@ export class TestServer {
     const server = new ClientServer({
       env: testEnv,
       clusterId: 'c-1',
-      services: services(given),
+      relay: relayTo(services(given)),
       admission,
       limits: all,
       ended: (path, reason) => ended.push(`${path.split('/').at(-1)} ${reason}`),

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { HttpServer } from '../../edge/http/http-server.js';
+import { CallMetrics } from './call-metrics.js';
 import { FIGURE_METRICS, NodeMetrics, type ScrapedFigures } from './metrics.js';
 
 let server: HttpServer | undefined;
@@ -14,13 +15,17 @@ afterEach(async () => {
 async function start(
   figures: ScrapedFigures = {},
   notReady?: string,
-): Promise<{ url: string; metrics: NodeMetrics }> {
-  const metrics = new NodeMetrics(() => figures);
+): Promise<{ url: string; metrics: NodeMetrics; calls: CallMetrics }> {
+  const metrics = new NodeMetrics();
+  const calls = new CallMetrics();
   server = new HttpServer({
-    metrics: async () => ({ contentType: metrics.contentType, text: await metrics.text() }),
+    metrics: async () => ({
+      contentType: metrics.contentType,
+      text: `${await metrics.text(figures)}${await calls.text()}`,
+    }),
     notReady: () => notReady,
   });
-  return { url: `http://${await server.listen('127.0.0.1:0')}`, metrics };
+  return { url: `http://${await server.listen('127.0.0.1:0')}`, metrics, calls };
 }
 
 describe('the http listener', () => {
@@ -51,9 +56,9 @@ describe('the http listener', () => {
   });
 
   it('exports what was counted, and only the figures there are', async () => {
-    const { url, metrics } = await start({ groupsLed: 3 });
-    metrics.callEnded('/railkv.v1.Tickets/Execute', 'OK', 2);
-    metrics.callEnded('/railkv.v1.Tickets/Execute', 'NOT_LEADER', 1);
+    const { url, metrics, calls } = await start({ groupsLed: 3 });
+    calls.ended('/railkv.v1.Tickets/Execute', 'OK', 2);
+    calls.ended('/railkv.v1.Tickets/Execute', 'NOT_LEADER', 1);
     metrics.syncedWrite('log', 40, 3);
     metrics.outcomes([
       { answer: { order: { state: 'sold' } } },

@@ -5,7 +5,7 @@ import { NodeMetrics } from './metrics.js';
 afterEach(() => vi.restoreAllMocks());
 
 async function exported(): Promise<Map<string, { type: string; value: number }>> {
-  const text = await new NodeMetrics(() => ({ proposals: 7, groupsLed: 2, peerFramesDropped: 1 })).text();
+  const text = await new NodeMetrics().text({ proposals: 7, groupsLed: 2, peerFramesDropped: 1 });
   const found = new Map<string, { type: string; value: number }>();
   for (const [, name = '', type = '', value] of text.matchAll(/^# TYPE (\S+) (\S+)\n\1 (\S+)$/gm))
     found.set(name, { type, value: Number(value) });

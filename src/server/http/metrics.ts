@@ -112,7 +112,6 @@ const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: Figure } = {
   ],
 };
 
-const CALL_BUCKETS_S = [0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const WRITE_BUCKETS_S = [0.0001, 0.0003, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5];
 
 /** A timer of its own goes off this often, in an idle node too. */
@@ -136,33 +135,18 @@ const DONE = 'DONE';
 
 export class NodeMetrics {
   readonly #registry = new Registry();
-  readonly #callsTotal: Counter<'method' | 'reason'>;
-  readonly #callSeconds: Histogram<'method'>;
   readonly #writeSeconds: Histogram<'database'>;
   readonly #writtenOps: Counter<'database'>;
   readonly #commands = new Map<string, number>();
   readonly #orders = new Map<string, number>();
 
-  constructor(private readonly figures: () => Promise<ScrapedFigures> | ScrapedFigures) {
+  constructor() {
     const registers = [this.#registry];
     collectDefaultMetrics({
       register: this.#registry,
       eventLoopMonitoringPrecision: EVENT_LOOP_PRECISION_MS,
     });
     for (const name of EVENT_LOOP_LAGS) countLatenessOnly(this.#registry, name);
-    this.#callsTotal = new Counter({
-      name: 'railkv_calls_total',
-      help: 'Ended gRPC calls, by method and by OK or the reason of the failure',
-      labelNames: ['method', 'reason'],
-      registers,
-    });
-    this.#callSeconds = new Histogram({
-      name: 'railkv_call_seconds',
-      help: 'How long calls took at this node',
-      labelNames: ['method'],
-      buckets: CALL_BUCKETS_S,
-      registers,
-    });
     this.#writeSeconds = new Histogram({
       name: 'railkv_synced_write_seconds',
       help: 'How long synced writes took, by database; each one of the log is a batch of entries of many groups',
@@ -190,18 +174,16 @@ export class NodeMetrics {
     );
   }
 
-  callEnded(path: string, reason: string, elapsedMs: number): void {
-    const method = path.slice(path.lastIndexOf('.') + 1);
-    this.#callsTotal.inc({ method, reason });
-    this.#callSeconds.observe({ method }, elapsedMs / 1_000);
+  /** Commands that the listener did not let in. */
+  refused(commands: number): void {
+    if (commands > 0) add(this.#commands, 'SERVER_BUSY', commands);
   }
 
   /** Of commands, unary or streamed. */
-  outcomes(outcomes: readonly pb.Outcome.$Properties[], times = 1): void {
+  outcomes(outcomes: readonly pb.Outcome.$Properties[]): void {
     for (const { answer, failure } of outcomes) {
-      add(this.#commands, failure?.reason ?? answer?.refusal?.reason ?? DONE, times);
-      if (answer?.order?.state && !answer.repeated && !answer.refusal)
-        add(this.#orders, answer.order.state, times);
+      add(this.#commands, failure?.reason ?? answer?.refusal?.reason ?? DONE);
+      if (answer?.order?.state && !answer.repeated && !answer.refusal) add(this.#orders, answer.order.state);
     }
   }
 
@@ -214,8 +196,7 @@ export class NodeMetrics {
     return this.#registry.contentType;
   }
 
-  async text(): Promise<string> {
-    const figures = await this.figures(); // one question to the node a scrape, not one a metric
+  async text(figures: ScrapedFigures): Promise<string> {
     return `${await this.#registry.metrics()}\n${figuresText(figures)}`;
   }
 

@@ -15,6 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
+import { sparingRefusals } from '../../edge/identity/refusals.js';
 import { AuditLog } from './audit-log.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'railkv-audit-'));
@@ -96,14 +97,15 @@ describe('the audit log', () => {
   it('keeps its history from a caller who is refused over and over, and says how often', async () => {
     let nowMs = 0;
     const clock = { ...testEnv.clock, monotonicMs: () => nowMs };
-    const log = new AuditLog({ ...testEnv, clock }, directory, 'n1');
-    log.record({ ...LINE, on: 'what counts' });
+    const log = new AuditLog(testEnv, directory, 'n1');
+    const record = sparingRefusals({ ...testEnv, clock }, (line) => log.record(line));
+    record({ ...LINE, on: 'what counts' });
     const refused = { ...LINE, caller: 'mallory', role: 'buyer', result: 'PERMISSION_DENIED' };
-    for (let i = 0; i < 5_000; i += 1) log.record(refused);
-    log.record({ ...refused, caller: 'bob' });
-    for (let i = 0; i < 5_000; i += 1) log.record({ ...LINE, result: 'UNKNOWN' });
+    for (let i = 0; i < 5_000; i += 1) record(refused);
+    record({ ...refused, caller: 'bob' });
+    for (let i = 0; i < 5_000; i += 1) record({ ...LINE, result: 'UNKNOWN' });
     nowMs = 1_000;
-    log.record(refused);
+    record(refused);
     await log.close();
     const lines = readFileSync(join(directory, 'audit', 'audit.log'), 'utf8')
       .trimEnd()

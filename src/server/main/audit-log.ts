@@ -4,7 +4,6 @@
 import { type FileHandle, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { AuditLine } from '../../edge/identity/audit.js';
-import { Refusals } from '../../edge/identity/refusals.js';
 import type { Env } from '../../env/env.js';
 import { syncDirectory } from '../../store/level/level-disk.js';
 import { lostFrom } from '../../store/level/opened-path.js';
@@ -16,7 +15,6 @@ const KEPT = 16;
 
 export class AuditLog {
   readonly #path: string;
-  readonly #refusals: Refusals;
   #waiting: string[] = [];
   #draining: Promise<void> | undefined;
   #file: FileHandle | undefined;
@@ -30,9 +28,6 @@ export class AuditLog {
     private readonly bytesMax = BYTES_MAX,
   ) {
     this.#path = join(directory, 'audit', 'audit.log');
-    this.#refusals = new Refusals(env.clock.monotonicMs, (caller) =>
-      env.log.warn({ caller }, 'a caller is refused over and over: the audit log only counts some of it'),
-    );
   }
 
   /** Found out at the start, not at the first command. @throws StoreError UNUSABLE */
@@ -45,9 +40,7 @@ export class AuditLog {
     }
   }
 
-  record(recorded: AuditLine): void {
-    const line = this.#refusals.admit(recorded);
-    if (line === undefined) return;
+  record(line: AuditLine): void {
     const time = new Date(this.env.clock.wallMs()).toISOString();
     this.#waiting.push(`${JSON.stringify({ time, node: this.node, ...line })}\n`);
     this.#draining ??= this.#drain().catch((error: unknown) =>

@@ -5,7 +5,11 @@ import type { Env } from '../../env/env.js';
 import type { CredentialFiles } from './credential-files.js';
 
 /** @param cluster its name */
-export function clientSecurity(credentials: CredentialFiles, cluster: string, env: Env): ClientSecurity {
+export function clientSecurity(
+  credentials: Pick<CredentialFiles, 'client' | 'tokenKeys'>,
+  cluster: string,
+  env: Pick<Env, 'clock' | 'log'>,
+): ClientSecurity {
   return {
     policy: clientGate(credentials.client, cluster, (from, why) =>
       env.log.info({ from, why }, 'refused a connection to the client listener'),

@@ -157,6 +157,11 @@ export class CredentialFiles {
     return this.#tokenFile?.value ?? NO_KEYS;
   }
 
+  /** @param listener called after they have changed */
+  onTokenKeys(listener: () => void): void {
+    this.#tokenFile?.listeners.push(listener);
+  }
+
   ends(): CertificateEnd[] {
     const client = { use: 'client', notAfterMs: this.#clientFiles.value.notAfterMs } as const;
     if (this.#peerFiles === undefined) return [client];

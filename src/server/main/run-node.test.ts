@@ -46,6 +46,7 @@ async function prepared(config: ClusterConfig): Promise<RunOptions> {
     clusterId: 'test-1',
     version: '0.0.0',
     environment: { UV_THREADPOOL_SIZE: '16' },
+    listenerProgram: new URL('../../../dist/src/server/main/listener-program.js', import.meta.url),
   };
   await RailNode.init({
     config: nodeConfig(options),

@@ -1,25 +1,24 @@
 /** A node as a process runs it: the machine's environment, LevelDB, gRPC towards peers and clients, HTTP for those who look
  *  after it, put together around one RailNode. `railkv serve` runs this; the simulator builds the same RailNode otherwise. */
 
-import { Admission } from '../../edge/admission/admission.js';
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Env, Timer } from '../../env/env.js';
 import { VERSIONS } from '../../proto/versions.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
 import { type ClusterConfig, type ConfiguredNode, findNode } from '../config/cluster-config.js';
-import { ClientServer } from '../grpc/client-server.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
 import type { NodeConfig, Vitals } from '../host/node-config.js';
 import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
 import type { Services } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
+import { methodsOf } from '../relay/methods.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
 import { AuditLog } from './audit-log.js';
-import { clientSecurity } from './client-security.js';
 import { CredentialFiles, credentialsOfNode } from './credential-files.js';
 import { hostLimits } from './host-limits.js';
 import { type KnownCluster, readKnownCluster, writeKnownCluster } from './known-cluster.js';
+import { LISTENER_PROGRAM, ListenerThread } from './listener-thread.js';
 import { measuredDisk } from './measured-disk.js';
 import { certificateProblem, labelProblem } from './own-entry.js';
 import { realEnv } from './real-env.js';
@@ -39,6 +38,8 @@ export interface RunOptions {
   readonly peers?: ReadonlyMap<string, string> | undefined;
   /** Of the process. */
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** For who runs this uncompiled, as a thread cannot: where the compiled listener-program.ts is. */
+  readonly listenerProgram?: URL;
 }
 
 /** What is asked of the node inside; RailNode is it. */
@@ -105,10 +106,9 @@ class NodeRun {
   readonly #credentials: CredentialFiles | undefined;
   readonly #auditLog: AuditLog;
   readonly #metrics: NodeMetrics;
-  readonly #admission: Admission;
   readonly #transport: GrpcPeerTransport;
   readonly #node: ServedNode;
-  readonly #clients: ClientServer;
+  readonly #clients: ListenerThread;
   readonly #http: HttpServer;
   #readinessTimer: Timer | undefined;
   #phase: 'starting' | 'running' | 'stopping' = 'starting';
@@ -132,8 +132,7 @@ class NodeRun {
       security && new CredentialFiles(env, credentialsOfNode(options.config, security, own.id));
     this.#auditLog = new AuditLog(env, options.directory, own.id);
     const nowMs = env.clock.monotonicMs;
-    this.#metrics = new NodeMetrics(() => this.#figures());
-    this.#admission = new Admission({ limits, nowMs, random: () => env.random.next() });
+    this.#metrics = new NodeMetrics();
     const credentials = this.#credentials;
     const peerTls = credentials && { source: credentials.peer, cluster: cluster.name };
     this.#transport = new GrpcPeerTransport({ env, address: own.peer, limits, tls: peerTls });
@@ -158,19 +157,18 @@ class NodeRun {
         },
       },
     });
-    this.#clients = new ClientServer({
+    this.#clients = new ListenerThread({
       env,
+      program: options.listenerProgram ?? LISTENER_PROGRAM,
       clusterId: options.clusterId,
-      services: this.#node.services,
-      admission: this.#admission,
+      clusterName: cluster.name,
       limits,
-      ended: (path, reason, elapsedMs) => this.#metrics.callEnded(path, reason, elapsedMs),
-      answered: (outcomes, times) => this.#metrics.outcomes(outcomes, times),
+      methods: methodsOf(this.#node.services, (outcomes) => this.#metrics.outcomes(outcomes)),
+      credentials,
       audit: (line) => this.#auditLog.record(line),
-      security: credentials && clientSecurity(credentials, cluster.name, env),
     });
     this.#http = new HttpServer({
-      metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#metrics.text() }),
+      metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#scrape() }),
       notReady: () => this.#notReady(),
     });
   }
@@ -179,9 +177,10 @@ class NodeRun {
   async start(): Promise<RunningNode> {
     const http = await this.#http.listen(this.own.http);
     await this.#auditLog.requireWritable();
+    await this.#clients.loaded; // else it might lead before anybody can reach it
     this.#nodeStarted = true;
     await this.#node.start();
-    const client = await this.#clients.start(this.own.client);
+    const client = await this.#clients.listen(this.own.client);
     const peer = this.#transport.address ?? this.own.peer;
     this.#credentials?.start();
     this.#phase = 'running';
@@ -223,9 +222,10 @@ class NodeRun {
     this.#phase = 'stopping';
     this.#readinessTimer?.cancel();
     this.#credentials?.stop();
-    await Promise.all([this.#nodeStarted && this.#node.handOver(), this.#clients.stop()]);
-    await this.#auditLog.close();
+    await Promise.all([this.#nodeStarted && this.#node.handOver(), this.#clients.drain()]);
     if (this.#nodeStarted) await this.#node.stop();
+    await this.#clients.exit();
+    await this.#auditLog.close();
     await this.#transport.stop();
     await this.#http.close();
   }
@@ -240,11 +240,15 @@ class NodeRun {
     return this.#phase === 'running' ? this.#node.notReady() : `the node is ${this.#phase}`;
   }
 
+  async #scrape(): Promise<string> {
+    const { figures, calls, refusedCommands } = await this.#clients.report();
+    this.#metrics.refused(refusedCommands);
+    return `${await this.#metrics.text({ ...figures, ...(await this.#figures()) })}${calls}`;
+  }
+
   async #figures(): Promise<ScrapedFigures> {
     const { admin } = this.#node.services;
     const status = this.#phase === 'running' ? await admin.nodeStatus({}) : {};
-    const admission = this.#admission.figures();
-    const clients = this.#clients.figures();
     const peers = this.#transport.figures();
     return {
       groupsHosted: status.groupsHosted ?? 0,
@@ -253,11 +257,6 @@ class NodeRun {
       groupsDamaged: status.groupsDamaged ?? 0,
       lowOnDisk: status.lowOnDisk ? 1 : 0,
       ...(status.diskFreeBytes ? { diskFreeBytes: status.diskFreeBytes } : {}),
-      inFlight: admission.inFlight,
-      inFlightLimit: admission.limit,
-      clientConnections: clients.connections,
-      clientConnectionsRefused: clients.turnedAway,
-      commandStreams: clients.streams,
       peersConnected: peers.filter((peer) => peer.connected).length,
       peerQueueBytes: peers.reduce((sum, peer) => sum + peer.queuedBytes, 0),
       peerFramesDropped: peers.reduce((sum, peer) => sum + peer.dropped, 0),

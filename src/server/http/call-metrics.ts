@@ -1,0 +1,31 @@
+/** What the listener's thread counts of calls, in Prometheus' terms; metrics.ts has the rest. */
+import { Counter, Histogram, Registry } from 'prom-client';
+
+const CALL_BUCKETS_S = [0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+
+export class CallMetrics {
+  readonly #registry = new Registry();
+  readonly #total = new Counter({
+    name: 'railkv_calls_total',
+    help: 'Ended gRPC calls, by method and by OK or the reason of the failure',
+    labelNames: ['method', 'reason'],
+    registers: [this.#registry],
+  });
+  readonly #seconds = new Histogram({
+    name: 'railkv_call_seconds',
+    help: 'How long calls took at this node',
+    labelNames: ['method'],
+    buckets: CALL_BUCKETS_S,
+    registers: [this.#registry],
+  });
+
+  ended(path: string, reason: string, elapsedMs: number): void {
+    const method = path.slice(path.lastIndexOf('.') + 1);
+    this.#total.inc({ method, reason });
+    this.#seconds.observe({ method }, elapsedMs / 1_000);
+  }
+
+  text(): Promise<string> {
+    return this.#registry.metrics();
+  }
+}

@@ -1,0 +1,10 @@
+/** How V8 collects in a node. Measured by `npm run bench -- --overload`. */
+import { setFlagsFromString } from 'node:v8';
+
+/** Of the whole process; before its threads are started. */
+export function tuneGarbageCollector(): void {
+  // Where cores are short, the listener would wait many times as long for its helpers as it takes alone.
+  setFlagsFromString('--no-parallel-scavenge');
+  // Purchases outlive a collection while they wait. V8 would conclude that all of them live long, and keep twice the heap.
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}

@@ -1,0 +1,107 @@
+/** What runs in the thread of the client listener: TLS, HTTP/2, who calls, and how much is let in. Nothing here waits for a sale to be
+ *  applied, so a refusal does not. listener-thread.ts starts it. */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { Admission } from '../../edge/admission/admission.js';
+import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
+import { ListenError } from '../../edge/grpc/listener.js';
+import { sparingRefusals } from '../../edge/identity/refusals.js';
+import type { Env, Logger } from '../../env/env.js';
+import { fail } from '../../env/invariant.js';
+import { ClientServer } from '../grpc/client-server.js';
+import { CallMetrics } from '../http/call-metrics.js';
+import { withBackpressure } from '../relay/backpressure.js';
+import { Mailbox } from '../relay/mailbox.js';
+import { Relay } from '../relay/relay.js';
+import { clientSecurity } from './client-security.js';
+import type {
+  FromListener,
+  ListenerReport,
+  ListenerSetup,
+  LogLevel,
+  ToListener,
+} from './listener-letters.js';
+import { cryptoRandom, realClock } from './real-env.js';
+import { raisePriority } from './thread-priority.js';
+
+const { clusterId, clusterName, limits, credentials, taken } = workerData as ListenerSetup;
+const mailbox = new Mailbox(withBackpressure(parentPort ?? fail('only a node starts this'), taken));
+const write = mailbox.writer<FromListener>();
+
+function logger(own: object): Logger {
+  const at = (level: LogLevel) => (fields: object, message: string) =>
+    write('log', level, { ...own, ...fields }, message);
+  const child = (more: object): Logger => logger({ ...own, ...more });
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
+}
+
+const env: Omit<Env, 'fatal'> = { clock: realClock, random: cryptoRandom(), log: logger({}) };
+
+/** Follows the node, which looks at the files. */
+function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSecurity {
+  const listeners: (() => void)[] = [];
+  const client = { current: first.tls, onChange: (listener: () => void) => listeners.push(listener) };
+  let { tokenKeys } = first;
+  mailbox.read<Pick<ToListener, 'tls' | 'tokenKeys'>>({
+    tls(material) {
+      client.current = material;
+      for (const listener of listeners) listener();
+    },
+    tokenKeys(keys) {
+      tokenKeys = keys;
+    },
+  });
+  return clientSecurity({ client, tokenKeys: () => tokenKeys }, clusterName, env);
+}
+
+const calls = new CallMetrics();
+let refusedCommands = 0;
+const admission = new Admission({ limits, nowMs: env.clock.monotonicMs, random: () => env.random.next() });
+const server = new ClientServer({
+  env,
+  clusterId,
+  relay: new Relay(mailbox),
+  admission,
+  limits,
+  ended: (path, reason, elapsedMs) => calls.ended(path, reason, elapsedMs),
+  refused: (commands) => {
+    refusedCommands += commands;
+  },
+  audit: sparingRefusals(env, (line) => write('audit', line)),
+  security: credentials && securityOf(credentials),
+});
+
+async function report(): Promise<ListenerReport> {
+  const { inFlight, limit } = admission.figures();
+  const { connections, turnedAway, streams } = server.figures();
+  const figures = {
+    inFlight,
+    inFlightLimit: limit,
+    clientConnections: connections,
+    clientConnectionsRefused: turnedAway,
+    commandStreams: streams,
+  };
+  const counted = { figures, refusedCommands };
+  refusedCommands = 0;
+  return { ...counted, calls: await calls.text() };
+}
+
+async function listen(address: string): Promise<void> {
+  try {
+    write('listening', await server.start(address));
+    env.log.debug({ raised: raisePriority() }, 'the priority of the client listener');
+  } catch (error) {
+    if (!(error instanceof ListenError)) throw error;
+    write('cannotListen', error.code, error.message);
+  }
+}
+
+mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys'>>({
+  listen: (address) => void listen(address),
+  serving: (isServing) => server.setServing(isServing),
+  report: () => void report().then((made) => write('reported', made)),
+  drain: () => void server.stop().then(() => write('drained')),
+  // Calls that the node has just ended leave their lines for the audit log in this turn.
+  finish: () => setImmediate(() => write('finished')),
+});
+write('loaded');

@@ -1,0 +1,61 @@
+import { EventEmitter } from 'node:events';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { nothingTaken, takenInTurns, withBackpressure } from './backpressure.js';
+import type { Parcel, Port } from './mailbox.js';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const MIB = 2 ** 20;
+const parcel = (byteLength: number): Parcel => ({ letters: [], bytes: { byteLength } as ArrayBuffer });
+
+/** Both sides in one thread: the node is handed what was posted when the test says so, and while the listener waits. */
+function threads() {
+  const [events, taken] = [new EventEmitter(), nothingTaken()];
+  const posted: Parcel[] = [];
+  const opened: Parcel[] = [];
+  const port: Port = {
+    postMessage: (each) => posted.push(each),
+    on: (event, take) => events.on(event, take),
+  };
+  takenInTurns(port, taken).on('message', (each) => opened.push(each));
+  const deliver = (): void => {
+    for (const each of posted.splice(0)) events.emit('message', each);
+  };
+  const wait = vi.spyOn(Atomics, 'wait').mockImplementation(() => {
+    deliver();
+    vi.advanceTimersByTime(0);
+    return 'ok';
+  });
+  return { listener: withBackpressure(port, taken), deliver, opened, wait };
+}
+
+it('lets the listener go on while the node keeps up, also once the count has wrapped', () => {
+  const { listener, deliver, wait } = threads();
+  for (let i = 0; i < 300; i += 1) {
+    listener.postMessage(parcel(30 * MIB));
+    deliver();
+    vi.advanceTimersByTime(1_000);
+  }
+  expect(wait).not.toHaveBeenCalled();
+  listener.postMessage(parcel(33 * MIB));
+  expect(wait).toHaveBeenCalled();
+});
+
+it('stops the listener of a node that hangs, though nobody calls', () => {
+  const { wait } = threads();
+  vi.advanceTimersByTime(1_999);
+  expect(wait).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(wait).toHaveBeenCalled();
+});
+
+it('gives the node a flood over several turns, in order', () => {
+  const { listener, deliver, opened } = threads();
+  const flood = Array.from({ length: 20 }, (_, i) => parcel(65_536 + i));
+  for (const each of flood) listener.postMessage(each);
+  deliver();
+  expect(opened).toHaveLength(4);
+  vi.advanceTimersByTime(10);
+  expect(opened).toEqual(flood);
+});

@@ -1,0 +1,41 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { Mailbox, type Parcel } from './mailbox.js';
+import { mailboxes } from './testing.js';
+
+interface Letters {
+  say(...args: unknown[]): void;
+  end(): void;
+}
+
+it('brings all letters in order, with the arguments that they were written with', async () => {
+  const bytes = fc.uint8Array().map((some) => Buffer.from(some));
+  const argument = fc.oneof(
+    bytes,
+    fc.constantFrom(Buffer.from('often the same'), undefined, { a: null }),
+    fc.double(),
+    fc.string(),
+  );
+  const letters = fc.array(fc.array(argument), { maxLength: 200, size: 'max' });
+  const arrive = fc.asyncProperty(letters, async (written) => {
+    const [here, there] = mailboxes();
+    const write = here.writer<Letters>();
+    for (const args of written) write('say', ...args);
+    write('end');
+    const read: unknown[][] = [];
+    await new Promise<void>((end) => there.read<Letters>({ say: (...args) => read.push(args), end }));
+    expect(read).toEqual(written);
+  });
+  await fc.assert(arrive, { seed: 1, numRuns: 30 });
+});
+
+it('encloses once what many are told, and lets no parcel grow with the answers of a turn', async () => {
+  const parcels: Parcel[] = [];
+  const write = new Mailbox({ postMessage: (parcel) => parcels.push(parcel), on() {} }).writer<Letters>();
+  const same = Buffer.alloc(1_000);
+  for (let i = 0; i < 50; i += 1) write('say', same);
+  await new Promise(setImmediate);
+  for (let i = 0; i < 3; i += 1) write('say', Buffer.alloc(100_000));
+  await new Promise(setImmediate);
+  expect(parcels.map(({ bytes }) => bytes.byteLength)).toEqual([1_000, 100_000, 100_000, 100_000]);
+});

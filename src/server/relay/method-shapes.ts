@@ -1,0 +1,87 @@
+/** A function of the node's API as a relayed method, for each shape that calls have: decodes what is asked, encodes what is answered. */
+import { decodeRequest } from '../../edge/grpc/method-handlers.js';
+import type { pb } from '../../proto/index.js';
+import { type Method, OWED, TICKETS } from '../../proto/services.js';
+import type { OwedService, TicketsService } from '../node-api.js';
+import type { RelayedCall, RelayedMethod } from './relayed-calls.js';
+
+export type MethodRow = readonly [path: string, serve: RelayedMethod];
+
+/** Is shown the outcomes of all commands; a metric. */
+export type Answered = (outcomes: readonly pb.Outcome.$Properties[]) => void;
+
+export const OUTCOMES_PER_MESSAGE = 1_000;
+
+export function unary<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
+  method: Method<Request, Decoded, Response, DecodedResponse>,
+  run: (request: Decoded, call: RelayedCall) => Promise<Response>,
+): MethodRow {
+  const serve: RelayedMethod = (call, request) => {
+    run(decodeRequest(method.requestDeserialize, request), call)
+      .then((response) => call.done(method.responseSerialize(response)))
+      .catch((error: unknown) => call.fail(error));
+  };
+  return [method.path, serve];
+}
+
+export function serverStream<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
+  method: Method<Request, Decoded, Response, DecodedResponse>,
+  run: (request: Decoded) => AsyncIterable<Response>,
+): MethodRow {
+  const serve = async (call: RelayedCall, request: Buffer): Promise<void> => {
+    for await (const response of run(decodeRequest(method.requestDeserialize, request))) {
+      call.part(method.responseSerialize(response));
+      const goesOn = await new Promise<boolean>((resolve) =>
+        call.listen({ more: () => resolve(true), cancel: () => resolve(false) }),
+      );
+      if (!goesOn) break;
+    }
+    call.done();
+  };
+  return [
+    method.path,
+    (call, request) => void serve(call, request).catch((error: unknown) => call.fail(error)),
+  ];
+}
+
+/** One message of an ExecuteStream, with at least one command. */
+export function commandBatch(tickets: TicketsService, answered: Answered): MethodRow {
+  const { path, requestDeserialize, responseSerialize } = TICKETS.executeStream;
+  const serve: RelayedMethod = (call, request) => {
+    const batch = decodeRequest(requestDeserialize, request);
+    let open = batch.commands.length;
+    tickets.executeBatch(call.caller, batch, call.deadlineMs, (all) => {
+      open -= all.length;
+      if (open < 0) throw new Error(`more outcomes than commands: ${-open} too many in a batch`);
+      answered(all);
+      for (let from = 0; from < all.length; from += OUTCOMES_PER_MESSAGE) {
+        const outcomes = all.slice(from, from + OUTCOMES_PER_MESSAGE);
+        call.part(responseSerialize({ outcomes }), outcomes.length);
+      }
+      if (open === 0) call.done();
+    });
+  };
+  return [path, serve];
+}
+
+export function follow(owed: OwedService): MethodRow {
+  const { path, requestDeserialize, responseSerialize } = OWED.follow;
+  const serve: RelayedMethod = (call) => {
+    const followed = owed.follow((batch) => call.part(responseSerialize(batch)));
+    call.listen({
+      more(request) {
+        try {
+          followed.take(decodeRequest(requestDeserialize, request));
+        } catch (error) {
+          followed.end();
+          call.fail(error);
+        }
+      },
+      cancel() {
+        followed.end();
+        call.done();
+      },
+    });
+  };
+  return [path, serve];
+}

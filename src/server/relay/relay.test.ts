@@ -1,0 +1,82 @@
+import { expect, it } from 'vitest';
+import { until } from '../../../test/until.js';
+import { silentLogger } from '../../env/env.js';
+import { RailkvError } from '../../proto/errors.js';
+import { ADMIN, CLIENT_SERVICES, TICKETS } from '../../proto/services.js';
+import type { Services } from '../node-api.js';
+import { NO_MESSAGE } from './call-letters.js';
+import { serverStream } from './method-shapes.js';
+import { methodsOf } from './methods.js';
+import { Relay } from './relay.js';
+import { type RelayedCall, type RelayedMethod, serveRelayedCalls } from './relayed-calls.js';
+import { mailboxes } from './testing.js';
+
+const CONTEXT = { path: 'the one', caller: { id: 'alice', role: 'buyer' }, deadlineMs: 7 } as const;
+
+function relayOf(method: RelayedMethod): Relay {
+  const [listener, node] = mailboxes();
+  serveRelayedCalls(node, new Map([[CONTEXT.path, method]]), silentLogger);
+  return new Relay(listener);
+}
+
+const caughtUp = (relay: Relay): Promise<void> => new Promise((done) => relay.caughtUp(() => done()));
+
+it('has a method for all that clients can call, but for the stream whose queries come one by one', () => {
+  const paths = Object.values(CLIENT_SERVICES).flatMap((methods) =>
+    Object.values(methods).map(({ path }) => path),
+  );
+  const served = methodsOf({} as Services, () => {});
+  expect(paths.filter((path) => !served.has(path))).toEqual([TICKETS.queryStream.path]);
+});
+
+it('tells an error whole, and of a fault only that it is one', async () => {
+  const details = { metadata: { leader_node: 'n2' }, retryAfterMs: 5, routes: [{ group: 3 }] };
+  const relay = relayOf((_, request) => {
+    throw request.length === 0 ? new RailkvError('EPOCH_STALE', 'split', details) : new Error('secret');
+  });
+  await expect(relay.unary(CONTEXT, NO_MESSAGE)).rejects.toMatchObject({ reason: 'EPOCH_STALE', ...details });
+  await expect(relay.unary(CONTEXT, Buffer.of(1))).rejects.toMatchObject({
+    reason: 'INTERNAL',
+    message: expect.not.stringContaining('secret'),
+  });
+});
+
+it('lets nothing of a call that has ended reach the next one with its id', async () => {
+  const calls: RelayedCall[] = [];
+  const relay = relayOf((call) => {
+    calls.push(call);
+    call.listen({ more: (request) => call.done(request), cancel: () => call.done() });
+  });
+  let isDone = false;
+  const first = relay.stream(CONTEXT, NO_MESSAGE, { done: () => (isDone = true), failed() {} });
+  first.cancel();
+  await until(() => isDone);
+  const second = relay.unary(CONTEXT, NO_MESSAGE);
+  first.more(Buffer.from('late'));
+  first.cancel();
+  await caughtUp(relay);
+  calls[0]?.done(Buffer.from('of the first'));
+  calls[1]?.done(Buffer.from('of the second'));
+  expect(String(await second)).toBe('of the second');
+});
+
+it('has a scan made at the pace of its reader, and freed when that one leaves', async () => {
+  const scan = { made: 0, isFreed: false };
+  const [, method] = serverStream(ADMIN.scanReplica, async function* () {
+    try {
+      for (scan.made = 1; ; scan.made += 1) yield {};
+    } finally {
+      scan.isFreed = true;
+    }
+  });
+  const relay = relayOf(method);
+  let read = 0;
+  for await (const _ of relay.serverStream(CONTEXT, NO_MESSAGE)) {
+    read += 1;
+    await caughtUp(relay);
+    expect(scan.made).toBe(read);
+    if (read === 3) break;
+  }
+  await caughtUp(relay);
+  expect(scan).toEqual({ made: 3, isFreed: true });
+});

@@ -1,0 +1,90 @@
+/** The client listener in a real thread, with credentials from files. */
+import { copyFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import type { SecurityOptions } from '../../src/client/options.js';
+import { testEnv } from '../../src/edge/grpc/testing.js';
+import type { AuditLine } from '../../src/edge/identity/audit.js';
+import { RailkvError } from '../../src/proto/errors.js';
+import { ADMIN } from '../../src/proto/services.js';
+import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
+import { CredentialFiles } from '../../src/server/main/credential-files.js';
+import { ListenerThread, type ListenerThreadParts } from '../../src/server/main/listener-thread.js';
+import type { RelayedCall, RelayedMethod } from '../../src/server/relay/relayed-calls.js';
+import { until } from '../until.js';
+import { TestAuthority } from './certificates.js';
+import { attempt, CLEANUP, ca, main, refusal, token, transport, useListeners } from './listener.js';
+
+useListeners();
+
+const PARTS: ListenerThreadParts = {
+  env: testEnv,
+  program: new URL('../../dist/src/server/main/listener-program.js', import.meta.url),
+  clusterId: 'c-1',
+  clusterName: 'main',
+  limits: { ...DEFAULT_LIMITS, drain: 0 },
+  methods: new Map(),
+  credentials: undefined,
+  audit() {},
+};
+
+async function listening(method: RelayedMethod) {
+  const client = {
+    ca: main.path('client-ca.crt'),
+    cert: main.path('n1.client.crt'),
+    key: main.path('n1.client.key'),
+  };
+  const credentials = new CredentialFiles(testEnv, {
+    client,
+    tokens: main.path('token.pub'),
+    namedIn: '',
+    renewal: '',
+  });
+  const lines: AuditLine[] = [];
+  const methods = new Map([[ADMIN.changeGroup.path, method]]);
+  const thread = new ListenerThread({ ...PARTS, credentials, methods, audit: (line) => lines.push(line) });
+  const address = await thread.listen('127.0.0.1:0');
+  const call = (security: SecurityOptions): Promise<string> =>
+    refusal(transport(security).unary(address, ADMIN.changeGroup, {}, { ...attempt, timeoutMs: 60_000 }));
+  return { thread, credentials, lines, call };
+}
+
+it('audits a call that the node ends after the connections were closed', async () => {
+  const open: RelayedCall[] = [];
+  const { thread, lines, call } = await listening((each) => open.push(each));
+  const asked = call(token(main.token('olga', 'operator')));
+  await until(() => open.length > 0);
+  await Promise.all([thread.drain(), asked]);
+  open[0]?.fail(new RailkvError('UNKNOWN', 'the node stops'));
+  await thread.exit();
+  expect(lines).toMatchObject([{ caller: 'olga', act: 'Admin/ChangeGroup', result: 'UNKNOWN' }]);
+});
+
+it('goes on with the certificate and the keys of tokens that the node has taken up', async () => {
+  const { thread, credentials, call } = await listening((each) => each.done());
+  const next = new TestAuthority('main').node('n1');
+  CLEANUP.push(() => thread.exit().then(() => next.remove()));
+  const old = main.token('olga', 'operator');
+  expect(await call(token(old))).toBe('it was served');
+  for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
+    copyFileSync(next.path(name), main.path(name));
+  credentials.lookAgain();
+  await thread.report(); // comes after the letters before it
+  const tls = { ca: ca(next) };
+  expect(await call({ tls, token: old })).toMatch(/^UNAUTHENTICATED/);
+  expect(await call({ tls, token: next.token('olga', 'operator') })).toBe('it was served');
+});
+
+it.each([
+  ['throw new Error()', 'the client listener failed'],
+  ['process.exit()', 'the client listener has ended'],
+])('ends the node when its thread ends unasked: %s', async (code, why) => {
+  const reason = new Promise((resolve) => {
+    const fatal = resolve as (reason: string) => never;
+    new ListenerThread({
+      ...PARTS,
+      env: { ...testEnv, fatal },
+      program: new URL(`data:text/javascript,${code}`),
+    });
+  });
+  expect(await reason).toBe(why);
+});
