@@ -2,6 +2,7 @@
  *  peak, by a generator that does not slow down with it; then one caller who asks for fifty times as much as each of the others.
  *  `npm run bench -- --overload --help` tells how. */
 import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Option } from 'commander';
@@ -133,13 +134,20 @@ class Overload {
   }
 }
 
-function offer(load: StreamLoad): Promise<CallerResult[]> {
-  return new Promise((resolve, reject) => {
-    const child = fork(join(import.meta.dirname, 'load/stream-load.js'));
-    child.once('message', (results) => resolve(results as CallerResult[]));
-    child.once('exit', (code) => reject(new Error(`the generator ended with ${code}`)));
-    child.send(load);
-  });
+/** One for all loads, so that its code is compiled. Its buffers are collected young, in short pauses. */
+const generator = fork(join(import.meta.dirname, 'load/stream-load.js'), {
+  execArgv: ['--no-parallel-scavenge', '--max-semi-space-size=2'],
+});
+generator.once('exit', (code) => {
+  if (code !== 0) throw new Error(`the generator ended with ${code}`);
+});
+
+const [isPreferred] = (await once(generator, 'message')) as [boolean];
+
+async function offer(load: StreamLoad): Promise<CallerResult[]> {
+  generator.send(load);
+  const [results] = await once(generator, 'message');
+  return results as CallerResult[];
 }
 
 const crowd = (rate: number): CallerLoad[] =>
@@ -164,8 +172,9 @@ function row(steps: readonly Step[]): string[] {
     ms(({ soldMs }) => soldMs),
     aSecond(refusedOf),
     ms(({ refusedMs }) => refusedMs),
+    ms(({ refusedSinceSentMs }) => refusedSinceSentMs),
     ms(({ lateMs }) => lateMs),
-    aSecond(({ unread }) => unread),
+    String(sum(callers, ({ unread, unanswered }) => unread + unanswered)),
     median(steps.map(({ nodeCores }) => nodeCores)).toFixed(2),
     isClosed ? '' : steps.map(({ memoryMb }) => memoryMb.toFixed(0)).join(', '),
     String(steps.reduce((all, { elections }) => all + elections, 0)),
@@ -174,8 +183,8 @@ function row(steps: readonly Step[]): string[] {
 }
 
 const HEADINGS = [
-  ...['offered', 'a second', 'sold', '% of peak', 'p50, p99, ms', 'refused', 'p50, p99, ms', 'sent late, ms'],
-  ...['not read', 'cores of nodes', 'MB of a node, each turn', 'elections', 'peers silent'],
+  ...['offered', 'a second', 'sold', '% of peak', 'p50, p99, ms', 'refused', 'p50, p99, ms', 'since sent'],
+  ...['sent late', 'no answer', 'cores of nodes', 'MB of a node, each turn', 'elections', 'peers silent'],
 ];
 
 /** The last asks for GREEDY times as much as each of the others. */
@@ -199,6 +208,8 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
     const client = await cluster.connect();
     // The generator does not follow a line that is split.
     await client.operations.setSettings({ splitCommandsPerSecond: 10_000_000 });
+    // Nor is a leader that placement moves an election.
+    await client.operations.setMaintenance({ on: true });
     const overload = new Overload(cluster, client);
     const closed = crowd((PEAK_AT_ONCE * 1_000) / every).map((caller) => ({
       ...caller,
@@ -239,6 +250,9 @@ function tableOf(steps: readonly Step[]): string {
   return [
     markdown([HEADINGS, ...names.map(named).map(row)]),
     `one caller who asks for ${GREEDY} times as much as each of ${CALLERS - 1} others gets ${share(one)} of it, and they get ${share(rest)}`,
+    isPreferred
+      ? 'the generator ran at a raised priority, as client listeners do where they may'
+      : 'no priority could be raised: the generator and the client listeners waited for cores like all others',
     ...steps.flatMap(({ name, wrong }) => (wrong === undefined ? [] : [`WRONG: ${name}: ${wrong}`])),
   ].join('\n\n');
 }
@@ -254,6 +268,7 @@ const builds =
 const found: (Awaited<ReturnType<typeof measure>> & { readonly build: string; readonly seconds: number })[] =
   [];
 for (const { build, dist } of builds) found.push({ build, seconds, ...(await measure(dist)) });
+generator.disconnect();
 const text =
   output === 'json'
     ? JSON.stringify(against === undefined ? found[0] : found, undefined, 2)

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cpuWithin, type Driven, percentiles } from './drive.js';
+import { GrpcConnection } from './grpc-connection.js';
 import type { Load } from './load-process.js';
-import { UnaryCalls } from './unary-calls.js';
 
 export interface RepeatedCall {
   /** host:port */
@@ -22,7 +22,7 @@ const MESSAGE_HEAD = 5;
 
 /** One such call, and its answer's message. */
 export async function answerTo({ address, path, message, headers }: RepeatedCall): Promise<Buffer> {
-  const calls = await UnaryCalls.open(address, path, headers);
+  const calls = await GrpcConnection.open(address, path, headers);
   const answer = await calls.call(message);
   calls.close();
   return answer;

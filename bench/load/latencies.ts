@@ -6,16 +6,19 @@ const TENTHS_MAX = 100_000; // 10 s: what takes longer counts as that
 export type Latencies = Readonly<Record<number, number>>;
 
 export class LatencyCounts {
-  private readonly counts = new Uint32Array(TENTHS_MAX + 1);
+  private readonly counts: number[] = [];
 
   add(ms: number): void {
     const tenths = Math.min(TENTHS_MAX, Math.max(0, Math.round(ms * 10)));
+    while (this.counts.length <= tenths) this.counts.push(0);
     this.counts[tenths] = (this.counts[tenths] ?? 0) + 1;
   }
 
   all(): Latencies {
     const all: Record<number, number> = {};
-    for (const [tenths, count] of this.counts.entries()) if (count > 0) all[tenths] = count;
+    this.counts.forEach((count, tenths) => {
+      if (count > 0) all[tenths] = count;
+    });
     return all;
   }
 }

@@ -43,6 +43,8 @@ function template(caller: string, run: RunKey, routed: Routed, leg: number): Tem
   return { bytes, sequenceAt: bytes.indexOf(sequence), digitsAt: [first, bytes.indexOf(PLACE, first + 1)] };
 }
 
+let room = Buffer.alloc(0);
+
 export class PurchaseBytes {
   private readonly templates: readonly Template[];
 
@@ -50,12 +52,14 @@ export class PurchaseBytes {
     this.templates = Array.from({ length: LEGS }, (_, n) => template(caller, run, routed, wanted(n, 1).leg));
   }
 
-  /** Messages of a batch are its purchases one behind the other. @param from the first of them, counted from 0 */
+  /** Messages of a batch are its purchases one behind the other. @param from the first of them, counted from 0
+   *  @returns bytes that the next batch overwrites */
   batch(from: number, count: number): Buffer {
     const { templates } = this;
     let length = 0;
     for (let i = 0; i < count; i += 1) length += templates[(from + i) % LEGS]!.bytes.length;
-    const batch = Buffer.allocUnsafe(length);
+    if (room.length < length) room = Buffer.allocUnsafe(2 * length);
+    const batch = room.subarray(0, length);
     for (let i = 0, at = 0; i < count; i += 1) {
       const { bytes, sequenceAt, digitsAt } = templates[(from + i) % LEGS]!;
       batch.set(bytes, at);

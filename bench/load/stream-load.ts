@@ -1,10 +1,12 @@
 /** A process that offers purchases over streams of commands, one for each caller, at a rate that does not depend on the answers.
- *  It repeats nothing: what is refused is counted. Told what to do by one message. */
-import { Client, type ClientDuplexStream, credentials, Metadata } from '@grpc/grpc-js';
+ *  It repeats nothing: what is refused is counted. Each message that it is sent is a load, and is answered with what came of it. */
+
 import protobuf from 'protobufjs';
 import type { RunKey } from '../../src/client/index.js';
 import { KnownTexts } from '../../src/proto/known-texts.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
+import { raisePriority } from '../../src/server/main/thread-priority.js';
+import { type Call, GrpcConnection } from './grpc-connection.js';
 import { type Latencies, LatencyCounts } from './latencies.js';
 import { FIRST_SEQUENCE, PurchaseBytes, type Routed } from './purchase-bytes.js';
 
@@ -40,8 +42,12 @@ export interface CallerResult {
   readonly refused: Readonly<Record<string, number>>;
   /** Due, and not written: the node read no further. */
   readonly unread: number;
+  /** Written at any time, and still without an answer in the end. */
+  readonly unanswered: number;
   readonly soldMs: Latencies;
   readonly refusedMs: Latencies;
+  /** The same from when they were written. */
+  readonly refusedSinceSentMs: Latencies;
   /** From when they were due until this process wrote them: its own part of both. */
   readonly lateMs: Latencies;
 }
@@ -49,81 +55,77 @@ export interface CallerResult {
 const BATCH_MAX = 1_000;
 /** After the load: for answers that are on their way. */
 const LAST_ANSWERS_MS = 2_000;
-const bytesAsTheyAre = (bytes: Buffer): Buffer => bytes;
+/** A caller writes no more while so many of its messages are not read. */
+const WAITING_MAX = 16;
 
 /** Fields of OutcomeBatch, Outcome, Answer and Failure. */
 const FIELD = { outcome: 1, sequence: 1, answer: 2, failure: 3, refusal: 3, order: 6, reason: 1 } as const;
 
 class CallerStream {
-  private readonly client: Client;
-  private readonly stream: ClientDuplexStream<Buffer, Buffer>;
+  private readonly call: Call;
   private readonly purchases: PurchaseBytes;
   private readonly soldMs = new LatencyCounts();
   private readonly refusedMs = new LatencyCounts();
+  private readonly refusedSinceSentMs = new LatencyCounts();
+  /** When it wrote what was due. */
+  private readonly ticksMs: number[] = [];
   private readonly lateMs = new LatencyCounts();
   private readonly refused: Record<string, number> = {};
-  /** When each was due, by its number. */
-  private readonly dueMs: number[] = [];
+  /** How many were, so far. */
+  private due = 0;
   private offered = 0;
   private sold = 0;
   private granted = 0;
   private orders = 0;
   private unread = 0;
   unanswered = 0;
-  private isFull = false;
   private fromMs = Number.POSITIVE_INFINITY;
   private toMs = Number.POSITIVE_INFINITY;
-  private lastMs = 0;
+  private startMs = 0;
 
   constructor(
     load: StreamLoad,
     private readonly caller: CallerLoad,
+    private readonly connection: GrpcConnection,
   ) {
     this.purchases = new PurchaseBytes(caller.name, load.run, load.routed);
-    const options = { 'grpc.use_local_subchannel_pool': 1 }; // a connection of its own
-    this.client = new Client(load.address, credentials.createInsecure(), options);
-    const metadata = new Metadata();
-    metadata.set(CALLER_METADATA, caller.name);
-    const { path } = TICKETS.executeStream;
-    this.stream = this.client.makeBidiStreamRequest(path, bytesAsTheyAre, bytesAsTheyAre, metadata);
-    this.stream.on('data', (batch: Buffer) => this.answered(batch));
-    this.stream.on('drain', () => {
-      this.isFull = false;
-    });
-    this.stream.on('error', () => {}); // it was cut: what has no answer is counted
+    this.call = connection.begin({ message: (batch) => this.answered(batch), ended: () => {} });
   }
 
   begin(nowMs: number, { warmupMs, measureMs }: StreamLoad): void {
-    this.lastMs = nowMs;
+    this.startMs = nowMs;
     this.fromMs = nowMs + warmupMs;
     this.toMs = this.fromMs + measureMs;
   }
 
   /** Sends what is due by now. */
   tick(nowMs: number): void {
-    const gapMs = 1_000 / this.caller.rate;
-    const due = Math.floor((Math.min(nowMs, this.toMs) - this.lastMs) / gapMs);
-    const room = this.isFull
-      ? 0
-      : Math.max(0, (this.caller.atOnce ?? Number.POSITIVE_INFINITY) - this.unanswered);
-    for (let i = 0; i < due; i += 1) {
-      this.lastMs += gapMs;
-      const counts = this.isMeasured(this.lastMs);
-      if (i < room) this.dueMs.push(this.lastMs);
-      if (i < room && counts) this.lateMs.add(nowMs - this.lastMs);
-      else if (this.isFull && counts) this.unread += 1;
-      if (counts) this.offered += 1;
+    const { rate, atOnce = Number.POSITIVE_INFINITY } = this.caller;
+    this.ticksMs.push(nowMs);
+    const from = this.due;
+    this.due = Math.floor(((Math.min(nowMs, this.toMs) - this.startMs) * rate) / 1_000);
+    const isFull = this.connection.waiting >= WAITING_MAX;
+    const to = isFull ? from : Math.min(this.due, from + atOnce - this.unanswered);
+    for (let n = from; n < this.due; n += 1) {
+      if (!this.isMeasured(this.dueMs(n))) continue;
+      this.offered += 1;
+      if (n < to) this.lateMs.add(nowMs - this.dueMs(n));
+      else if (isFull) this.unread += 1;
     }
-    this.write(Math.min(due, room));
+    for (let n = from; n < to; n += BATCH_MAX)
+      this.connection.send(this.call, this.purchases.batch(n, Math.min(BATCH_MAX, to - n)), false);
+    this.unanswered += to - from;
   }
 
-  private write(count: number): void {
-    const from = this.dueMs.length - count;
-    for (let at = 0; at < count; at += BATCH_MAX) {
-      const batch = this.purchases.batch(from + at, Math.min(BATCH_MAX, count - at));
-      if (!this.stream.write(batch)) this.isFull = true;
-    }
-    this.unanswered += count;
+  /** @param n the number of a purchase */
+  private dueMs(n: number): number {
+    return this.startMs + ((n + 1) * 1_000) / this.caller.rate;
+  }
+
+  private sentMs(dueMs: number): number {
+    let at = this.ticksMs.length - 1;
+    while (at > 0 && this.ticksMs[at - 1]! >= dueMs) at -= 1;
+    return this.ticksMs[at]!;
   }
 
   private isMeasured(ms: number): boolean {
@@ -146,7 +148,7 @@ class CallerStream {
     let reason: string | undefined;
     while (reader.pos < end) {
       const tag = reader.uint32();
-      if (tag >>> 3 === FIELD.sequence) dueMs = this.dueMs[reader.uint32() - FIRST_SEQUENCE] ?? Number.NaN;
+      if (tag >>> 3 === FIELD.sequence) dueMs = this.dueMs(reader.uint32() - FIRST_SEQUENCE);
       else {
         const partEnd = reader.uint32() + reader.pos;
         reason = tag >>> 3 === FIELD.failure ? reasonIn(reader, partEnd) : refusalIn(reader, partEnd);
@@ -162,16 +164,22 @@ class CallerStream {
     if (!isMeasured) return;
     (reason === undefined ? this.soldMs : this.refusedMs).add(nowMs - dueMs);
     if (reason === undefined) this.granted += 1;
-    else this.refused[reason] = (this.refused[reason] ?? 0) + 1;
+    else {
+      this.refused[reason] = (this.refused[reason] ?? 0) + 1;
+      this.refusedSinceSentMs.add(nowMs - this.sentMs(dueMs));
+    }
   }
 
   result(): CallerResult {
-    const { offered, sold, granted, orders, refused, unread } = this;
-    const [soldMs, refusedMs, lateMs] = [this.soldMs.all(), this.refusedMs.all(), this.lateMs.all()];
-    this.stream.cancel();
-    this.client.close();
-    const { name } = this.caller;
-    return { name, offered, sold, granted, orders, refused, unread, soldMs, refusedMs, lateMs };
+    const { offered, sold, granted, orders, refused, unread, unanswered } = this;
+    this.connection.close();
+    return {
+      ...{ name: this.caller.name, offered, sold, granted, orders, refused, unread, unanswered },
+      soldMs: this.soldMs.all(),
+      refusedMs: this.refusedMs.all(),
+      refusedSinceSentMs: this.refusedSinceSentMs.all(),
+      lateMs: this.lateMs.all(),
+    };
   }
 }
 
@@ -198,9 +206,16 @@ function refusalIn(reader: protobuf.Reader, end: number): string | undefined {
   return 'EMPTY';
 }
 
-process.once('message', (message) => {
-  const load = message as StreamLoad;
-  const callers = load.callers.map((caller) => new CallerStream(load, caller));
+async function offer(load: StreamLoad): Promise<void> {
+  const open = async (caller: CallerLoad): Promise<CallerStream> => {
+    const headers = { [CALLER_METADATA]: caller.name };
+    return new CallerStream(
+      load,
+      caller,
+      await GrpcConnection.open(load.address, TICKETS.executeStream.path, headers),
+    );
+  };
+  const callers = await Promise.all(load.callers.map(open));
   const startMs = performance.now();
   for (const caller of callers) caller.begin(startMs, load);
   const endMs = startMs + load.warmupMs + load.measureMs;
@@ -210,7 +225,11 @@ process.once('message', (message) => {
     const waits = callers.some(({ unanswered }) => unanswered > 0);
     if (nowMs < endMs + (waits ? LAST_ANSWERS_MS : 0)) return;
     clearInterval(timer);
-    const results = callers.map((caller) => caller.result());
-    process.send?.(results, () => process.exit(0));
+    process.send?.(callers.map((caller) => caller.result()));
   }, load.everyMs);
-});
+}
+
+// Callers have machines of their own: how long this process waits for a core says nothing of the store.
+process.send?.(raisePriority());
+process.on('message', (load) => void offer(load as StreamLoad));
+process.once('disconnect', () => process.exit(0));

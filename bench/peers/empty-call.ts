@@ -2,8 +2,8 @@
  *  neither is the limit. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
+import { GrpcConnection } from '../load/grpc-connection.js';
 import type { Open } from '../load/load-process.js';
-import { UnaryCalls } from '../load/unary-calls.js';
 import type { RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
@@ -55,7 +55,7 @@ class RunningServer implements RunningSystem {
 }
 
 export const open: Open<{ readonly address: string }> = async ({ address }) => {
-  const calls = await UnaryCalls.open(address, EMPTY_CALL);
+  const calls = await GrpcConnection.open(address, EMPTY_CALL);
   const nothing = new Uint8Array(0);
   return {
     send: () => calls.call(nothing),

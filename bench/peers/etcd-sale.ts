@@ -2,8 +2,8 @@
  *  seat, which spares etcd all repetitions. */
 import { join } from 'node:path';
 import { wanted } from '../cluster/trains.js';
+import { GrpcConnection } from '../load/grpc-connection.js';
 import type { Open } from '../load/load-process.js';
-import { UnaryCalls } from '../load/unary-calls.js';
 import { encode, PATH } from './etcd-messages.js';
 
 export interface EtcdSaleOptions {
@@ -16,7 +16,7 @@ export interface EtcdSaleOptions {
 export const etcdSale = join(import.meta.dirname, 'etcd-sale.js');
 
 export const open: Open<EtcdSaleOptions> = async ({ address, prefix, trains }, caller) => {
-  const calls = await UnaryCalls.open(address, PATH.txn);
+  const calls = await GrpcConnection.open(address, PATH.txn);
   /** `succeeded`, the one thing that an answer has behind its header. */
   const SUCCEEDED = Buffer.from([0x10, 1]);
   const send = async (n: number): Promise<void> => {

@@ -4,8 +4,8 @@ import type { Epoch, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
 import { CLASS, wanted } from '../cluster/trains.js';
+import { GrpcConnection } from '../load/grpc-connection.js';
 import type { Open } from '../load/load-process.js';
-import { UnaryCalls } from '../load/unary-calls.js';
 
 export interface PlainSaleOptions {
   readonly address: string;
@@ -18,7 +18,7 @@ export const plainSale = join(import.meta.dirname, 'plain-sale.js');
 const NOT_AFTER_MS = 60_000;
 
 export const open: Open<PlainSaleOptions> = async ({ address, group, epoch, run }, caller) => {
-  const calls = await UnaryCalls.open(address, TICKETS.execute.path, { [CALLER_METADATA]: caller });
+  const calls = await GrpcConnection.open(address, TICKETS.execute.path, { [CALLER_METADATA]: caller });
   const routed = { group, epoch };
   const send = (n: number): Promise<Buffer> => {
     const requestId = `${caller}-${n}`;

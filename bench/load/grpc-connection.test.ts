@@ -1,6 +1,6 @@
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { UnaryCalls } from './unary-calls.js';
+import { GrpcConnection } from './grpc-connection.js';
 
 const CLEANUP: (() => void)[] = [];
 afterEach(() => {
@@ -8,7 +8,7 @@ afterEach(() => {
 });
 
 /** Answers with the message's bytes as often as its first one says; none: the call fails. */
-async function echo(): Promise<UnaryCalls> {
+async function echo(): Promise<GrpcConnection> {
   const server = new Server();
   const same = (bytes: Buffer): Buffer => bytes;
   const codec = { requestSerialize: same, requestDeserialize: same };
@@ -28,7 +28,7 @@ async function echo(): Promise<UnaryCalls> {
       error === null ? resolve(bound) : reject(error),
     );
   });
-  const calls = await UnaryCalls.open(`127.0.0.1:${port}`, '/test.Echo/Echo', { 'x-of': 'a test' });
+  const calls = await GrpcConnection.open(`127.0.0.1:${port}`, '/test.Echo/Echo', { 'x-of': 'a test' });
   CLEANUP.push(
     () => calls.close(),
     () => server.forceShutdown(),
