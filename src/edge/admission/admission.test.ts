@@ -133,6 +133,18 @@ describe('the limit of a node', () => {
     expect(part('greedy')).toBeCloseTo((100 - 19 * 3) / 150, 2);
   });
 
+  it('has as much room for the others while it pauses as if nobody asked for much', () => {
+    const takenInPause = (greedy: number): number => {
+      const limit = new NodeLimit(1_000, 2_000, 150, () => 0);
+      limit.began('greedy', Math.min(greedy, limit.room('sale', 'greedy')));
+      let taken = 0;
+      for (; limit.room('sale', `modest-${taken % 19}`) > 0; taken += 1) limit.began(`modest-${taken % 19}`);
+      expect(limit.inFlight).toBeLessThan(1_500);
+      return taken;
+    };
+    expect(takenInPause(5_000)).toBeGreaterThan(0.9 * takenInPause(0));
+  });
+
   it('is shared evenly by those who all ask for more', () => {
     const { part } = run(100, { a: 500, b: 100, c: 100, d: 50 });
     for (const got of [500 * part('a'), 100 * part('b'), 100 * part('c'), 50 * part('d')])

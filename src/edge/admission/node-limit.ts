@@ -3,7 +3,9 @@
  *  - As much as it has finished of late in `delayMsMax`. By Little's law what is let in now is answered about that much later, however fast
  *    the node is: a bound on time, without a clock for each call. One that had to refuse nobody of late takes a burst, whoever sends it.
  *  - Of that, nobody has more in progress than is left free (dynamic thresholds, Choudhury and Hahne 1998). So who asks for much
- *    stops first, and those who ask for little find room, though nobody knows how many they are. */
+ *    stops first, and those who ask for little find room, though nobody knows how many they are.
+ *  - What the heaviest caller has more than another does not count against that one: when the node pauses, the others have all the
+ *    room that they would have without it. */
 
 /** What is asked for, from the first to be refused to the one that never is.
  *  - `query`: reads; may fill the limit to four fifths, so that sales go on when queries flood.
@@ -21,6 +23,8 @@ export class NodeLimit {
   #limit: number;
   #running = 0;
   readonly #ofCaller = new Map<string, number>();
+  /** Who had most in progress when anybody began last. */
+  #heaviest = '';
   /** Since the last look. */
   #finished = 0;
   #hasRefused = false;
@@ -48,8 +52,9 @@ export class NodeLimit {
   room(work: Work, caller: string): number {
     if (work === 'settle') return Number.POSITIVE_INFINITY;
     this.#look();
-    const free = Math.ceil(this.#limit * (work === 'query' ? QUERY_SHARE : 1)) - this.#running;
     const own = this.#ofCaller.get(caller) ?? 0;
+    const limit = Math.min(this.max, this.#limit + Math.max(0, this.#most - own));
+    const free = Math.ceil(limit * (work === 'query' ? QUERY_SHARE : 1)) - this.#running;
     return Math.max(0, Math.ceil((free - own) / 2));
   }
 
@@ -61,7 +66,9 @@ export class NodeLimit {
   /** Each of them has to end. */
   began(caller: string, count = 1): void {
     this.#running += count;
-    this.#ofCaller.set(caller, (this.#ofCaller.get(caller) ?? 0) + count);
+    const own = (this.#ofCaller.get(caller) ?? 0) + count;
+    this.#ofCaller.set(caller, own);
+    if (own > this.#most) this.#heaviest = caller;
   }
 
   ended(caller: string, count = 1): void {
@@ -71,6 +78,11 @@ export class NodeLimit {
     else this.#ofCaller.set(caller, left);
     this.#running -= count;
     this.#finished += count;
+  }
+
+  /** What settles is not limited, and shall not lift the limit without end. */
+  get #most(): number {
+    return Math.min(this.#limit / 2, this.#ofCaller.get(this.#heaviest) ?? 0);
   }
 
   get #burst(): number {
