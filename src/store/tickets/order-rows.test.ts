@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { LONG_RUNS_ENTRY_FORMAT, SHARED_ROWS_ENTRY_FORMAT } from '../../proto/versions.js';
 import { requestRow, runBucket } from './buckets.js';
+import { OrderRows } from './order-rows.js';
 import { getOrder, missingOrder } from './reads.js';
 import { follow, MINUTE, publish, purchase, RUN, T0 } from './testing/commands.js';
 import { encodeEntry, Replica } from './testing/replica.js';
@@ -52,6 +53,15 @@ function onSale(departsInDays = 0): Replica {
 }
 
 describe('orders of a run', () => {
+  it.each([{ given: 17 }, { given: 0, orders: [new Uint8Array(0)] }])(
+    'are damaged where a row has more than fit in: $given given',
+    (row) => {
+      expect(() => new OrderRows().adopt('o', pb.OrdersRow.encode(row).finish())).toThrow(
+        /more orders than fit/,
+      );
+    },
+  );
+
   it('share rows of sixteen, cut by the log and not by when they are written', () => {
     const steady = onSale();
     const restless = onSale();
