@@ -134,9 +134,9 @@ class Overload {
   }
 }
 
-/** One for all loads, so that its code is compiled. Its buffers are collected young, in short pauses. */
+/** One for all loads, so that its code is compiled. Its buffers are collected young, in pauses that wait for no other thread. */
 const generator = fork(join(import.meta.dirname, 'load/stream-load.js'), {
-  execArgv: ['--no-parallel-scavenge', '--max-semi-space-size=2'],
+  execArgv: ['--single-threaded-gc', '--max-semi-space-size=2'],
 });
 generator.once('exit', (code) => {
   if (code !== 0) throw new Error(`the generator ended with ${code}`);
@@ -215,7 +215,10 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
       ...caller,
       atOnce: PEAK_AT_ONCE / CALLERS,
     }));
-    await overload.step('warm-up', closed);
+    // Until the code that refuses is compiled too, and the groups of a new cluster were handed to who should lead them.
+    const cold = soldASecond((await overload.step('warm-up', closed)).callers);
+    for (const callers of [crowd(2 * Math.max(cold, PEAK_AT_ONCE)), closed])
+      await overload.step('warm-up', callers);
     const steps: Step[] = [];
     const peaks: number[] = [];
     const findPeak = async (): Promise<void> => {
