@@ -77,6 +77,7 @@ const purity = {
     'src/edge/{grpc,http}/**',
     'src/server/transport/**',
     'src/server/grpc/**',
+    'src/server/relay/**',
     'src/server/http/**',
     'src/server/main/**',
     'src/client/grpc/**', // the channel adapter of the SDK

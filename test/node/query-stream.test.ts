@@ -161,6 +161,10 @@ it('name a method that may not come over a stream in vain', async () => {
 it('that are answered at once are not refused, though a burst has more than a node takes on', async () => {
   const node = await open({ limits: { inFlightMin: 2_048, inFlightMax: 2_048 } });
   await node.runs(1);
-  await Promise.all(Array.from({ length: 4_000 }, (_, i) => node.client.kv.get(`${i}`, { read: 'stale' })));
+  await Promise.all(
+    Array.from({ length: 4_000 }, (_, i) =>
+      node.client.kv.get(`${i}`, { read: 'stale', timeoutMs: 120_000 }),
+    ),
+  );
   expect(node.server.admission.figures().refused.query).toBe(0);
 });

@@ -62,7 +62,11 @@ it('audits a call that the node ends after the connections were closed', async (
 it('goes on with the certificate and the keys of tokens that the node has taken up', async () => {
   const { thread, credentials, call } = await listening((each) => each.done());
   const next = new TestAuthority('main').node('n1');
-  CLEANUP.push(() => thread.exit().then(() => next.remove()));
+  CLEANUP.push(async () => {
+    await thread.drain();
+    await thread.exit();
+    next.remove();
+  });
   const old = main.token('olga', 'operator');
   expect(await call(token(old))).toBe('it was served');
   for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
@@ -87,4 +91,28 @@ it.each([
     });
   });
   expect(await reason).toBe(why);
+});
+
+it('ends the node when nothing has come from its thread at twenty looks', async () => {
+  const looks: (() => void)[] = [];
+  const after = (_: number, look: () => void) => {
+    looks.push(look);
+    return { cancel() {} };
+  };
+  const fatal = (reason: string): never => {
+    throw new Error(reason);
+  };
+  const thread = new ListenerThread({
+    ...PARTS,
+    env: { ...testEnv, fatal, clock: { ...testEnv.clock, after } },
+  });
+  CLEANUP.push(() => thread.exit());
+  const look = (times: number): void => {
+    for (let i = 0; i < times; i += 1) looks.shift()?.();
+  };
+  await thread.loaded;
+  look(19);
+  await thread.report();
+  look(20);
+  expect(() => look(1)).toThrow('the client listener hangs');
 });

@@ -1,5 +1,5 @@
 /** The services of a simulated node as calls arrive: decoded, with a caller and a deadline, answers and failures as bytes.
- *  What src/server/grpc does, but for flow control and admission. */
+ *  What src/server/grpc and relay do, but for flow control and admission. */
 
 import type { CallMetadata } from '../../src/client/client-transport.js';
 import { RailkvError } from '../../src/proto/errors.js';

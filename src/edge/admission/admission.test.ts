@@ -145,6 +145,13 @@ describe('the limit of a node', () => {
     expect(takenInPause(5_000)).toBeGreaterThan(0.9 * takenInPause(0));
   });
 
+  it('keeps its last fifth for sales, whoever has most in progress', () => {
+    const limit = new NodeLimit(1_000, 2_000, 150, () => 0);
+    limit.began('gateway', 100);
+    for (let i = 0; limit.room('query', `${i}`) > 0; i += 1) limit.began(`${i}`);
+    expect(limit.inFlight).toBe(800);
+  });
+
   it('is shared evenly by those who all ask for more', () => {
     const { part } = run(100, { a: 500, b: 100, c: 100, d: 50 });
     for (const got of [500 * part('a'), 100 * part('b'), 100 * part('c'), 50 * part('d')])

@@ -4,7 +4,7 @@
  *    the node is: a bound on time, without a clock for each call. One that had to refuse nobody of late takes a burst, whoever sends it.
  *  - Of that, nobody has more in progress than is left free (dynamic thresholds, Choudhury and Hahne 1998). So who asks for much
  *    stops first, and those who ask for little find room, though nobody knows how many they are.
- *  - What the heaviest caller has more than another does not count against that one: when the node pauses, the others have all the
+ *  - What the heaviest caller has more than another does not count against that one's sales: when the node pauses, the others have all the
  *    room that they would have without it. */
 
 /** What is asked for, from the first to be refused to the one that never is.
@@ -53,8 +53,8 @@ export class NodeLimit {
     if (work === 'settle') return Number.POSITIVE_INFINITY;
     this.#look();
     const own = this.#ofCaller.get(caller) ?? 0;
-    const limit = Math.min(this.max, this.#limit + Math.max(0, this.#most - own));
-    const free = Math.ceil(limit * (work === 'query' ? QUERY_SHARE : 1)) - this.#running;
+    const limit = work === 'query' ? this.#limit * QUERY_SHARE : this.#limit + Math.max(0, this.#most - own);
+    const free = Math.ceil(Math.min(this.max, limit)) - this.#running;
     return Math.max(0, Math.ceil((free - own) / 2));
   }
 

@@ -37,6 +37,17 @@ const answers = (sequences: number[], bytes = 0): pb.Outcome.$Properties[] =>
   sequences.map((sequence) => ({ sequence, answer: { requestId: `r-${sequence}`.padEnd(bytes, 'x') } }));
 
 describe('a stream of commands', () => {
+  it('is read on at the pace of the node while large commands wait for their answers', async () => {
+    const { server, batches } = await start();
+    const stream = openStream(server.client(), new Uint8Array(600_000).fill(8));
+    for (let i = 0; i < 5; i += 1) stream.send(i);
+    stream.half();
+    await until(() => batches.length === 5);
+    for (const batch of batches) batch.reply(answers(batch.sequences));
+    expect(await stream.status).toBe('OK');
+    expect(stream.outcomes).toHaveLength(5);
+  });
+
   it('ends when the node takes no batch, which is counted off', async () => {
     server = await TestServer.start({});
     const stream = openStream(server.client());

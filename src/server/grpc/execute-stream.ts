@@ -13,6 +13,9 @@ import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 
 const { path, requestDeserialize, responseDeserialize } = TICKETS.executeStream;
 
+/** Beyond so many the node sets the pace: admission counts commands, and others shall not wait behind thousands of large ones. */
+const READ_AHEAD_BYTES = 2 ** 20;
+
 export interface CommandParts extends HandlerParts {
   /** So many were not let in; a metric. */
   readonly refused: (commands: number) => void;
@@ -26,6 +29,9 @@ export const takeCommands =
   };
 
 class CommandsOfStream {
+  /** Of commands in progress. */
+  #bytes = 0;
+
   constructor(
     private readonly stream: BatchStream,
     private readonly parts: CommandParts,
@@ -44,6 +50,8 @@ class CommandsOfStream {
     const audited = this.#auditedAmong(commands);
     admission.begin(caller.id, commands.length);
     let open = commands.length;
+    const { length } = taken;
+    this.#bytes += length;
     this.relay.begin({ path, caller, deadlineMs: contexts.defaultDeadline() }, taken, {
       part: (outcomes, answered) => {
         open -= answered;
@@ -51,11 +59,15 @@ class CommandsOfStream {
         if (audited) this.#audit(audited, responseDeserialize(outcomes).outcomes);
         this.stream.reply(answered, [Buffer.from(outcomes)]);
       },
+      done: () => {
+        this.#bytes -= length;
+      },
       failed: (error) => {
         admission.release(caller.id, open);
         this.stream.fail(error);
       },
     });
+    if (this.#bytes >= READ_AHEAD_BYTES) this.relay.caughtUp(this.stream.hold());
   }
 
   /** Usually none is, and nothing is made. @throws RailkvError INVALID_REQUEST where it could not be told whose outcome is whose */

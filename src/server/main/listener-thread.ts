@@ -2,8 +2,8 @@
 import { Worker } from 'node:worker_threads';
 import { ListenError } from '../../edge/grpc/listener.js';
 import type { Audit } from '../../edge/identity/audit.js';
-import type { Env } from '../../env/env.js';
-import { nothingTaken, takenInTurns } from '../relay/backpressure.js';
+import type { Env, Timer } from '../../env/env.js';
+import { nothingTaken, type Taken, takenInTurns } from '../relay/backpressure.js';
 import { Mailbox, type Write } from '../relay/mailbox.js';
 import { type RelayedMethod, serveRelayedCalls } from '../relay/relayed-calls.js';
 import type { CredentialFiles } from './credential-files.js';
@@ -22,6 +22,10 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
 /** A quarter of V8's default: little lives long here. */
 const YOUNG_MB = 12;
 
+/** It posts something every two seconds at least (relay/backpressure.ts). */
+const LOOK_MS = 1_000;
+const SILENT_LOOKS_MAX = 20;
+
 const NO_REPORT: ListenerReport = { figures: {}, calls: '', refusedCommands: 0 };
 
 export class ListenerThread {
@@ -34,6 +38,7 @@ export class ListenerThread {
   readonly #reports: ((report: ListenerReport) => void)[] = [];
   #isServing = false;
   #isExiting = false;
+  #watchTimer: Timer | undefined;
 
   constructor({ env, program, methods, credentials, audit, ...given }: ListenerThreadParts) {
     const setup: ListenerSetup = {
@@ -57,9 +62,21 @@ export class ListenerThread {
       reported: (report) => this.#reports.shift()?.(report),
     });
     this.loaded = new Promise((loaded) => this.#mailbox.read<Pick<FromListener, 'loaded'>>({ loaded }));
+    void this.loaded.then(() => this.#watch(env, setup.taken, 0));
     serveRelayedCalls(this.#mailbox, methods, env.log);
     credentials?.client.onChange(() => this.#write('tls', credentials.client.current));
     credentials?.onTokenKeys(() => this.#write('tokenKeys', credentials.tokenKeys()));
+  }
+
+  /** A node whose listener hangs would go on leading, out of everybody's reach. Counts looks, not time: a process that was stopped as a
+   *  whole has missed none. */
+  #watch(env: Env, taken: Taken, silentLooks: number): void {
+    if (silentLooks === SILENT_LOOKS_MAX) env.fatal('the client listener hangs');
+    if (this.#isExiting) return;
+    const before = Atomics.load(taken, 0);
+    this.#watchTimer = env.clock.after(LOOK_MS, () =>
+      this.#watch(env, taken, Atomics.load(taken, 0) === before ? silentLooks + 1 : 0),
+    );
   }
 
   /** @returns the address it listens on. @throws ListenError */
@@ -94,6 +111,7 @@ export class ListenerThread {
   /** Once the node has ended all calls: what is audited of them still comes through this thread. */
   async exit(): Promise<void> {
     this.#isExiting = true;
+    this.#watchTimer?.cancel();
     this.#write('finish');
     await new Promise<void>((finished) => this.#mailbox.read<Pick<FromListener, 'finished'>>({ finished }));
     await this.#worker.terminate();
