@@ -46,6 +46,9 @@ const CALLERS = 20;
 const PEAK_AT_ONCE = 1_000;
 const GREEDY = 50;
 const WARMUP_MS = 1_500;
+const WARMUP_STEPS = 3;
+/** At the peak, what was answered is replaced this soon. */
+const REFILL_MS = 2;
 const LOOK_MS = 250;
 const measureMs = seconds * 1_000;
 
@@ -93,13 +96,14 @@ class Overload {
       memoryMb = Math.max(memoryMb, ...cluster.pids.map(residentMb));
     }, LOOK_MS);
     const startMs = performance.now();
+    const isClosed = callers.some(({ atOnce }) => atOnce !== undefined);
     const named = callers.map((caller) => ({ ...caller, name: `${caller.name}-${this.trains}` }));
     const load = {
       address,
       routed: { group, epoch },
       run,
       callers: named,
-      everyMs: every,
+      everyMs: isClosed ? REFILL_MS : every,
       warmupMs: WARMUP_MS,
       measureMs,
     };
@@ -107,17 +111,20 @@ class Overload {
     const cpuUs = cpuUsOf(cluster.pids).reduce((all, us, i) => all + us - (before.cpuUs[i] ?? 0), 0);
     const nodeCores = cpuUs / 1_000 / (performance.now() - startMs);
     const [answered, sold] = [sum(results, ({ orders }) => orders), await soldOn(client, [run])];
+    const open = sum(results, ({ unanswered }) => unanswered);
     const other = results.flatMap(({ refused }) => Object.keys(refused)).find((why) => why !== 'SERVER_BUSY');
     return {
       name,
-      isClosed: callers.some(({ atOnce }) => atOnce !== undefined),
+      isClosed,
       callers: results,
       nodeCores,
       memoryMb,
       elections: (await this.terms()) - before.terms,
       silences: this.silences() - before.silences,
       ...(other !== undefined && { wrong: `purchases were refused as ${other}, which is no overload` }),
-      ...(sold < answered && { wrong: `${answered} orders were answered, and ${sold} seats are sold` }),
+      ...((sold < answered || sold > answered + open) && {
+        wrong: `${answered} orders were answered, and ${sold} seats are sold`,
+      }),
     };
   }
 
@@ -211,14 +218,12 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
     // Nor is a leader that placement moves an election.
     await client.operations.setMaintenance({ on: true });
     const overload = new Overload(cluster, client);
-    const closed = crowd((PEAK_AT_ONCE * 1_000) / every).map((caller) => ({
+    const closed = crowd((PEAK_AT_ONCE * 1_000) / REFILL_MS).map((caller) => ({
       ...caller,
       atOnce: PEAK_AT_ONCE / CALLERS,
     }));
-    // Until the code that refuses is compiled too, and the groups of a new cluster were handed to who should lead them.
-    const cold = soldASecond((await overload.step('warm-up', closed)).callers);
-    for (const callers of [crowd(2 * Math.max(cold, PEAK_AT_ONCE)), closed])
-      await overload.step('warm-up', callers);
+    // Until the groups of a new cluster were handed to who should lead them.
+    for (let i = 0; i < WARMUP_STEPS; i += 1) await overload.step('warm-up', closed);
     const steps: Step[] = [];
     const peaks: number[] = [];
     const findPeak = async (): Promise<void> => {
@@ -268,9 +273,12 @@ const builds =
         { build: 'this build', dist: ownDist },
         { build: 'the other build again', dist: against },
       ];
-const found: (Awaited<ReturnType<typeof measure>> & { readonly build: string; readonly seconds: number })[] =
-  [];
-for (const { build, dist } of builds) found.push({ build, seconds, ...(await measure(dist)) });
+const found: (Awaited<ReturnType<typeof measure>> & {
+  readonly build: string;
+  readonly seconds: number;
+  readonly isPreferred: boolean;
+})[] = [];
+for (const { build, dist } of builds) found.push({ build, seconds, isPreferred, ...(await measure(dist)) });
 generator.disconnect();
 const text =
   output === 'json'

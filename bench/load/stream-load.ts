@@ -89,7 +89,12 @@ class CallerStream {
     private readonly connection: GrpcConnection,
   ) {
     this.purchases = new PurchaseBytes(caller.name, load.run, load.routed);
-    this.call = connection.begin({ message: (batch) => this.answered(batch), ended: () => {} });
+    this.call = connection.begin({
+      message: (batch) => this.answered(batch),
+      ended: () => {
+        this.refused.STREAM_ENDED = this.unanswered;
+      },
+    });
   }
 
   begin(nowMs: number, { warmupMs, measureMs }: StreamLoad): void {
