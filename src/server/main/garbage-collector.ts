@@ -7,4 +7,6 @@ export function tuneGarbageCollector(): void {
   setFlagsFromString('--no-parallel-scavenge');
   // Purchases outlive a collection while they wait. V8 would conclude that all of them live long, and keep twice the heap.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // V8 takes marking by its helpers for free, and would go through the whole heap whenever that has grown by a tenth.
+  setFlagsFromString('--heap-growing-percent=100');
 }

@@ -19,8 +19,8 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
   readonly audit: Audit;
 }
 
-/** A quarter of V8's default: little lives long here. */
-const YOUNG_MB = 12;
+/** Half of V8's default. Each collection copies the calls under way: with a quarter that is a fifth of the thread's time. */
+const YOUNG_MB = 24;
 
 /** It posts something every two seconds at least (relay/backpressure.ts). */
 const LOOK_MS = 1_000;
