@@ -3,8 +3,8 @@
 export const toLatin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 
-export function fromLatin1(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
+/** @param bytes as long as the text */
+export function fromLatin1(text: string, bytes: Uint8Array = new Uint8Array(text.length)): Uint8Array {
   for (let at = 0; at < text.length; at += 1) bytes[at] = text.charCodeAt(at);
   return bytes;
 }

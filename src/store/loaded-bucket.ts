@@ -3,19 +3,18 @@
 import { fail } from '../env/invariant.js';
 import type { BucketId, RowKey } from './bucket.js';
 import { type BucketDigest, EMPTY_BUCKET, encodeBucketDigest, minusRow, plusRow } from './bucket-digest.js';
+import { ChangedRows } from './changed-rows.js';
 import { type Digest, rowHash } from './digest.js';
 import type { Op } from './engine.js';
 import { isAppendOnly, rowKey } from './physical-key.js';
 import { seal } from './sealed.js';
 
-type Changes = Map<RowKey, Uint8Array | undefined>;
-
 export class LoadedBucket {
   readonly #hashes = new Map<RowKey, Digest>();
   summary: BucketDigest = EMPTY_BUCKET;
-  #dirty: Changes = new Map();
+  #dirty = new ChangedRows();
   /** What the running checkpoint writes. */
-  #writing: Changes | undefined;
+  #writing: ChangedRows | undefined;
   readonly #appendOnly: boolean;
 
   constructor(readonly id: BucketId) {
@@ -23,12 +22,12 @@ export class LoadedBucket {
   }
 
   get isDirty(): boolean {
-    return this.#dirty.size > 0 || this.#writing !== undefined;
+    return this.#dirty.rows.size > 0 || this.#writing !== undefined;
   }
 
   /** Whether the next checkpoint has something to write. */
   get hasChanges(): boolean {
-    return this.#dirty.size > 0;
+    return this.#dirty.rows.size > 0;
   }
 
   /** A row as it was read. */
@@ -53,8 +52,8 @@ export class LoadedBucket {
 
   /** Changes of a row that no finished checkpoint holds: in order, later ones over earlier ones. */
   *changes(): Generator<[RowKey, Uint8Array | undefined]> {
-    if (this.#writing !== undefined) yield* this.#writing;
-    yield* this.#dirty;
+    if (this.#writing !== undefined) yield* this.#writing.rows;
+    yield* this.#dirty.rows;
   }
 
   rowHashes(): ReadonlyMap<RowKey, Digest> {
@@ -66,16 +65,13 @@ export class LoadedBucket {
   beginCheckpoint(digestRow: Uint8Array, ops: Op[]): void {
     if (this.#writing !== undefined) fail('one checkpoint at a time');
     this.#writing = this.#dirty;
-    this.#dirty = new Map();
+    this.#dirty = new ChangedRows();
     if (!this.#appendOnly) ops.push(digestOp(digestRow, this.summary));
   }
 
   /** The operations of what `beginCheckpoint` handed over. */
-  *checkpointOps(): Generator<Op, void> {
-    for (const [row, value] of this.#writing ?? []) {
-      const key = rowKey(this.id, row);
-      yield value === undefined ? { type: 'del', key } : { type: 'put', key, value: seal(key, value) };
-    }
+  checkpointOps(): Iterable<Op> {
+    return this.#writing?.operations((row) => rowKey(this.id, row)) ?? [];
   }
 
   endCheckpoint(): void {

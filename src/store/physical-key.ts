@@ -16,6 +16,7 @@ import type { BucketId, RowKey } from './bucket.js';
 import type { BoundedRange, Range } from './engine.js';
 import { fromLatin1, toLatin1 } from './latin1.js';
 import { readU53, writeU53 } from './sealed.js';
+import { smallBytes } from './small-bytes.js';
 
 const TABLE_META = 1;
 export const TABLE_DIGESTS = 2;
@@ -134,8 +135,11 @@ export const stagedRows = (group: GroupId): Range => ({
 const placeOf = (bucket: BucketId, row: RowKey): string =>
   isLineIndex(bucket) ? row.slice(1) + row.slice(0, 1) : row;
 
-export const rowKey = (bucket: BucketId, row: RowKey): Uint8Array =>
-  fromLatin1(byteOf(TABLE_ROWS) + bucket + placeOf(bucket, row));
+/** Not to be kept for long: see `smallBytes`. */
+export function rowKey(bucket: BucketId, row: RowKey): Uint8Array {
+  const key = byteOf(TABLE_ROWS) + bucket + placeOf(bucket, row);
+  return fromLatin1(key, smallBytes(key.length));
+}
 
 /** @returns undefined when it is no key of ours */
 export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey } | undefined {

@@ -3,11 +3,19 @@
 import { crc32c } from '@node-rs/crc32';
 import { smallBytes } from './small-bytes.js';
 
-const SEAL_BYTES = 4;
+export const SEAL_BYTES = 4;
 
 export function seal(key: Uint8Array, value: Uint8Array): Uint8Array {
   const sealed = smallBytes(value.length + SEAL_BYTES);
   sealed.set(value);
+  return withSeal(sealed, key, value);
+}
+
+/** @param value whose buffer has room for the seal behind it */
+export const sealInPlace = (key: Uint8Array, value: Uint8Array): Uint8Array =>
+  withSeal(new Uint8Array(value.buffer, value.byteOffset, value.length + SEAL_BYTES), key, value);
+
+function withSeal(sealed: Uint8Array, key: Uint8Array, value: Uint8Array): Uint8Array {
   writeU32(sealed, value.length, crc32c(value, crc32c(key)));
   return sealed;
 }
