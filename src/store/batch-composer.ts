@@ -40,6 +40,8 @@ export class GroupPart {
   readonly steps: Step[] = [];
   /** Called once memory followed: the reset was the end of an install. */
   completes: (() => void) | undefined;
+  /** Chains that `prepare` has read for the write that is composed next. */
+  #read: Map<LogIndex, number | undefined> | undefined;
 
   constructor(
     readonly group: GroupId,
@@ -49,8 +51,23 @@ export class GroupPart {
     this.record = log?.record ?? newRecord(replica);
   }
 
+  /** Composing awaits nothing: what a write needs of entries that are not in memory is read first.
+   *  @returns undefined when nothing has to be, as with every append at the end of a log */
+  prepare({ entries: [first], compactTo }: GroupWrite): Promise<void> | undefined {
+    const overwrites = first !== undefined && first.index <= this.record.last;
+    if (!overwrites && compactTo === undefined) return undefined;
+    return this.#readChains([overwrites ? first.index - 1 : undefined, compactTo]);
+  }
+
+  async #readChains(indexes: readonly (LogIndex | undefined)[]): Promise<void> {
+    this.#read = new Map();
+    for (const index of indexes)
+      if (index !== undefined && index > this.record.start.index)
+        this.#read.set(index, await this.log?.chainAt(index));
+  }
+
   /** The chain at an index as of what was composed so far. */
-  async #chainAt(index: LogIndex): Promise<number> {
+  #chainAt(index: LogIndex): number {
     if (index === this.record.start.index) return this.record.start.chain;
     if (index === this.record.last) return this.record.chain;
     for (const step of this.steps.toReversed()) {
@@ -59,7 +76,7 @@ export class GroupPart {
         if (chain !== undefined) return chain;
       }
     }
-    const chain = this.log?.chainInMemory(index) ?? (await this.log?.chainAt(index));
+    const chain = this.#read?.get(index);
     if (chain === undefined) fail(`group ${this.group} has no entry ${index}`);
     return chain;
   }
@@ -77,12 +94,13 @@ export class GroupPart {
     return term;
   }
 
-  async compose(write: GroupWrite, chainOfReset: number | undefined, ops: Op[]): Promise<void> {
+  /** After `prepare`. */
+  compose(write: GroupWrite, chainOfReset: number | undefined, ops: Op[]): void {
     if (write.replica !== this.record.replica)
       fail(`group ${this.group} is replica ${this.record.replica} here`);
     if (write.reset !== undefined) this.#composeReset(write.reset, chainOfReset, ops);
-    if (write.entries.length > 0) await this.#composeEntries(write.entries, ops);
-    if (write.compactTo !== undefined) await this.#composeCompaction(write.compactTo);
+    if (write.entries.length > 0) this.#composeEntries(write.entries, ops);
+    if (write.compactTo !== undefined) this.#composeCompaction(write.compactTo);
     assertForward(this.group, this.record.hardState, write.hardState);
     const replica = write.becomes ?? write.replica;
     this.record = { ...this.record, replica, hardState: write.hardState };
@@ -102,7 +120,7 @@ export class GroupPart {
       ops.push({ type: 'del', key: entryKey(this.group, index) });
   }
 
-  async #composeEntries(entries: readonly Entry[], ops: Op[]): Promise<void> {
+  #composeEntries(entries: readonly Entry[], ops: Op[]): void {
     const first = entries[0]!.index;
     if (first <= this.record.start.index || first > this.record.last + 1)
       fail(
@@ -110,7 +128,7 @@ export class GroupPart {
       );
     if (first <= this.record.hardState.commit)
       fail(`group ${this.group}: entry ${first} overwrites a committed one`);
-    let chain = await this.#chainAt(first - 1);
+    let chain = this.#chainAt(first - 1);
     const chains: number[] = [];
     this.#deleteBeyond(entries.at(-1)!.index, ops);
     const slab = smallBytes(entries.reduce((sum, entry) => sum + entryDiskBytes(entry), 0));
@@ -128,11 +146,11 @@ export class GroupPart {
     this.steps.push({ kind: 'append', entries, chains });
   }
 
-  async #composeCompaction(index: LogIndex): Promise<void> {
+  #composeCompaction(index: LogIndex): void {
     if (index <= this.record.start.index) return;
     if (index > this.record.last)
       fail(`group ${this.group}: cannot compact to ${index} of ${this.record.last}`);
-    const start = { index, term: this.#termAt(index), chain: await this.#chainAt(index) };
+    const start = { index, term: this.#termAt(index), chain: this.#chainAt(index) };
     this.record = { ...this.record, start };
     this.steps.push({ kind: 'compact', start });
   }

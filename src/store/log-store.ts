@@ -277,8 +277,15 @@ export class LogStore {
     const ops: Op[] = [];
     const touched = new Map<GroupId, GroupPart>();
     for (const item of items) {
-      if (isChore(item)) this.#composeChore(item, touched, ops);
-      else await this.#composeWrite(item, touched, ops);
+      if (isChore(item)) {
+        this.#composeChore(item, touched, ops);
+        continue;
+      }
+      const part = touched.get(item.group) ?? this.#newPart(item);
+      touched.set(item.group, part);
+      const reading = part.prepare(item);
+      if (reading !== undefined) await reading;
+      this.#composeWrite(item, part, ops);
     }
     for (const part of touched.values()) part.finish(records, ops);
     if (ops.length === 0) return;
@@ -291,29 +298,30 @@ export class LogStore {
     this.#tell(touched);
   }
 
-  async #composeWrite(write: GroupWrite, touched: Map<GroupId, GroupPart>, ops: Op[]): Promise<void> {
+  #newPart({ group, replica }: GroupWrite): GroupPart {
+    if (this.#removing.has(group)) fail(`group ${group} is being removed`);
+    const known = this.#logs.get(group);
+    if (known === undefined && this.parts.records.has('group', group))
+      fail(`the replica of group ${group} is damaged: it may not write`);
+    return new GroupPart(group, known, replica);
+  }
+
+  #composeWrite(write: GroupWrite, part: GroupPart, ops: Op[]): void {
     const { group } = write;
-    let part = touched.get(group);
-    if (part === undefined) {
-      if (this.#removing.has(group)) fail(`group ${group} is being removed`);
-      const known = this.#logs.get(group);
-      if (known === undefined && this.parts.records.has('group', group))
-        fail(`the replica of group ${group} is damaged: it may not write`);
-      part = new GroupPart(group, known, write.replica);
-      touched.set(group, part);
-    }
     for (const record of write.records ?? []) {
       const op = this.parts.records.put(record.kind, group, record.value);
       if (op !== undefined) ops.push(op);
     }
     const installed = this.#installed.get(group);
-    if (write.reset === undefined || installed?.index !== write.reset.index)
-      return part.compose(write, undefined, ops);
+    if (write.reset === undefined || installed?.index !== write.reset.index) {
+      part.compose(write, undefined, ops);
+      return;
+    }
     this.#installed.delete(group);
     part.completes = installed.complete;
     const intent = this.parts.records.put('intent', group, undefined);
     if (intent !== undefined) ops.push(intent);
-    return part.compose(write, installed.chain, ops);
+    part.compose(write, installed.chain, ops);
   }
 
   #composeChore(chore: Chore, touched: Map<GroupId, GroupPart>, ops: Op[]): void {
