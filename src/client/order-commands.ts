@@ -30,7 +30,7 @@ export class OrderCommands {
     price: Pick<pb.Purchase.$Properties, 'fares' | 'currency'> = {},
   ): Promise<Order> {
     const deadline = this.context.commandDeadline(request);
-    const trip = await this.tripOf(request, deadline.remainingMs);
+    const trip = 'offer' in request ? request.offer : await this.#find(request, deadline.remainingMs);
     const { line, train, date } = trip.run;
     const purchase: pb.Purchase.$Properties = {
       run: { line, train, date },

@@ -42,17 +42,12 @@ export function notAfterOf(requestId: string): number | undefined {
   return seconds * 1_000;
 }
 
-/** Of 10 bits, the lower ones first. */
-const PAIRS: readonly string[] = Array.from(
-  { length: 1_024 },
-  (_, bits) => `${ALPHABET.charAt(bits & 31)}${ALPHABET.charAt(bits >>> 5)}`,
-);
-
+/** Six characters of each number that is drawn. Made in one piece: a text that was joined is copied again when it is encoded. */
 function randomText(random: Random, length: number): string {
-  let text = '';
-  while (text.length < length) {
-    const bits = Math.floor(random.next() * 2 ** 30);
-    text += `${PAIRS[bits & 1_023]}${PAIRS[(bits >>> 10) & 1_023]}${PAIRS[bits >>> 20]}`;
+  const codes = new Array<number>(length);
+  for (let at = 0, bits = 0; at < length; at += 1, bits >>>= 5) {
+    if (at % 6 === 0) bits = Math.floor(random.next() * 2 ** 30);
+    codes[at] = ALPHABET.charCodeAt(bits & 31);
   }
-  return text.slice(0, length);
+  return String.fromCharCode(...codes);
 }

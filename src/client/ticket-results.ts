@@ -95,18 +95,20 @@ const STOP_USES: Readonly<Record<StopUse, pb.StopUse>> = {
 };
 
 const stopUseFrom = (use: Maybe<pb.StopUse>): StopUse | undefined =>
-  (['none', 'phone', 'driver'] as const).find((word) => STOP_USES[word] === use);
+  use ? (['none', 'phone', 'driver'] as const).find((word) => STOP_USES[word] === use) : undefined;
 
 export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
   if (!order) throw new RailkvError('INTERNAL', 'the node answered without the order');
   const state = orderState(order.state);
+  const { from, to } = endsFrom(order, undefined);
   return {
     reference: order.reference ?? '',
     run: runKeyFrom(order.ref?.run),
     orderId: order.ref?.orderId ?? '',
     state,
     class: order.class ?? '',
-    ...endsFrom(order, undefined),
+    from,
+    to,
     tickets: (order.tickets ?? []).map(ticketFrom),
     createdMs: order.createdMs ?? 0,
     departureMs: order.departureMs ?? 0,

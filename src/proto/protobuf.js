@@ -85,12 +85,13 @@ const FOUR_SEVENS = 2 ** 28;
 protobuf.Writer.prototype.uint64 = function (value) {
   if (value >>> 0 === value) return this.uint32(value);
   if (!Number.isSafeInteger(value) || value < 0) return writeLong.call(this, value);
-  const low = value % FOUR_SEVENS;
+  const high = Math.floor(value / FOUR_SEVENS); // a remainder of so large a number is a call into the runtime
+  const low = value - high * FOUR_SEVENS;
   this._reserve(4);
   const { buf, pos } = this;
   for (let i = 0; i < 4; i += 1) buf[pos + i] = (low >>> (7 * i)) | 128;
   this.pos = pos + 4;
-  return this.uint32((value - low) / FOUR_SEVENS);
+  return this.uint32(high);
 };
 
 // Whoever encodes takes a writer and calls `finish`, which copies, before anybody else does: one for all of them spares each a

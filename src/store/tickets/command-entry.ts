@@ -25,6 +25,8 @@ export interface Sender {
 export class CommandEntry {
   readonly #commands: pb.EnvelopedCommand.$Properties[] = [];
   readonly #purchases = new PurchaseColumns();
+  /** The last one: purchases of a caller come together. */
+  #validCaller = '';
 
   constructor(
     private readonly format: number,
@@ -40,7 +42,7 @@ export class CommandEntry {
   ): void {
     const { format, rangeVersion } = this;
     const purchases = this.#purchases;
-    if (purchase !== undefined && format >= COLUMNS_ENTRY_FORMAT && CALLER.test(caller)) {
+    if (purchase !== undefined && format >= COLUMNS_ENTRY_FORMAT && this.#isValid(caller)) {
       purchases.add(caller, seller, maybeDone, purchase, bytes);
       return;
     }
@@ -50,6 +52,11 @@ export class CommandEntry {
     if (maybeDone && format >= TIME_ENTRY_FORMAT) command.maybeDone = true;
     if (purchases.count > 0) command.place = purchases.count;
     this.#commands.push(command);
+  }
+
+  #isValid(caller: string): boolean {
+    if (caller !== this.#validCaller && CALLER.test(caller)) this.#validCaller = caller;
+    return caller === this.#validCaller;
   }
 
   encode(envelope: {

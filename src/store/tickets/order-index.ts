@@ -28,18 +28,20 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
   /** None stands further from where its search begins. */
   #reach = 0;
   #others: Map<string, Place> | undefined;
+  #lastText = '';
+  #lastHash = textHash('');
 
   /** @returns the place of a text that is here. For any other nearly always undefined, but it may be the place of another text */
   candidate(text: string): Place | number | undefined {
     const other = this.#others?.get(text);
     if (other !== undefined || this.#taken === 0) return other;
-    const at = this.#slotOf(textHash(text));
+    const at = this.#slotOf(this.#hashOf(text));
     return at < 0 ? undefined : this.#slots[at + 1];
   }
 
   /** @param text is not here */
   add(text: string, place: Place): void {
-    const hash = textHash(text);
+    const hash = this.#hashOf(text);
     if (typeof place !== 'number' || place > NUMBER_MAX || !this.#insert(hash, place, DISTANCE_MAX)) {
       this.#others ??= new Map();
       this.#others.set(text, place);
@@ -53,7 +55,7 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
   delete(text: string): void {
     if (this.#others?.delete(text) === true) return;
     const slots = this.#slots;
-    let at = this.#slotOf(textHash(text));
+    let at = this.#slotOf(this.#hashOf(text));
     if (at < 0) fail('an order was taken out of an index that does not have it');
     slots[at] = FREE;
     this.#taken -= 1;
@@ -68,6 +70,15 @@ export class OrderIndex<Place extends OrderPlace = OrderPlace> {
       slots[next] = FREE;
       at = next;
     }
+  }
+
+  /** A purchase looks for its text, makes sure of that, and adds it. */
+  #hashOf(text: string): number {
+    if (text !== this.#lastText) {
+      this.#lastText = text;
+      this.#lastHash = textHash(text);
+    }
+    return this.#lastHash;
   }
 
   /** @returns -1 when none has it */

@@ -92,6 +92,17 @@ function decodeChange({ kind, atMs, amount, tickets }: pb.ChangeRow.$Properties)
   return { kind: known, atMs: atMs ?? 0, amount: amount ?? 0, tickets: tickets ?? [] };
 }
 
+/** Those of orders for one passenger, by state: an array of bytes costs as much to make as the rest of a row. */
+const ALONE = new Map<number, Uint8Array>();
+
+function bytesOf(states: readonly number[]): Uint8Array {
+  const [only] = states;
+  if (only === undefined || states.length > 1) return Buffer.from(states);
+  if (!ALONE.has(only)) ALONE.set(only, Uint8Array.of(only));
+  return ALONE.get(only)!;
+}
+
+/** To be encoded at once: it shares its arrays with the order. */
 export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   const { className, fromStop, toStop, createdMs, deadlineMs, passengers, seats, states, money, news } =
     order;
@@ -101,9 +112,9 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     toStop,
     createdMs,
     deadlineMs,
-    passengers: [...passengers],
-    seats: [...seats],
-    states: Buffer.from(states),
+    passengers: passengers as string[],
+    seats: seats as number[],
+    states: bytesOf(states),
   };
   if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
   if (news === undefined) return row;

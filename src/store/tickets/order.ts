@@ -105,7 +105,8 @@ export function describeOrder(
   const to = plan.stops[order.toStop] ?? fail('an order to a stop the run does not have');
   const { line, train, date } = run;
   const { money, news, passengers } = order;
-  return {
+  const { fromTimezone, toTimezone, boarding, alighting } = stopRulesOf(order, plan);
+  const described: pb.Order.$Properties = {
     ref: { run: { line, train, date }, orderId },
     reference: formatOrderReference({ line, train, date, orderId }),
     state: TICKET_WORDS[when === 'now' ? orderState(order) : bought],
@@ -129,9 +130,16 @@ export function describeOrder(
     toName: to.name,
     departureMs: plan.departureMs(order.fromStop),
     arrivalMs: plan.arrivalMs(order.toStop),
-    ...stopRulesOf(order, plan),
-    ...(when === 'now' && money !== undefined && { money: describeMoney(money) }),
-    ...(when === 'now' && news !== undefined && describeNews(news, passengers)),
+    fromTimezone,
+    toTimezone,
+    boarding,
+    alighting,
+  };
+  if (when === 'bought') return described;
+  return {
+    ...described,
+    ...(money !== undefined && { money: describeMoney(money) }),
+    ...(news !== undefined && describeNews(news, passengers)),
   };
 }
 
@@ -151,7 +159,9 @@ export function stopRulesOf(
   };
 }
 
-type StopRules = Pick<pb.Order.$Properties, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>;
+type StopRules = Required<
+  Pick<pb.Order.$Properties, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>
+>;
 
 /** What the answer of a command is recorded with. */
 export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties {

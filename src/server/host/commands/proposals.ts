@@ -167,6 +167,11 @@ export class Proposals implements ProposalSource {
     if (!isCurrentLeader || Math.max(this.env.clock.wallMs(), timeMs) <= forgottenMs) throw obstacle;
   }
 
+  /** Where a train is sold out nothing is, and no id has to be hashed. */
+  #isUnderWay(id: string): boolean {
+    return this.#idsUnderWay.size > 0 && this.#idsUnderWay.has(id);
+  }
+
   #countId(id: string, by: number): void {
     if (id === '') return;
     const count = (this.#idsUnderWay.get(id) ?? 0) + by;
@@ -179,10 +184,11 @@ export class Proposals implements ProposalSource {
   /** Of the state as of the last entry applied here. What other ids have under way is done later, seats that they free included:
    *  were those to wait who come meanwhile, a run that many ask for would be refused by nothing but entries of the log. */
   #soldOut(caller: string, command: pb.Command.$Properties): Answer | undefined {
-    if (!this.replica.isCurrentLeader || this.#idsUnderWay.has(this.#lastId)) return undefined;
+    if (!this.replica.isCurrentLeader) return undefined;
     const answer = this.replica.machine.refusalWithoutLog(caller, command, this.env.clock.wallMs());
-    if (answer === undefined) return undefined;
-    return { ...answer, position: { group: this.replica.group, index: this.replica.applied.index } };
+    if (answer === undefined || this.#isUnderWay(this.#lastId)) return undefined;
+    answer.position = { group: this.replica.group, index: this.replica.applied.index };
+    return answer;
   }
 
   /** Another leader may have sold or freed seats since: one ReadIndex round for all that wait, then another look. */
@@ -315,7 +321,8 @@ export class Proposals implements ProposalSource {
         entry.add(part.asker, part.commands[at] ?? NOTHING, part.maybeDone[at] ?? false, part.purchases[at]);
     const timeMs = Math.floor(this.env.clock.wallMs());
     const latestMs = format >= TIME_ENTRY_FORMAT ? this.gates.latestMs(this.replica, timeMs) : 0;
-    return entry.encode({ timeMs, latestMs, nameDigest, notes: this.gates.notesOrders });
+    // The log keeps it for long, and would keep the whole pool that the codec has cut it from.
+    return new Uint8Array(entry.encode({ timeMs, latestMs, nameDigest, notes: this.gates.notesOrders }));
   }
 
   #putBack(shares: readonly Share[]): void {
