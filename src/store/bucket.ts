@@ -19,7 +19,7 @@ export interface BucketStore {
    *  @throws StoreError DAMAGED when a row or the digest is wrong: the replica stops. */
   load(bucket: BucketId): Promise<Rows>;
   isLoaded(bucket: BucketId): boolean;
-  /** Sets or (undefined) deletes a row of a loaded bucket; keeps the group's digest. The bytes are kept, not copied. */
+  /** Sets or (undefined) deletes a row of a loaded bucket; keeps the group's digest. The bytes are copied. */
   put(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): void;
   /** Whether it has changes that no finished checkpoint holds: such a bucket may not be forgotten. */
   isDirty(bucket: BucketId): boolean;

@@ -1,5 +1,6 @@
 /** Rows of one bucket that have changed since a checkpoint began, copied side by side with room for their seals. What the codec makes is
- *  cut from a pool, between messages that are sent and forgotten: to keep it for a minute would keep all of those. */
+ *  cut from a pool, between messages that are sent and forgotten: to keep it for a minute would keep all of those. What a row
+ *  was stays in its chunk until the checkpoint, and counts towards that. */
 import type { RowKey } from './bucket.js';
 import type { Op } from './engine.js';
 import { SEAL_BYTES, sealInPlace } from './sealed.js';

@@ -167,7 +167,7 @@ export class Proposals implements ProposalSource {
     if (!isCurrentLeader || Math.max(this.env.clock.wallMs(), timeMs) <= forgottenMs) throw obstacle;
   }
 
-  /** Where a train is sold out nothing is, and no id has to be hashed. */
+  /** While the group only refuses, none is, and no id has to be hashed. */
   #isUnderWay(id: string): boolean {
     return this.#idsUnderWay.size > 0 && this.#idsUnderWay.has(id);
   }
