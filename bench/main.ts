@@ -5,6 +5,7 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
   cpu: 'CPU a sale of three nodes and their buyers in one process; the one that runs when none is named',
   peers: 'railkv beside etcd, Redis, PostgreSQL and MariaDB',
   overload: 'what a cluster does when more is asked of it than it can',
+  failover: 'how long a line sells nothing when its leader is killed',
   sale: 'purchases a second of three nodes, in processes of their own',
   query: 'queries a second, likewise',
   rpc: 'CPU of the SDK and of a node at its gRPC side, with no store behind it',

@@ -1,0 +1,16 @@
+/** The measurement of failover in its shortest form. Nothing is said about speed. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+import { projectRoot } from '../test/cluster/project-root.js';
+
+it('lines whose leader is killed in a sale have every sale that was answered', async () => {
+  const short = ['--lines', '2', '--at-once', '16', '--kills', '1', '--seconds', '0.5', '-o', 'json'];
+  const main = join(projectRoot, 'dist/bench/main.js');
+  const { stdout } = await promisify(execFile)(process.execPath, [main, '--failover', ...short]);
+  const [kill] = JSON.parse(stdout) as Record<'answered' | 'sold' | 'pauseMs', number>[];
+  expect(kill).toMatchObject({ lines: 2, pauseMs: expect.any(Number) });
+  expect(kill!.answered).toBeGreaterThan(0);
+  expect(kill!.sold).toBeGreaterThanOrEqual(kill!.answered);
+}, 300_000);
