@@ -14,3 +14,20 @@ it('a node by itself, which no message ever stirs, begins its cluster and makes 
       .map(({ isLeader }) => isLeader),
   ).toEqual([true, true, true]);
 });
+
+it('a log that is cut twice, the second time less far, never takes its commit index back', async () => {
+  const cluster = await Cluster.start({ seed: 3, nodes: 1, ackQuorum: 1 });
+  onTestFinished(() => cluster.shutDown());
+  await cluster.registerLines([lineEntry('line-1')]);
+  await cluster.run(3_000);
+  const replica = cluster.node('n1').replica(0)!;
+  const { index } = replica.applied;
+  void replica.checkpoint();
+  await cluster.run(100);
+  expect(replica.log.hardState.commit).toBeLessThan(index); // it is written with the next append
+  replica.compactTo(index);
+  replica.compactTo(index - 1);
+  await cluster.run(100);
+  expect(replica.log.hardState.commit).toBe(index);
+  expect(replica.log.firstIndex()).toBe(index + 1);
+});

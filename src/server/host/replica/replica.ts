@@ -71,7 +71,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   /** What is proposed now is carried out in this turn. */
   #pumping = false;
   #answerable: LogIndex = 0;
-  /** As of the core's last append. */
+  /** As of the core's last append, or of a later cut of the log. */
   #hardState: HardState;
 
   constructor(options: ReplicaOptions<Answer, Machine>) {
@@ -451,13 +451,9 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
 
   compactTo(index: LogIndex): void {
     if (this.closed) return;
-    this.#host.log.submit({
-      group: this.group,
-      replica: this.id,
-      hardState: { ...this.#hardState, commit: Math.max(this.#hardState.commit, index) },
-      entries: [],
-      compactTo: index,
-    });
+    const hardState = { ...this.#hardState, commit: Math.max(this.#hardState.commit, index) };
+    this.#hardState = hardState;
+    this.#host.log.submit({ group: this.group, replica: this.id, hardState, entries: [], compactTo: index });
   }
 
   // --- the end ---
