@@ -5,6 +5,7 @@ import type { GroupState } from './group-state.js';
 import { PROMPT_HOOKS } from './memory/faults.js';
 import type { MemoryDisk } from './memory/memory-disk.js';
 import type { NodeStore } from './node-store.js';
+import { decodeDigestKey } from './physical-key.js';
 import { fill, lineIndex, planOf, scrubbed, trainRow } from './testing/rows.js';
 import {
   append,
@@ -106,6 +107,28 @@ describe('a split', () => {
     store = await openNode(disk);
     expect(store.replicas()).toMatchObject([{ kind: 'live' }, { kind: 'live' }]);
   });
+
+  test.each(['G1', 'G9'])(
+    'is damage, and writes nothing, where a read leaves out the digest of %s',
+    async (train) => {
+      const disk = await newDisk();
+      await parentOf(await openNode(disk));
+      disk.crash();
+      let store = await openNode(disk);
+      const rowsOf = store.state.rowsOf.bind(store.state);
+      store.state.rowsOf = async function* (table, spans) {
+        for await (const pair of rowsOf(table, spans))
+          if (decodeDigestKey(pair.key) !== run('jinghu', train)) yield pair;
+      };
+      await expect(store.splitGroup(store.state.openGroup(2), halves)).rejects.toMatchObject({
+        code: 'DAMAGED',
+      });
+      disk.crash();
+      store = await openNode(disk);
+      expect(store.replicas()).toMatchObject([{ kind: 'live' }]);
+      await scrubbed(store.state.openGroup(2));
+    },
+  );
 
   test('both halves go on, and split again within the same line', async () => {
     const store = await openNode(await newDisk());

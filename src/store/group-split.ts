@@ -6,7 +6,7 @@ import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import type { BucketId, RowKey } from './bucket.js';
 import { type BucketDigest, decodeBucketDigest, EMPTY_BUCKET, minusRow, plusRow } from './bucket-digest.js';
-import { addDigest, type Digest, rowHash, subtractDigest, ZERO_DIGEST } from './digest.js';
+import { addDigest, type Digest, rowHash, sameDigest, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
 import type { GroupMeta, GroupSeed } from './group-meta.js';
 import type { GroupState, Position } from './group-state.js';
@@ -88,7 +88,8 @@ function assertCut(old: KeyRange, left: KeyRange, right: KeyRange): void {
 }
 
 /** The sum of the digests of the buckets that move whole. Queries bring rows into memory meanwhile, and clean ones leave it:
- *  each counts once, as it was when this began. */
+ *  each counts once, as it was when this began. Those that stay are added up too: what a read has left out would be missing in
+ *  the child's digest for ever. @throws StoreError DAMAGED */
 async function digestsOf(
   state: StateStore,
   parent: GroupState,
@@ -97,16 +98,18 @@ async function digestsOf(
   cut: BucketId | undefined,
 ): Promise<Digest> {
   const spans = ownedSpans(child, range);
-  let sum = ZERO_DIGEST;
+  let all = ZERO_DIGEST;
+  let moving = ZERO_DIGEST;
   const counted = new Set<BucketId>();
-  for (const bucket of parent.loadedBuckets()) {
-    if (bucket.id === cut || !owns(spans, bucket.id, '')) continue;
-    sum = addDigest(sum, bucket.summary.digest);
-    counted.add(bucket.id);
-  }
-  for await (const { key, value } of state.rowsOf(TABLE_DIGESTS, spans)) {
+  const count = (bucket: BucketId, { digest }: BucketDigest): void => {
+    counted.add(bucket);
+    all = addDigest(all, digest);
+    if (bucket !== cut && owns(spans, bucket, '')) moving = addDigest(moving, digest);
+  };
+  for (const { id, summary } of parent.loadedBuckets()) count(id, summary);
+  for await (const { key, value } of state.rowsOf(TABLE_DIGESTS, parent.spans)) {
     const bucket = decodeDigestKey(key);
-    if (bucket === undefined || bucket === cut || counted.has(bucket)) continue;
+    if (bucket === undefined || counted.has(bucket)) continue;
     const bytes = unseal(key, value);
     const digest = bytes === undefined ? undefined : decodeBucketDigest(bytes);
     if (digest === undefined)
@@ -114,9 +117,14 @@ async function digestsOf(
         'DAMAGED',
         `the digest at ${Buffer.from(key).toString('hex')} is not what was written`,
       );
-    sum = addDigest(sum, digest.digest);
+    count(bucket, digest);
   }
-  return sum;
+  if (!sameDigest(all, parent.digest()))
+    throw new StoreError(
+      'DAMAGED',
+      `the digests of the buckets of group ${parent.group} do not add up to its own`,
+    );
+  return moving;
 }
 
 /** The rows of a line's index on both sides of the cut. */

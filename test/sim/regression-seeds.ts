@@ -205,4 +205,13 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 160001523,
     found: 'a replica called itself fresh while committed entries waited for their rows',
   },
+  {
+    seed: 210001098,
+    found: 'a second cut of a log wrote a lower commit index than the first, which ended the node',
+  },
+  {
+    seed: 210001661,
+    found:
+      'a split believed a read that had left out the digest of a run: both halves had wrong digests on that node',
+  },
 ];
