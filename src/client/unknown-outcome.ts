@@ -1,5 +1,5 @@
 /** Errors of commands: a refusal, which is certain, or an unknown outcome, which the application can settle later. */
-import { RailkvError, withoutStack } from '../proto/errors.js';
+import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { plainKey, runKey } from '../proto/keys.js';
 import { formatOrderReference } from '../proto/order-reference.js';
@@ -32,9 +32,11 @@ export function keySubject(key: string): Subject {
 }
 
 export function refusalError(refusal: pb.Refusal.$Properties, requestId: string): RailkvError {
-  const reason = refusal.reason ?? '';
-  const failure = { reason, message: refusal.message ?? '', metadata: { ...refusal.metadata, requestId } };
-  return reason === 'SOLD_OUT' ? withoutStack(() => errorFromFailure(failure)) : errorFromFailure(failure);
+  return errorFromFailure({
+    reason: refusal.reason ?? '',
+    message: refusal.message ?? '',
+    metadata: { ...refusal.metadata, requestId },
+  });
 }
 
 /** For a question that came after the answer was deleted: neither "done" nor "never" would be true. */

@@ -131,17 +131,6 @@ export function isReason(text: string): text is Reason {
   return Object.hasOwn(ERRORS, text);
 }
 
-/** For an error that thousands get in a second, and that is nobody's mistake: to take a stack costs more than a sale. */
-export function withoutStack<T extends Error>(make: () => T): T {
-  const { stackTraceLimit } = Error;
-  Reflect.set(Error, 'stackTraceLimit', 0); // an application may have frozen it
-  try {
-    return make();
-  } finally {
-    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
-  }
-}
-
 /** The one error class of calls: thrown by the SDK, and inside the server on its way to a status. */
 export class RailkvError extends Error {
   override readonly name = 'RailkvError';

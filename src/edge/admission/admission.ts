@@ -1,6 +1,6 @@
 /** What a node lets in: a rate per caller for queries, then the node's own limit, which callers share. The bounded,
  *  deadline-aware queue per group is the host's. */
-import { RailkvError, type Reason, withoutStack } from '../../proto/errors.js';
+import { RailkvError, type Reason } from '../../proto/errors.js';
 import { NodeLimit, type Work } from './node-limit.js';
 import { TokenBuckets } from './token-bucket.js';
 
@@ -94,5 +94,11 @@ export class Admission {
   }
 }
 
-const comeBack = (reason: Reason, message: string, retryAfterMs: number): RailkvError =>
-  withoutStack(() => new RailkvError(reason, message, { retryAfterMs }));
+/** Without a stack: it never leaves the node, and to take one costs more than a sale. */
+function comeBack(reason: Reason, message: string, retryAfterMs: number): RailkvError {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new RailkvError(reason, message, { retryAfterMs });
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+}
