@@ -2,7 +2,7 @@
  *  sales that are gone when the nodes do not sync: an audit that cannot fail would prove nothing. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { type Said, watch } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';
 
@@ -10,7 +10,13 @@ const demo = (...args: string[]): Promise<Said> => play('--pressure', '20', '--b
 
 async function play(...args: string[]): Promise<Said> {
   const script = join(projectRoot, 'dist/test/cluster/demo.js');
-  const said = await watch(process.execPath, [script, ...args], { cwd: projectRoot }).ended;
+  const playing = watch(process.execPath, [script, ...args], { cwd: projectRoot });
+  onTestFinished(() => {
+    if (playing.isOver) return;
+    playing.child.kill('SIGKILL');
+    throw new Error(`the demonstration did not end. It had said:\n${playing.out}\n${playing.err}`);
+  });
+  const said = await playing.ended;
   const kept = /everything is kept in (\S+)/.exec(said.out)?.[1];
   if (kept !== undefined) rmSync(kept, { recursive: true, force: true });
   return said;
@@ -38,9 +44,16 @@ it('is found out when its nodes do not sync what they write', async () => {
   expect(said.out).toMatch(/it ends at batch \d+, but batch \d+ was durable/);
 });
 
-it('charges, tells and pays back to the cent while services, bank and nodes are killed in turn', async () => {
-  const said = await play('orders', '--scene', 'sale', '--short', '--orders', '12', '--at-once', '4');
-  expect(said.out).toMatch(/audit: nothing sold without money, nothing paid without a ticket or a refund/);
-  expect(said.out).toMatch(/demo: passed\n$/);
-  expect(said.code).toBe(0);
-});
+/** Beside its starts and kills it may wait for nodes to hand over again what has failed: two minutes for money, and two for its message. */
+const ORDERS_MS_MAX = 600_000;
+
+it(
+  'charges, tells and pays back to the cent while services, bank and nodes are killed in turn',
+  async () => {
+    const said = await play('orders', '--scene', 'sale', '--short', '--orders', '12', '--at-once', '4');
+    expect(said.out).toMatch(/audit: nothing sold without money, nothing paid without a ticket or a refund/);
+    expect(said.out).toMatch(/demo: passed\n$/);
+    expect(said.code).toBe(0);
+  },
+  ORDERS_MS_MAX,
+);

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { SALES_MODES } from '../../proto/placement-names.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
-import { LIMIT_NAMES, LIMITS, type LimitName, parseLimit } from './limits.js';
-import { address, file, servicesSchema } from './services-section.js';
+import { LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
+import { address, file, limit, servicesSchema } from './services-section.js';
 
 const name = (what: string) =>
   z
@@ -43,19 +43,8 @@ const nodeSchema = z.strictObject({
   placement: z.boolean('must be true or false').optional(),
 });
 
-const limit = (key: LimitName) =>
-  z
-    .unknown()
-    .transform((value, context) => {
-      const parsed = parseLimit(LIMITS[key], value);
-      if (typeof parsed === 'number') return parsed;
-      context.addIssue(parsed);
-      return z.NEVER;
-    })
-    .optional();
-
 const limitsSchema = z.strictObject(
-  Object.fromEntries(LIMIT_NAMES.map((key) => [key, limit(key)])) as {
+  Object.fromEntries(LIMIT_NAMES.map((key) => [key, limit(LIMITS[key])])) as {
     [key in LimitName]: ReturnType<typeof limit>;
   },
 );

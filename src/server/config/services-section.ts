@@ -2,6 +2,7 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { parseAddress } from '../../edge/address.js';
+import { type LimitRow, parseLimit } from './limits.js';
 
 /** @returns what is wrong with an address to listen on, or undefined */
 export const addressProblem = (text: string): string | undefined =>
@@ -14,6 +15,19 @@ export const address = z.string('must be host:port').superRefine((text, context)
 
 export const file = (what: string) =>
   z.string(`must be the path of ${what}`).min(1, `must be the path of ${what}`);
+
+export const limit = (row: LimitRow) =>
+  z
+    .unknown()
+    .transform((value, context) => {
+      const parsed = parseLimit(row, value);
+      if (typeof parsed === 'number') return parsed;
+      context.addIssue(parsed);
+      return z.NEVER;
+    })
+    .optional();
+
+const DAY_MS = 86_400_000;
 
 const webAddress = (what: string) =>
   z.string(`must be ${what}`).refine((text) => /^https?:\/\//.test(text) && URL.canParse(text), {
@@ -66,6 +80,7 @@ export const servicesSchema = z.strictObject({
     })
     .optional(),
   webhookNetworks: z.array(network, 'must be a list of networks').default([]),
+  retryPauseMax: limit({ kind: 'duration', default: DAY_MS, min: 1_000, max: DAY_MS }),
   queue: queue.optional(),
   console: z.boolean('must be true or false').default(false),
 });

@@ -18,6 +18,8 @@ export interface NotificationsOptions {
   readonly mail?: MailServer;
   /** Networks in which webhooks may be although they are not public: `10.1.0.0/16`. */
   readonly webhookNetworks?: readonly string[];
+  /** The longest pause between two tries of a message. */
+  readonly pauseMsMax?: number | undefined;
   readonly templates: Templates;
   /** Takes a line for each message, where they are to be shown. */
   readonly show?: (line: string) => void;
@@ -34,7 +36,7 @@ interface NotificationsSurroundings {
 /** @throws ServicesStartError when the queue is another's */
 export async function makeNotifications(
   surroundings: NotificationsSurroundings,
-  { mail, webhookNetworks, templates, show, queue }: NotificationsOptions,
+  { mail, webhookNetworks, pauseMsMax, templates, show, queue }: NotificationsOptions,
 ): Promise<Notifications> {
   const { railkv, clusterId, env } = surroundings;
   const addresses = new WebhookAddresses(webhookNetworks);
@@ -45,7 +47,7 @@ export async function makeNotifications(
     ...(show ? [new ConsoleWay(show, templates)] : []),
   ];
   const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue);
-  return new Notifications({ ...surroundings, contacts, ways, queued });
+  return new Notifications({ ...surroundings, contacts, ways, queued, pauseMsMax });
 }
 
 /** A queue that is away keeps nobody from ordering: it is waited for, once the services run. Its client is loaded only here, since

@@ -24,9 +24,11 @@ interface Attempt {
 export class Attempts {
   readonly #known = new Map<string, Attempt>();
 
+  /** @param pauseMsMax shortens the schedule's pauses, not one that the receiver asks for */
   constructor(
     private readonly clock: Clock,
     private readonly random: Random,
+    private readonly pauseMsMax = Number.POSITIVE_INFINITY,
   ) {}
 
   outcome(key: string): Outcome | undefined {
@@ -59,7 +61,7 @@ export class Attempts {
       pauseMs(nowMs - attempt.changedMs, this.random) ??
       (triedMs < TRIED_MS_MIN ? pauseMs(triedMs, this.random) : undefined);
     if (failure.final === true || pause === undefined) return { givenUp: failure.why };
-    attempt.dueMs = nowMs + Math.max(pause, failure.pauseMs ?? 0);
+    attempt.dueMs = nowMs + Math.max(Math.min(pause, this.pauseMsMax), failure.pauseMs ?? 0);
     return undefined;
   }
 

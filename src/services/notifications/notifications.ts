@@ -11,7 +11,7 @@ import type { Figure, HasFigures, NotificationsService, Worker } from '../servic
 import { Delivery } from './delivery.js';
 import { type Message, messagesOf, parseMessageId } from './message.js';
 import type { QueuedOrders } from './queued-orders.js';
-import { Teller } from './teller.js';
+import { Teller, type TellerParts } from './teller.js';
 import type { Way } from './way.js';
 
 const LIST_STANDARD = 100;
@@ -23,6 +23,7 @@ export interface NotificationsParts {
   readonly ways: readonly Way[];
   /** Absent: orders come from the nodes themselves. */
   readonly queued?: QueuedOrders | undefined;
+  readonly pauseMsMax?: TellerParts['pauseMsMax'];
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
@@ -31,12 +32,13 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
   readonly #teller: Teller;
 
   constructor(private readonly parts: NotificationsParts) {
-    const { railkv, contacts, ways, queued, env } = parts;
+    const { railkv, contacts, ways, queued, pauseMsMax, env } = parts;
     this.#delivery = new Delivery(ways, env.clock, env.log);
     this.#teller = new Teller({
       ledger: queued ?? railkv.ledger,
       contacts,
       delivery: this.#delivery,
+      pauseMsMax,
       env,
     });
   }

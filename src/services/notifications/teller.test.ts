@@ -45,13 +45,13 @@ function world() {
     ['both', ALICE],
   ]);
   const env = { clock, random: seededRandom(1), log: silentLogger };
-  const teller = () => {
+  const teller = (pauseMsMax?: number) => {
     const get = async (buyer: string) => {
       if (buyer === 'garbled') throw new UnreadableContact(buyer);
       return contacts.get(buyer);
     };
     const delivery = new Delivery([webhook, mail], clock, silentLogger);
-    return new Teller({ ledger, contacts: { get }, delivery, env });
+    return new Teller({ ledger, contacts: { get }, delivery, pauseMsMax, env });
   };
   const sold = (atMs = clock.wallMs()) => ({ kind: 'sold', atMs, amount: 110_600 });
   return { clock, ledger, webhook, mail, contacts, teller, sold };
@@ -150,6 +150,21 @@ describe('a message that does not arrive', () => {
       expect(ages[at]).toBeLessThan(1.15 * step + 2 * MINUTE);
     }
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'webhook: it answered 500' }]]);
+  });
+
+  it('waits no longer than the longest pause that is set, unless its receiver asks for that', async () => {
+    const { clock, ledger, webhook, teller, sold } = world();
+    const failures: Failure[] = [
+      { why: 'nobody listens there' },
+      { why: 'it answered 429', pauseMs: 9 * SECOND },
+    ];
+    webhook.answer = async () => failures.shift();
+    teller(2 * SECOND).start();
+    ledger.sell('alice', orderOf('o1', [sold(clock.wallMs() - 6 * SECOND)]));
+    await clock.advance(MINUTE);
+    const [first = 0, ...later] = webhook.tries.map(({ atMs }) => atMs);
+    expect(later.map((atMs) => atMs - first)).toEqual([2 * SECOND, 11 * SECOND]);
+    expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
   it('counts its age from when the one before it arrived: it could not be tried sooner', async () => {

@@ -21,6 +21,8 @@ export interface TellerParts {
   readonly ledger: Pick<LedgerApi, 'follow' | 'told'>;
   readonly contacts: Pick<Contacts, 'get'>;
   readonly delivery: Delivery;
+  /** The longest pause between two tries of a message. Absent: as the schedule has it. */
+  readonly pauseMsMax?: number | undefined;
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
@@ -35,7 +37,7 @@ export class Teller implements Worker, HasFigures {
 
   constructor(private readonly parts: TellerParts) {
     const { clock, random } = parts.env;
-    this.#attempts = new Attempts(clock, random);
+    this.#attempts = new Attempts(clock, random, parts.pauseMsMax);
   }
 
   start(): void {

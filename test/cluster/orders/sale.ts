@@ -159,7 +159,7 @@ export class Sale {
       if (quiet === 0 && performance.now() > sayMs) {
         sayMs = performance.now() + SAY_MS;
         this.options.say(
-          `${owed?.waiting ?? 'some'} orders owe something; a message that failed twice goes again after five minutes`,
+          `${owed?.waiting ?? 'some'} orders owe something; nodes hand over what has failed again within two minutes`,
         );
       }
       if (performance.now() > deadline)

@@ -108,6 +108,7 @@ export class Stage {
         `    webhooks: [${https.map((http) => `'http://${http}/webhooks/sandbox'`).join(', ')}]`,
         `  mail: { server: 'smtp://127.0.0.1:${mailPort}', from: 'Tickets <tickets@railway.example>' }`,
         '  webhookNetworks: [127.0.0.0/8]',
+        '  retryPauseMax: 2s', // or whoever is told while the receivers are dead waits for five minutes
         ...(queue === undefined ? [] : [`  queue: ${queue.address}`]),
         '',
       ].join('\n'),

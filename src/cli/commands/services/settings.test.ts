@@ -50,6 +50,13 @@ describe('settings of services', () => {
     });
   });
 
+  it('bound the pauses between the tries of a message', () => {
+    const withPause = (pause: string) => `  clusterId: main-1\n  retryPauseMax: ${pause}`;
+    expect(set({ only: 'notifications' }, withPause('30s')).notifications.pauseMsMax).toBe(30_000);
+    expect(refusal({ only: 'notifications' }, withPause('30'))).toMatch(/retryPauseMax.* must be a duration/);
+    expect(refusal({ only: 'notifications' }, withPause('5ms'))).toMatch(/retryPauseMax.* must be 1s to /);
+  });
+
   it('listen on every address where another one is named for buyers', () => {
     expect(set({ client: '0.0.0.0:7401', advertise: 'h1.example:7401' })).toMatchObject({
       client: '0.0.0.0:7401',

@@ -125,7 +125,7 @@ type Placed = (path: string | undefined) => string | undefined;
 
 function notificationsOf(
   { smtp, mailFrom, messages, queue }: ServicesValues,
-  { mail, messages: folder, webhookNetworks, queue: configuredQueue }: ConfiguredServices,
+  { mail, messages: folder, webhookNetworks, retryPauseMax, queue: configuredQueue }: ConfiguredServices,
   place: Placed,
   shippedTexts: string,
 ): SetServices['notifications'] {
@@ -141,6 +141,7 @@ function notificationsOf(
     throw new UsageError(`--queue ${problem}`, 'without --queue, messages need no other server');
   return {
     webhookNetworks,
+    pauseMsMax: retryPauseMax,
     queue: queue ?? configuredQueue,
     templates: readTemplates(shippedTexts, messages ?? place(folder)),
     ...(url === undefined || from === undefined ? {} : { mail: { url, from } }),
