@@ -1,9 +1,9 @@
-import { connect } from 'node:http2';
-import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { connect, type Http2Stream } from 'node:http2';
+import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../test/until.js';
 import { PEER } from '../../proto/services.js';
-import { widenWindow } from './http2-stream.js';
+import { letGoWhenClosed, widenWindow } from './http2-stream.js';
 import { GrpcListener } from './listener.js';
 import { asBytes } from './method-handlers.js';
 
@@ -29,4 +29,22 @@ it('a caller may have as much under way as the window was widened to, on its str
   session.request({ ':method': 'POST', ':path': PEER.exchange.path, 'content-type': 'application/grpc' });
   await until(() => session.state.remoteWindowSize === WINDOW_BYTES);
   expect(session.remoteSettings).toMatchObject({ initialWindowSize: WINDOW_BYTES, maxConcurrentStreams: 7 });
+});
+
+it('a stream that has closed holds nothing of its call, whose answer has come', async () => {
+  const listener = new GrpcListener(LIMITS);
+  onTestFinished(() => listener.close(0));
+  let stream: Http2Stream | undefined;
+  const pullPlacement = (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void => {
+    letGoWhenClosed(call);
+    ({ stream } = (call as unknown as { call: { stream: Http2Stream } }).call);
+    respond(null, Buffer.of(7));
+  };
+  listener.addService({ pullPlacement: asBytes(PEER.pullPlacement) }, { pullPlacement });
+  const session = connect(`http://${await listener.listen('127.0.0.1:0', 'peers')}`);
+  onTestFinished(() => session.destroy());
+  const headers = { ':method': 'POST', ':path': PEER.pullPlacement.path, 'content-type': 'application/grpc' };
+  const answer = await session.request(headers).end(Buffer.alloc(5)).toArray();
+  expect(Buffer.concat(answer)).toEqual(Buffer.of(0, 0, 0, 0, 1, 7));
+  await until(() => stream?.eventNames().length === 0);
 });

@@ -19,6 +19,16 @@ export function cutStream(call: Call, status: unknown): void {
   else stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
 }
 
+/** Node's table of a connection's streams keeps closed ones until the next full collection, and through their listeners all that grpc-js
+ *  made for the call: for a call that waited, to copy that is a tenth of what it costs. */
+export function letGoWhenClosed(call: Call): void {
+  streamOf(call)?.on('close', letGo);
+}
+
+function letGo(this: Http2Stream): void {
+  this.removeAllListeners();
+}
+
 /** Lets the other side have so many bytes under way on the call's connection. HTTP/2 begins with 64 KiB for each round trip: 2 MB a
  *  second over a link of 30 ms, and a tenth of that between processes that are short of processor time. */
 export function widenWindow(call: Call, bytes: number): void {

@@ -19,6 +19,7 @@ import { type Audit, type AuditedAct, auditedCall, auditedCommand } from '../ide
 import { rpcRow } from '../identity/permissions.js';
 import type { CallContext, CallContexts } from './call-context.js';
 import { grpcStatus } from './call-status.js';
+import { letGoWhenClosed } from './http2-stream.js';
 import type { ReadingLimit } from './reading-limit.js';
 
 /** What a call was and how it ended; a metric. @param reason OK, or the reason of the failure */
@@ -78,6 +79,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
   const { clock, admission } = parts;
   return (call, respond) => {
     parts.reading.complete(call);
+    letGoWhenClosed(call);
     const startedMs = clock.monotonicMs();
     let admitted: string | undefined;
     let audited: AuditedAct | undefined;
