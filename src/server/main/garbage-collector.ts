@@ -9,4 +9,7 @@ export function tuneGarbageCollector(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');
   // V8 takes marking by its helpers for free, and would go through the whole heap whenever that has grown by a tenth.
   setFlagsFromString('--heap-growing-percent=100');
+  // For heaps made from here on, the listener's: in a flood the buffers of a fifth of a second weigh as much as all else in it, and V8
+  // would go through it whole each time, while refusals wait.
+  setFlagsFromString('--initial-old-space-size=72');
 }
