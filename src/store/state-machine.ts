@@ -10,6 +10,8 @@ export interface ApplyContext {
   readonly term: Term;
   /** Whether somebody here waits for the answers, else only their number counts; absent: yes. It changes no row. */
   readonly tells?: boolean;
+  /** `meanwhile` follows soon: what the answers do not need may be left to it. */
+  readonly hurries?: boolean;
 }
 
 /** The part of a group's range and epoch that commands are checked against again at apply. */
@@ -33,6 +35,10 @@ export interface StateMachine<Answer> {
   /** Applies one normal entry, synchronously. `data` may be empty (a term's first entry).
    *  Returns one answer for each command of the entry, in order. */
   apply(context: ApplyContext, data: Uint8Array): readonly Answer[];
+
+  /** Does what no answer has to wait for, while one is on its way or an entry on the disks. Changes no row and no answer, however
+   *  often it is called. @param next is likely to be applied next */
+  meanwhile?(next: Uint8Array | undefined): void;
 
   /** Whether the entry applied last names a digest: the host takes it at once, before the next entry. */
   readonly digestNamed: boolean;

@@ -27,6 +27,8 @@ export interface HostLimits {
   /** Of one CommandEntry. */
   readonly entryCommandsMax: number;
   readonly entryBytesMax: number;
+  /** From so many bytes on, others are set to work before an entry is applied, and answers leave before its rows are encoded. */
+  readonly longEntryBytes: number;
   /** Of the messages in one frame to a peer. */
   readonly frameBytesMax: number;
   /** How far this node's clock may be from the median of its peers' and still propose. */
@@ -60,6 +62,7 @@ export const HOST_LIMITS: HostLimits = {
   queuedBytesMax: 32 * 2 ** 20,
   entryCommandsMax: 1000,
   entryBytesMax: 2 ** 20,
+  longEntryBytes: 4 * 2 ** 10,
   frameBytesMax: 2 * 2 ** 20,
   clockOffsetMsMax: 5_000,
   checkpointLogBytes: 16 * 2 ** 20,

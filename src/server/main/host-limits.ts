@@ -14,6 +14,7 @@ export function hostLimits(limits: Limits): HostLimits {
     queuedBytesMax: limits.queuedBytes,
     entryCommandsMax: limits.entryCommands,
     entryBytesMax: limits.entryBytes,
+    longEntryBytes: limits.longEntry,
     frameBytesMax: limits.frameBytes,
     clockOffsetMsMax: limits.clockOffset,
     checkpointLogBytes: limits.checkpointLog,

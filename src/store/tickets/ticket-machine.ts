@@ -123,9 +123,15 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (!ahead) expireDue(at); // else what is due is another now, and not loaded
     const answers = entry.commands.map((command) => applyCommand(at, command));
     state.writeEvents(context.index, events.isEmpty ? undefined : events.encode(at.nowMs));
-    state.flushWhenMany(answers.length);
+    state.commandsApplied(answers.length);
+    if (context.hurries !== true) state.flushWhatIsDue();
     if (entry.split !== undefined && cuts(entry.split, state.range)) this.splitOrdered = entry.split;
     return answers;
+  }
+
+  meanwhile(next: Uint8Array | undefined): void {
+    this.state.flushWhatIsDue();
+    if (next !== undefined) this.#decode(next);
   }
 
   flush(): void {
@@ -181,7 +187,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return { requestId, position, refusal: refusal('SOLD_OUT'), unrecorded: true };
   }
 
-  /** Decoded once for `missing` and `apply`. */
+  /** Decoded once for `meanwhile`, `missing` and `apply`. */
   #decode(data: Uint8Array): DecodedEntry | undefined {
     if (this.#decoded?.data !== data) {
       const entry = decodeCommandEntry(data);

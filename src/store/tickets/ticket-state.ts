@@ -70,7 +70,7 @@ export class TicketState {
   readonly dueRuns = new DueRuns();
   readonly owes = new GroupOwes();
   readonly #touched = new Set<Run | PlainBucket | LineIndex>();
-  /** Runs in which the entry that is being applied has placed orders. */
+  /** Runs in which orders were placed since their full rows were encoded. */
   readonly #selling = new Set<Run>();
   #uses = 0;
   /** Commands applied since the last flush. */
@@ -352,14 +352,17 @@ export class TicketState {
 
   // --- rows ---
 
-  /** Every so many commands, so that a checkpoint finds little left to encode and does not stop the node for seconds; rows
+  commandsApplied(count: number): void {
+    this.#unflushed += count;
+  }
+
+  /** Everything every so many commands, so that a checkpoint finds little left to encode and does not stop the node for seconds; rows
    *  that stay hot are still encoded once for many commands. Full rows of orders at once: what is decoded of them is still in the
    *  processor's cache, and dies young. */
-  flushWhenMany(commands: number): void {
+  flushWhatIsDue(): void {
     for (const { requests, bucket } of this.#selling)
       requests.flushFilled((row, value) => this.store.put(bucket, row, value));
     this.#selling.clear();
-    this.#unflushed += commands;
     if (this.#unflushed >= FLUSH_COMMANDS) this.flush();
   }
 
@@ -369,6 +372,7 @@ export class TicketState {
     for (const changed of this.#touched)
       changed.flush((row, value) => this.store.put(changed.bucket, row, value));
     this.#touched.clear();
+    this.#selling.clear();
     const bucket = groupBucket(this.group);
     for (const line of this.#dirtyLineNames) {
       const row = this.#lineNames.has(line) ? pb.GroupLineRow.encode({ line }).finish() : undefined;

@@ -56,9 +56,18 @@ export class Applier<Answer> {
     return this.#queue.length;
   }
 
-  /** As far as the buckets are here. @param more were committed since  @returns whether anything was applied */
-  run(more: readonly Entry[] = []): boolean {
-    this.#queue.push(...more);
+  /** Whether to apply it takes longer than a turn of the event loop costs. */
+  isLong(data: Uint8Array | undefined): boolean {
+    return data !== undefined && data.length >= this.host.node.config.limits.longEntryBytes;
+  }
+
+  /** @param entries were committed since; `run` applies them */
+  take(entries: readonly Entry[]): void {
+    this.#queue.push(...entries);
+  }
+
+  /** As far as the buckets are here. @returns whether anything was applied */
+  run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
     let bytes = 0;
     let done = 0;
@@ -134,7 +143,8 @@ export class Applier<Answer> {
         this.#waitForBuckets(missing);
         return false;
       }
-      const context = { group, index, term, tells: inFlight.awaits(index) };
+      const tells = inFlight.awaits(index);
+      const context = { group, index, term, tells, hurries: tells && this.isLong(data) };
       const answers = machine.apply(context, data);
       if (machine.splitOrdered !== undefined) {
         this.#waiting = true;
@@ -142,6 +152,7 @@ export class Applier<Answer> {
         return false;
       }
       inFlight.applied(index, term, answers);
+      if (context.hurries) this.host.afterTurn(this.replica);
       if (machine.digestNamed) {
         digestTurn.named();
         machine.flush(); // now the rows are as of this entry, and of no other

@@ -20,6 +20,7 @@ export class GroupHost implements ReplicaHost {
   readonly #awake = new Set<HostedReplica>();
   #active = new Set<HostedReplica>();
   #pumpPlanned = false;
+  #afterTurn: HostedReplica[] = [];
   /** Entries that leaders here proposed since the start. */
   proposed = 0;
   #stopped = false;
@@ -85,6 +86,10 @@ export class GroupHost implements ReplicaHost {
     this.node.env.clock.soon(() => this.#pump());
   }
 
+  afterTurn(replica: HostedReplica): void {
+    this.#afterTurn.push(replica);
+  }
+
   // --- one turn ---
 
   #pump(): void {
@@ -105,6 +110,12 @@ export class GroupHost implements ReplicaHost {
       }
     }
     this.frames.send();
+    const after = this.#afterTurn;
+    if (after.length === 0) return;
+    this.#afterTurn = [];
+    this.node.env.clock.soon(() => {
+      for (const replica of after) replica.meanwhile();
+    });
   }
 
   stop(): void {

@@ -54,6 +54,8 @@ export interface HostedReplica {
   strangerSpoke(id: ReplicaId, node: string): void;
   tick(pace: Pace): void;
   pump(): void;
+  /** What no answer waits for: see `StateMachine.meanwhile`. */
+  meanwhile(): void;
   stir(): void;
   campaign(): void;
   expire(nowMs: number): void;

@@ -13,10 +13,10 @@ describe('entries in flight', () => {
   it('are answered once applied and answerable, whichever comes last', () => {
     const told: string[] = [];
     const flight = new InFlight<string>();
-    flight.push(5, 2, waiter('a', told));
-    flight.push(6, 2, waiter('b', told));
+    flight.push(5, 2, Uint8Array.of(5), waiter('a', told));
+    flight.push(6, 2, Uint8Array.of(6), waiter('b', told));
     flight.applied(5, 2, ['x']);
-    expect(flight.unapplied).toBe(1);
+    expect([flight.unapplied, flight.next]).toEqual([1, Uint8Array.of(6)]);
     flight.release(4);
     expect(told).toEqual([]);
     flight.release(6);
@@ -30,7 +30,7 @@ describe('entries in flight', () => {
   it('are not touched by entries that others proposed', () => {
     const told: string[] = [];
     const flight = new InFlight<string>();
-    flight.push(7, 2, waiter('a', told));
+    flight.push(7, 2, Uint8Array.of(7), waiter('a', told));
     flight.applied(6, 2, []);
     flight.release(6);
     expect(told).toEqual([]);
@@ -40,8 +40,8 @@ describe('entries in flight', () => {
   it('are unknown when another term wrote the log at their place', () => {
     const told: string[] = [];
     const flight = new InFlight<string>();
-    flight.push(7, 2, waiter('a', told));
-    flight.push(8, 2, waiter('b', told));
+    flight.push(7, 2, Uint8Array.of(7), waiter('a', told));
+    flight.push(8, 2, Uint8Array.of(8), waiter('b', told));
     flight.applied(7, 3, ['somebody else']);
     expect(told.map((line) => line.slice(0, 9))).toEqual(['a unknown', 'b unknown']);
     expect(flight.size).toBe(0);
@@ -50,7 +50,7 @@ describe('entries in flight', () => {
   it('are unknown when the lead is lost, though they were applied: d copies were never seen', () => {
     const told: string[] = [];
     const flight = new InFlight<string>();
-    flight.push(7, 2, waiter('a', told));
+    flight.push(7, 2, Uint8Array.of(7), waiter('a', told));
     flight.applied(7, 2, ['x']);
     flight.lose('stepped down');
     flight.release(9);

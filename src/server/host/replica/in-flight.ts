@@ -16,6 +16,7 @@ export interface Waiter<Answer> {
 interface Proposed<Answer> {
   readonly index: LogIndex;
   readonly term: Term;
+  readonly data: Uint8Array;
   readonly waiter: Waiter<Answer>;
   answers: readonly Answer[] | undefined;
 }
@@ -34,10 +35,15 @@ export class InFlight<Answer> {
     return this.#entries.length - this.#applied;
   }
 
-  push(index: LogIndex, term: Term, waiter: Waiter<Answer>): void {
+  /** The first of them. */
+  get next(): Uint8Array | undefined {
+    return this.#entries[this.#applied]?.data;
+  }
+
+  push(index: LogIndex, term: Term, data: Uint8Array, waiter: Waiter<Answer>): void {
     const last = this.#entries.at(-1);
     if (last !== undefined && last.index >= index) fail(`proposed ${index} after ${last.index}`);
-    this.#entries.push({ index, term, waiter, answers: undefined });
+    this.#entries.push({ index, term, data, waiter, answers: undefined });
   }
 
   /** Whether somebody waits for the answers of the entry at `index`. */

@@ -52,6 +52,8 @@ export interface ReplicaHost {
   proposed: number;
   /** There is input: pump the replica once this turn. */
   wake(replica: HostedReplica): void;
+  /** Its `meanwhile` is called once the frames, writes and answers of this pump, or of the next one, have left. */
+  afterTurn(replica: HostedReplica): void;
 }
 
 /** Proposes what waits for this group; asked at the start of each pump. */

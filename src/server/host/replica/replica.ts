@@ -8,7 +8,7 @@ import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
-import type { ConfChange, Entry, HardState, Message } from '../../../raft/message.js';
+import type { ConfChange, HardState, Message } from '../../../raft/message.js';
 import { type ConfChangeResult, RawNode, type TransferRefusal } from '../../../raft/raw-node.js';
 import type { AppendRequest, Ready, Role, StorageResponse } from '../../../raft/ready.js';
 import type { Pace } from '../../../raft/tick.js';
@@ -224,7 +224,8 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     if (proposed.result === 'ok') {
       this.idleTicks = 0;
       this.#host.proposed += 1;
-      this.inFlight.push(proposed.first, proposed.term, waiter);
+      this.inFlight.push(proposed.first, proposed.term, data, waiter);
+      if (this.#applying.isLong(data)) this.#host.afterTurn(this);
       return 'ok';
     }
     return proposed.result === 'notLeader' ? 'notLeader' : 'busy';
@@ -282,7 +283,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#stepInput();
     this.source?.offer();
     this.#reads.begin();
-    if (this.#applying.size > 0) this.#applyAll(); // what waited for its buckets may go on
+    if (this.#applying.size > 0) this.#applyAll(); // what waited for its buckets, or for a turn
     for (let turns = 0; this.raft.hasReady(); turns += 1) {
       if (turns === TURNS_MAX) fail(`group ${this.group} never comes to rest`);
       this.#carryOut(this.raft.ready());
@@ -295,6 +296,15 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     // What was applied made room for those who wait.
     if (this.#applying.applied !== applied && this.#waiting > 0) this.#host.wake(this);
     if (this.log.wish !== undefined && !this.#fetching) this.#fetch(this.log.wish);
+  }
+
+  meanwhile(): void {
+    if (this.closed) return;
+    try {
+      this.machine.meanwhile?.(this.inFlight.next);
+    } catch (error) {
+      this.halt(`its changes cannot be encoded: ${describe(error)}`);
+    }
   }
 
   #stepInput(): void {
@@ -335,7 +345,12 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     for (const requestId of ready.droppedReads) this.#reads.dropped(requestId);
     if (ready.apply === undefined && ready.answerable === this.#answerable) return;
     this.#answerable = ready.answerable;
-    this.#applyAll(ready.apply?.entries);
+    const committed = ready.apply?.entries ?? [];
+    this.#applying.take(committed);
+    // Disk and links begin with an append when this turn ends: they shall work while a long entry is applied.
+    const appends = (ready.append?.entries.length ?? 0) > 0;
+    if (appends && committed.some(({ data }) => this.#applying.isLong(data))) this.#host.wake(this);
+    else this.#applyAll();
   }
 
   #adoptRole(role: Role, leader: ReplicaId): void {
@@ -387,9 +402,9 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
 
   // --- applying ---
 
-  #applyAll(more?: readonly Entry[]): void {
+  #applyAll(): void {
     if (this.closed) return;
-    if (this.#applying.run(more)) this.#appliedMore();
+    if (this.#applying.run()) this.#appliedMore();
     if (this.role === 'leader') this.inFlight.release(this.#answerable);
   }
 

@@ -1,0 +1,64 @@
+/** The work on a long entry is spread over turns. That changes when it is done, and nothing of what comes of it. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { pb } from '../../src/proto/index.js';
+import { formatDigest } from '../../src/store/digest.js';
+import { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
+import { TicketState } from '../../src/store/tickets/ticket-state.js';
+import { purchase } from '../sim/sample-commands.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const WAVES = 6;
+const BUYERS = 40;
+
+/** Waves of buyers, each while the one before it is under way. */
+async function sale(longEntryBytes: number) {
+  const { cluster, group } = await trainOnSale({ limits: { longEntryBytes } }, 50);
+  onTestFinished(() => cluster.shutDown());
+  const leader = await cluster.waitForLeader(group);
+  const { nowMs } = cluster.time;
+  const seats: (string | null | undefined)[] = [];
+  for (let wave = 0; wave < WAVES; wave += 1) {
+    const commands = Array.from({ length: BUYERS }, (_, at) => wave * BUYERS + at).map((sequence) => ({
+      sequence,
+      routed: { group },
+      command: pb.Command.encode(purchase(nowMs, `order-${sequence}`)).finish(),
+    }));
+    const caller = { id: 'ann', role: 'operator' } as const;
+    leader.services.tickets.executeBatch(caller, { commands }, leader.clock.wallMs() + 10_000, (outcomes) => {
+      for (const { answer } of outcomes) seats.push(answer?.order?.tickets?.[0]?.seat);
+    });
+    await cluster.run(1);
+  }
+  await cluster.until(() => seats.length === WAVES * BUYERS, 'all are answered');
+  await cluster.run(1_000);
+  const digests = cluster.live().map((node) => {
+    const replica = node.replica(group)!;
+    replica.machine.flush();
+    return formatDigest(replica.state.digest());
+  });
+  return { seats, digests };
+}
+
+it('sells the same seats as short ones, and leaves the same rows on every copy', async () => {
+  const meanwhile = vi.spyOn(TicketMachine.prototype, 'meanwhile');
+  const short = await sale(2 ** 30);
+  expect(meanwhile).not.toHaveBeenCalled();
+  const long = await sale(1);
+  expect(meanwhile).toHaveBeenCalledWith(expect.any(Uint8Array));
+  expect(new Set(long.seats).size).toBe(WAVES * BUYERS);
+  expect(long.seats).toEqual(short.seats);
+  expect(new Set(long.digests).size).toBe(1);
+});
+
+it('halts the leader alone when its rows cannot be encoded behind the answers', async () => {
+  const { cluster, group } = await trainOnSale({ limits: { longEntryBytes: 1 } });
+  onTestFinished(() => cluster.shutDown());
+  const replica = (await cluster.waitForLeader(group)).replica(group)!;
+  vi.spyOn(TicketState.prototype, 'flushWhatIsDue').mockImplementationOnce(() => {
+    throw new Error('a row is broken');
+  });
+  await cluster.execute(group, purchase(cluster.time.nowMs, 'order-1'));
+  await cluster.until(() => replica.closed, 'it halts');
+  const { answer } = await cluster.execute(group, purchase(cluster.time.nowMs, 'order-2'));
+  expect(answer?.order?.state).toBe('sold');
+});
