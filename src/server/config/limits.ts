@@ -78,7 +78,7 @@ export const LIMITS = {
   frameBytes: size(2 * MIB, 64 * KIB, 64 * MIB),
   sessionWait: duration(2 * SECOND, 0, MINUTE), // a read waits this long for its session's position
   // --- the store ---
-  checkpointLog: size(16 * MIB, 64 * KIB, GIB), // log since a group's checkpoint, at which the next is made
+  checkpointLog: size(4 * MIB, 64 * KIB, GIB), // log since a group's checkpoint, at which the next is made
   checkpointAge: duration(MINUTE, 100, 24 * 60 * MINUTE),
   checkpointsAtOnce: count(2, 1, 64),
   digestLog: size(16 * MIB, 4 * KIB, GIB), // log of a group, after which its replicas compare digests

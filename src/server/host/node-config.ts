@@ -65,7 +65,7 @@ export const HOST_LIMITS: HostLimits = {
   longEntryBytes: 4 * 2 ** 10,
   frameBytesMax: 2 * 2 ** 20,
   clockOffsetMsMax: 5_000,
-  checkpointLogBytes: 16 * 2 ** 20,
+  checkpointLogBytes: 4 * 2 ** 20,
   checkpointAgeMs: 60_000,
   checkpointsAtOnce: 2,
   digestLogBytes: 16 * 2 ** 20,
