@@ -36,8 +36,8 @@ export interface StateMachine<Answer> {
    *  Returns one answer for each command of the entry, in order. */
   apply(context: ApplyContext, data: Uint8Array): readonly Answer[];
 
-  /** Does what no answer has to wait for, while one is on its way or an entry on the disks. Changes no row and no answer, however
-   *  often it is called. @param next is likely to be applied next */
+  /** Does what no answer has to wait for, while one is on its way or an entry on the disks. Whenever it is called, answers are the
+   *  same, and so are rows after `flush`. @param next is likely to be applied next */
   meanwhile?(next: Uint8Array | undefined): void;
 
   /** Whether the entry applied last names a digest: the host takes it at once, before the next entry. */

@@ -1,6 +1,7 @@
 /** The work on a long entry is spread over turns. That changes when it is done, and nothing of what comes of it. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
+import type { Message } from '../../src/raft/message.js';
 import { formatDigest } from '../../src/store/digest.js';
 import { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { TicketState } from '../../src/store/tickets/ticket-state.js';
@@ -47,7 +48,57 @@ it('sells the same seats as short ones, and leaves the same rows on every copy',
   expect(meanwhile).toHaveBeenCalledWith(expect.any(Uint8Array));
   expect(new Set(long.seats).size).toBe(WAVES * BUYERS);
   expect(long.seats).toEqual(short.seats);
-  expect(new Set(long.digests).size).toBe(1);
+  for (const { digests } of [short, long]) expect(new Set(digests).size).toBe(1);
+});
+
+/** A follower that has written one entry, and is kept from the appends of two more. Each says that the one before it is committed. */
+async function followerBehind() {
+  const { cluster, group } = await trainOnSale({
+    limits: { longEntryBytes: 1 },
+    storeLimits: { batchBytesMax: 1 },
+  });
+  onTestFinished(() => cluster.shutDown());
+  const leader = await cluster.waitForLeader(group);
+  await cluster.run(200);
+  const follower = cluster
+    .live()
+    .find((node) => node !== leader)!
+    .replica(group)!;
+  const appends: Message[] = [];
+  const receive = follower.receive.bind(follower);
+  vi.spyOn(follower, 'receive').mockImplementation((message) => {
+    if (message.entries.length > 0) appends.push(message);
+  });
+  for (const id of ['a', 'b', 'c']) await cluster.execute(group, purchase(cluster.time.nowMs, id));
+  await cluster.until(() => appends.length === 3, 'all are sent');
+  const deliver = (): void => receive(appends.shift()!, 0);
+  deliver();
+  await cluster.run(50);
+  return { cluster, follower, deliver };
+}
+
+it('is applied in the turn after that in which the next one was handed to the log', async () => {
+  const { cluster, follower, deliver } = await followerBehind();
+  const { index } = follower.applied;
+  deliver();
+  follower.pump();
+  expect([follower.raft.commit, follower.applied.index]).toEqual([index + 1, index]);
+  await cluster.run(0);
+  expect(follower.applied.index).toBe(index + 1);
+});
+
+it('halts a follower alone that cannot apply it in that turn, which writes nothing of what came meanwhile', async () => {
+  const { cluster, follower, deliver } = await followerBehind();
+  vi.spyOn(follower.machine as TicketMachine, 'apply').mockImplementation(() => {
+    throw new Error('a row is broken');
+  });
+  deliver();
+  follower.pump();
+  deliver();
+  const ready = vi.spyOn(follower.raft, 'ready');
+  await cluster.run(200);
+  expect([follower.closed, cluster.live().length]).toEqual([true, 3]);
+  expect(ready).not.toHaveBeenCalled();
 });
 
 it('halts the leader alone when its rows cannot be encoded behind the answers', async () => {

@@ -284,6 +284,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.source?.offer();
     this.#reads.begin();
     if (this.#applying.size > 0) this.#applyAll(); // what waited for its buckets, or for a turn
+    if (this.closed) return;
     for (let turns = 0; this.raft.hasReady(); turns += 1) {
       if (turns === TURNS_MAX) fail(`group ${this.group} never comes to rest`);
       this.#carryOut(this.raft.ready());
@@ -349,8 +350,12 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#applying.take(committed);
     // Disk and links begin with an append when this turn ends: they shall work while a long entry is applied.
     const appends = (ready.append?.entries.length ?? 0) > 0;
-    if (appends && committed.some(({ data }) => this.#applying.isLong(data))) this.#host.wake(this);
-    else this.#applyAll();
+    if (!appends || !committed.some(({ data }) => this.#applying.isLong(data))) {
+      this.#applyAll();
+      return;
+    }
+    this.#release();
+    this.#host.wake(this);
   }
 
   #adoptRole(role: Role, leader: ReplicaId): void {
@@ -405,6 +410,10 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   #applyAll(): void {
     if (this.closed) return;
     if (this.#applying.run()) this.#appliedMore();
+    this.#release();
+  }
+
+  #release(): void {
     if (this.role === 'leader') this.inFlight.release(this.#answerable);
   }
 
@@ -419,7 +428,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.machine = this.#makeMachine(this.state);
     this.#applying.splitDone(this.meta.applied);
     this.#appliedMore();
-    if (this.role === 'leader') this.inFlight.release(this.#answerable);
+    this.#release();
     this.#host.wake(this);
   }
 
