@@ -26,6 +26,7 @@ export function letGoWhenClosed(call: Call): void {
 }
 
 function letGo(this: Http2Stream): void {
+  this.removeAllListeners('removeListener'); // or it is told of each of the others
   this.removeAllListeners();
 }
 

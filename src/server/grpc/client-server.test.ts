@@ -1,9 +1,10 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import descriptors, { type IDescriptorProto } from 'protobufjs/ext/descriptor.js';
 import { Reader } from 'protobufjs/minimal.js';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../test/until.js';
 import { call, callerMetadata, railkvError } from '../../edge/grpc/testing.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -56,6 +57,35 @@ describe('a unary call', () => {
     expect(seen).toEqual(['test', [1, 2]]);
     expect(server.ended).toEqual(['Execute OK']);
     expect(server.admission.figures().inFlight).toBe(0);
+  });
+
+  it('that is given up before its answer is let go of, and ends when the answer comes', async () => {
+    const letGo = vi.spyOn(Readable.prototype, 'removeAllListeners');
+    let answer: (() => void) | undefined;
+    const get = () =>
+      new Promise<object>((resolve) => {
+        answer = () => resolve({});
+      });
+    server = await TestServer.start({ kv: { get } });
+    const { path, requestSerialize, responseDeserialize } = KV.get;
+    const asking = server
+      .client()
+      .makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        { key: 'a' },
+        callerMetadata(),
+        () => {},
+      );
+    await until(() => answer !== undefined);
+    asking.cancel();
+    const served = () =>
+      letGo.mock.contexts.find((each) => (each as object).constructor.name === 'ServerHttp2Stream');
+    await until(() => served() !== undefined);
+    answer?.();
+    await until(() => server?.admission.figures().inFlight === 0);
+    expect(server.ended).toEqual(['Get OK']);
   });
 
   it('fails with the reason, the metadata, the wait and the routes that the service gave', async () => {
