@@ -167,6 +167,17 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
+  it('is given up after three days with shorter pauses too', async () => {
+    const { clock, ledger, webhook, teller, sold } = world();
+    webhook.answer = async () => ({ why: 'it answered 500' });
+    teller(HOUR).start();
+    ledger.sell('alice', orderOf('o1', [sold()]));
+    await clock.advance(75 * HOUR);
+    expect([webhook.tries.length > 70, ledger.said]).toEqual([true, []]);
+    await clock.advance(2 * HOUR);
+    expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'webhook: it answered 500' }]]);
+  });
+
   it('counts its age from when the one before it arrived: it could not be tried sooner', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     const failures = new Map([
