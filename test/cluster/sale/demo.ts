@@ -19,6 +19,8 @@ import { readLedger } from './ledger.js';
 import { pausesAround } from './pauses.js';
 import { planSale, type SaleSize } from './sale-plan.js';
 
+const ROUTES_MS_MAX = 30_000;
+
 const SCENARIOS = ['kill-leaders', 'kill-all', 'power-cut', 'change-quorum', 'move', 'split'] as const;
 
 interface Flags {
@@ -282,14 +284,27 @@ class Demo {
       .filter((train) => train !== '')
       .sort()
       .slice(1);
+    const parents = new Set<number>();
     for (const [at, train] of places.entries()) {
       await this.told(((at + 1) * 0.7) / (places.length + 1));
       const key = trainKey(line, train);
-      const routes = await this.railkv.cluster.routes({ keys: [key] }, { timeoutMs: 30_000 });
-      const holder = routes.find(({ range }) => inRange(key, range.start, range.end));
-      await this.change('split', String(holder?.group ?? 0), '--train', train);
+      const parent = await this.holderOf(key, parents);
+      await this.change('split', String(parent), '--train', train);
+      parents.add(parent);
     }
     say(this.cluster.railkv('group', 'list', '--cluster', this.cluster.seeds.join(',')).trimEnd());
+  }
+
+  /** Routes tell of a split only some time after it is done. @param parents have been split before the key */
+  async holderOf(key: Uint8Array, parents: ReadonlySet<number>): Promise<number> {
+    const untilMs = Date.now() + ROUTES_MS_MAX;
+    while (Date.now() < untilMs) {
+      const routes = await this.railkv.cluster.routes({ keys: [key] }, { timeoutMs: ROUTES_MS_MAX });
+      const holder = routes.find(({ range }) => inRange(key, range.start, range.end));
+      if (holder !== undefined && !parents.has(holder.group)) return holder.group;
+      await sleep(50);
+    }
+    throw new Error(`routes do not tell of the last split after ${ROUTES_MS_MAX / 1_000} s`);
   }
 
   /** @returns whether the audit, run by a process of its own, finds nothing. */
