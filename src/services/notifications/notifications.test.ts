@@ -12,7 +12,7 @@ const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const OPERATOR: Caller = { id: 'root', role: 'operator' };
 const REFERENCE = 'jinghu/G105/2026-12-22/o1';
 
-function service(order: Order) {
+function service(order: Order, pauseMsMax?: number) {
   const clock = new VirtualClock();
   const ledger = new FakeLedger(clock);
   ledger.sell('alice', order);
@@ -37,6 +37,7 @@ function service(order: Order) {
       },
     } as unknown as TicketsApi,
     ledger: {
+      follow: ledger.follow.bind(ledger),
       told: ledger.told.bind(ledger),
       owed: async () => ({
         orders: [{ kind: 'messages', buyer: 'alice', order, sinceMs: 0 }],
@@ -49,7 +50,8 @@ function service(order: Order) {
   const env = { clock, random: seededRandom(1), log: silentLogger };
   const deadlineMs = clock.wallMs() + 5_000;
   return {
-    notifications: new Notifications({ railkv, contacts, ways: [way], env }),
+    notifications: new Notifications({ railkv, contacts, ways: [way], pauseMsMax, env }),
+    clock,
     ledger,
     sent,
     way,
@@ -68,6 +70,14 @@ const HALF_TOLD = orderOf('o1', ['held', 'sold', 'refunded', 'owed back', 'money
 });
 
 describe('messages', () => {
+  it('that fail are tried again within the pause that the service is given', async () => {
+    const { notifications, clock, sent, world } = service(orderOf('o1', [change('sold')]), 2_000);
+    world.failure = { why: 'it answered 500' };
+    notifications.start();
+    await clock.advance(4_500);
+    expect(sent).toHaveLength(3);
+  });
+
   it('of an order say what became of each, to its buyer alone', async () => {
     const { notifications, deadlineMs } = service(HALF_TOLD);
     const { messages } = await notifications.listMessages(ALICE, { reference: REFERENCE }, deadlineMs);

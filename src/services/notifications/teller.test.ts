@@ -152,7 +152,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'webhook: it answered 500' }]]);
   });
 
-  it('waits no longer than the longest pause that is set, unless its receiver asks for that', async () => {
+  it('waits at most the longest pause that is set, unless its receiver asks for that', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     const failures: Failure[] = [
       { why: 'nobody listens there' },
