@@ -20,7 +20,7 @@ export function cutStream(call: Call, status: unknown): void {
 }
 
 /** Node's table of a connection's streams keeps closed ones until the next full collection, and through their listeners all that grpc-js
- *  made for the call: for a call that waited, to copy that is a tenth of what it costs. */
+ *  made for the call, which young collections would copy meanwhile. */
 export function letGoWhenClosed(call: Call): void {
   streamOf(call)?.on('close', letGo);
 }

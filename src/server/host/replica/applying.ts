@@ -57,8 +57,8 @@ export class Applier<Answer> {
   }
 
   /** Whether to apply it takes longer than a turn of the event loop costs. */
-  isLong(data: Uint8Array | undefined): boolean {
-    return data !== undefined && data.length >= this.host.node.config.limits.longEntryBytes;
+  isLong(data: Uint8Array): boolean {
+    return data.length >= this.host.node.config.limits.longEntryBytes;
   }
 
   /** @param entries were committed since; `run` applies them */
