@@ -9,7 +9,7 @@ export interface CommandHash {
 
 export function commandHash(bytes: Uint8Array): CommandHash {
   const { from, to } = notAfterField(bytes);
-  let low = 0x811c9dc5;
+  let low = 0x811c9dc5 | 0; // as every later one: a compiled loop would be thrown away over it, again and again
   let high = 0x9e3779b9 ^ (bytes.length - (to - from));
   for (let at = 0; at < bytes.length; at += 1) {
     if (at === from) at = to;
