@@ -8,15 +8,16 @@ import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
-import type { ConfChange, HardState, Message } from '../../../raft/message.js';
+import type { ConfChange, Message } from '../../../raft/message.js';
 import { type ConfChangeResult, RawNode, type TransferRefusal } from '../../../raft/raw-node.js';
-import type { AppendRequest, Ready, Role, StorageResponse } from '../../../raft/ready.js';
+import type { AppendRequest, Ready, Role } from '../../../raft/ready.js';
 import type { Pace } from '../../../raft/tick.js';
 import type { BucketId } from '../../../store/bucket.js';
 import type { GroupLog } from '../../../store/group-log.js';
 import type { GroupMeta, Member } from '../../../store/group-meta.js';
 import type { GroupState } from '../../../store/group-state.js';
 import type { StateMachine } from '../../../store/state-machine.js';
+import { Appender } from './appending.js';
 import { Applier } from './applying.js';
 import { BucketLoads } from './bucket-loads.js';
 import { DigestTurn } from './digest-turn.js';
@@ -61,18 +62,15 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   readonly #epochChanged: (machine: Machine, meta: GroupMeta) => void;
   readonly #members: GroupMembers;
   readonly #reads: ReadRounds;
+  readonly #appending: Appender;
   readonly #applying: Applier<Answer>;
   readonly #freshness = new Freshness();
   #inbox: Message[] = [];
   /** All that waits there was sent after this, monotonic ms. */
   #inboxSentMs = Number.NEGATIVE_INFINITY;
-  #storageInbox: StorageResponse[] = [];
-  #fetching = false;
   /** What is proposed now is carried out in this turn. */
   #pumping = false;
   #answerable: LogIndex = 0;
-  /** As of the core's last append, or of a later cut of the log. */
-  #hardState: HardState;
 
   constructor(options: ReplicaOptions<Answer, Machine>) {
     const { meta, state, log, host } = options;
@@ -83,8 +81,8 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#host = host;
     this.#epochChanged = options.epochChanged;
     this.#members = new GroupMembers(meta);
-    this.#hardState = log.initialState().hardState;
-    this.term = this.#hardState.term;
+    this.#appending = new Appender(this, host, (message) => this.#sendMessage(message));
+    this.term = log.initialState().hardState.term;
     this.#makeMachine = options.makeMachine;
     this.machine = options.makeMachine(state);
     const { env, config } = host.node;
@@ -296,7 +294,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#applying.runWaiters();
     // What was applied made room for those who wait.
     if (this.#applying.applied !== applied && this.#waiting > 0) this.#host.wake(this);
-    if (this.log.wish !== undefined && !this.#fetching) this.#fetch(this.log.wish);
+    this.#appending.fetchWished();
   }
 
   meanwhile(): void {
@@ -309,11 +307,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   }
 
   #stepInput(): void {
-    const responses = this.#storageInbox;
-    if (responses.length > 0) {
-      this.#storageInbox = [];
-      for (const response of responses) this.raft.stepResponse(response);
-    }
+    this.#appending.step();
     const messages = this.#inbox;
     if (messages.length === 0) return;
     this.#inbox = [];
@@ -373,30 +367,12 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   }
 
   #append(append: AppendRequest): void {
-    // The host installs a snapshot before the core hears of it: see snapshot-installs.ts.
-    if (append.snapshot !== undefined) fail('the core asks for a snapshot that was not installed before');
-    const { hardState, entries } = append;
-    // A commit index need not be durable: an answer that promises nothing new waits only for the writes before it.
-    const { term, vote } = this.#hardState;
-    const isNew = entries.length > 0 || hardState.term !== term || hardState.vote !== vote;
-    this.#hardState = hardState;
     // The core writes each new term before anything else of it.
-    if (hardState.term !== this.term) {
-      this.term = hardState.term;
+    if (append.hardState.term !== this.term) {
+      this.term = append.hardState.term;
       if (this.inFlight.size > 0) this.#loseLeadership();
     }
-    const done = (): void => {
-      if (this.closed) return;
-      for (const response of append.responses) this.#durable(response);
-      this.#host.wake(this);
-    };
-    if (isNew) this.#host.log.submit({ group: this.group, replica: this.id, hardState, entries, done });
-    else this.#host.log.afterWrites(done);
-  }
-
-  #durable(response: StorageResponse): void {
-    if (response.kind === 'appended' || response.message.to === this.id) this.#storageInbox.push(response);
-    else this.#sendMessage(response.message);
+    this.#appending.append(append);
   }
 
   #sendMessage(message: Message): void {
@@ -440,20 +416,6 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.#host.node.roster.membersChanged(this, gone);
   }
 
-  /** The core met 'unavailable': brings the entries that a follower or apply needs into memory. */
-  #fetch(wish: { readonly low: LogIndex; readonly high: LogIndex }): void {
-    this.#fetching = true;
-    this.log.fetch(wish.low, wish.high, 1024 * 1024).then(
-      () => {
-        this.#fetching = false;
-        if (this.closed) return;
-        this.raft.entriesFetched();
-        this.#host.wake(this);
-      },
-      (error: unknown) => this.halt(`its log cannot be read: ${describe(error)}`),
-    );
-  }
-
   // --- checkpoints ---
 
   /** Everything applied so far becomes durable in the state store; entries applied meanwhile belong to the next one.
@@ -474,10 +436,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   }
 
   compactTo(index: LogIndex): void {
-    if (this.closed) return;
-    const hardState = { ...this.#hardState, commit: Math.max(this.#hardState.commit, index) };
-    this.#hardState = hardState;
-    this.#host.log.submit({ group: this.group, replica: this.id, hardState, entries: [], compactTo: index });
+    if (!this.closed) this.#appending.compactTo(index);
   }
 
   // --- the end ---
@@ -505,7 +464,6 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.source?.closed(why);
     this.#reads.close(why.message);
     this.#inbox = [];
-    this.#storageInbox = [];
     this.#applying.close();
     this.buckets.close();
   }
