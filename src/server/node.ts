@@ -161,6 +161,7 @@ export class RailNode implements NodeRef {
   async #checkpointAll(core: NodeCore): Promise<void> {
     const { clock } = core.env;
     const untilMs = clock.monotonicMs() + CHECKPOINTS_MS;
+    for (const replica of core.host.replicas()) replica.catchUp();
     const dirty = [...core.host.replicas()].filter(({ dirtySinceMs }) => dirtySinceMs !== undefined);
     const worker = async (): Promise<void> => {
       for (let next = dirty.pop(); next !== undefined; next = dirty.pop()) {

@@ -51,7 +51,8 @@ it('sells the same seats as short ones, and leaves the same rows on every copy',
   for (const { digests } of [short, long]) expect(new Set(digests).size).toBe(1);
 });
 
-/** A follower that has written one entry, and is kept from the appends of two more. Each says that the one before it is committed. */
+/** A follower that has written one entry, and is kept from the appends of two more. Each says that the one before it is committed.
+ *  Somebody waits for them, so it puts none off. */
 async function followerBehind() {
   const { cluster, group } = await trainOnSale({
     limits: { longEntryBytes: 1 },
@@ -64,6 +65,7 @@ async function followerBehind() {
     .live()
     .find((node) => node !== leader)!
     .replica(group)!;
+  follower.whenApplied(Number.POSITIVE_INFINITY, () => {});
   const appends: Message[] = [];
   const receive = follower.receive.bind(follower);
   vi.spyOn(follower, 'receive').mockImplementation((message) => {

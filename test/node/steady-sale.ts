@@ -102,13 +102,17 @@ export class SteadySale {
     expect(this.#seats.size).toBeGreaterThan(3);
   }
 
+  #memberNodes(): string[] {
+    return this.meta.members.map(({ node }) => node).sort();
+  }
+
   /** Every order that was answered is on every member, and nothing else; who is no member has nothing. */
   async expectBooks(): Promise<void> {
     const { cluster, group } = this;
     await this.end();
     for (const node of cluster.nodes) if (!node.up) await cluster.finish(node.start());
     await cluster.waitForLeader(group);
-    const members = this.meta.members.map(({ node }) => node).sort();
+    const members = this.#memberNodes();
     await cluster.until(() => cluster.leaderOf(group) !== undefined, 'a leader');
     const applied = () => cluster.leaderOf(group)?.running.core.host.get(group)?.applied.index ?? Infinity;
     for (const node of cluster.nodes) {
@@ -131,14 +135,14 @@ export class SteadySale {
       () =>
         cluster.live().every((node) => {
           const placed = node.running.core.view.group(group);
-          const { epoch, configuration } = this.meta;
+          const { epoch, configuration } = this.meta; // placement may have moved a copy since
           return (
             placed?.epoch.confVersion === epoch.confVersion &&
             placed.ackQuorum === configuration.ackQuorum &&
             placed.replicas
               .map((each) => each.node)
               .sort()
-              .join() === members.join()
+              .join() === this.#memberNodes().join()
           );
         }),
       'placement learns who carries the group',

@@ -46,6 +46,7 @@ export class NodeAdminService implements AdminService {
 
   async nodeStatus(request: pb.NodeStatusRequest.$Properties): Promise<pb.NodeStatusResponse.$Properties> {
     const core = this.node.core;
+    if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
     const { rssBytes, cpuSeconds, certificateUntilMs = 0 } = this.vitals();
     const own = core.view.node(core.config.nodeId);
@@ -95,6 +96,7 @@ export class NodeAdminService implements AdminService {
     const { clock } = this.node.core.env;
     const replica = host.get(group);
     if (replica === undefined) throw gates.absent(group);
+    replica.catchUp();
     if (request.confirmed === true) await confirm(replica, clock.monotonicMs() + CATCH_UP_MS);
     await reach(replica, minIndex, CATCH_UP_MS, clock);
     yield* exports.serve({
@@ -136,6 +138,7 @@ export class NodeAdminService implements AdminService {
     let behindMost = 0;
     for (const replica of core.host.replicas()) {
       if (replica.isLeader) groupsLed += 1;
+      replica.catchUp();
       behindMost = Math.max(behindMost, replica.raft.commit - replica.applied.index);
     }
     return {

@@ -16,7 +16,13 @@ const never = () => ({ missing: () => [], read: () => 'never' });
 
 /** At a replica that has applied up to 5, of one position. @returns how long it waits for that */
 async function waitOf(leaderNode: string | undefined, isHeard: boolean): Promise<number | undefined> {
-  const replica = { group: 2, applied: { index: 5, term: 1 }, leaderNode, whenApplied: () => () => {} };
+  const replica = {
+    group: 2,
+    applied: { index: 5, term: 1 },
+    leaderNode,
+    catchUp: () => 0,
+    whenApplied: () => () => {},
+  };
   const env = testEnv();
   let waitMs: number | undefined;
   const after = (ms: number, run: () => void) => {
@@ -45,6 +51,7 @@ describe('a session read', () => {
       applied: { index: 5, term: 1 },
       closed: false,
       leaderNode: 'n2',
+      catchUp: () => 0,
       whenApplied: (_index: number, run: () => void) => {
         waiting.add(run);
         return () => waiting.delete(run);

@@ -20,6 +20,7 @@ export const AGE_UNKNOWN_MS = 2 ** 32 - 1;
 /** A bucket may be evicted while another is loaded; so often we try before we give up. */
 const LOAD_TURNS_MAX = 16;
 const CONFIRM_MS_MAX = 30_000;
+const PUT_OFF_MS_MAX = 100;
 
 export interface ReadableReplica extends HostedReplica {
   load(buckets: readonly BucketId[]): Promise<unknown>;
@@ -89,6 +90,10 @@ export async function readAt<Value>(
   const { env, config } = node;
   const level = options?.level ?? pb.ReadLevel.READ_LEVEL_STALE;
   const isConfirmed = level === pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
+  const putOffTo = replica.catchUp();
+  // Its buckets are being loaded, as for a train that is new. If that takes long, the answer says how old it is.
+  if (putOffTo > replica.applied.index)
+    await reach(replica, putOffTo, PUT_OFF_MS_MAX, env.clock).catch(() => undefined);
   if (isConfirmed) {
     if (replica.divergence !== undefined) throw new RailkvError('REPLICA_DAMAGED', replica.divergence);
     const waitsUntilMs = env.clock.monotonicMs() + CONFIRM_MS_MAX;

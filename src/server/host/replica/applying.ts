@@ -10,6 +10,7 @@ import type { Entry } from '../../../raft/message.js';
 import type { BucketId } from '../../../store/bucket.js';
 import type { StateMachine } from '../../../store/state-machine.js';
 import { isPlacement } from '../new-group.js';
+import { ApplyTurn } from './apply-turn.js';
 import type { BucketLoads } from './bucket-loads.js';
 import type { DigestTurn } from './digest-turn.js';
 import type { HostedReplica } from './hosted-replica.js';
@@ -34,6 +35,7 @@ export class Applier<Answer> {
   logBytes = 0;
   /** The first change since the last checkpoint, monotonic ms. */
   dirtySinceMs: number | undefined;
+  readonly turn: ApplyTurn;
   #queue: Entry[] = [];
   #waiting = false;
   #closed = false;
@@ -47,6 +49,7 @@ export class Applier<Answer> {
     applied: Readonly<{ index: LogIndex; term: Term }>,
   ) {
     this.applied = { ...applied };
+    this.turn = new ApplyTurn(replica.group + replica.id);
     const { entry, placement } = formatsOf(host.node.config.versions.level);
     this.#formatMax = isPlacement(replica.group) ? placement : entry;
   }
@@ -56,6 +59,11 @@ export class Applier<Answer> {
     return this.#queue.length;
   }
 
+  /** Whether anybody waits for an entry to be applied. */
+  get isAwaited(): boolean {
+    return this.#waiters.size > 0;
+  }
+
   /** Whether to apply it takes longer than a turn of the event loop costs. */
   isLong(data: Uint8Array): boolean {
     return data.length >= this.host.node.config.limits.longEntryBytes;
@@ -63,7 +71,10 @@ export class Applier<Answer> {
 
   /** @param entries were committed since; `run` applies them */
   take(entries: readonly Entry[]): void {
-    this.#queue.push(...entries);
+    for (const entry of entries) {
+      this.#queue.push(entry);
+      this.turn.committed(entry);
+    }
   }
 
   /** As far as the buckets are here. @returns whether anything was applied */
@@ -83,6 +94,7 @@ export class Applier<Answer> {
     }
     if (done === 0) return false;
     this.#queue.splice(0, done);
+    if (this.#queue.length === 0) this.turn.allApplied();
     this.logBytes += bytes + ENTRY_BYTES * done;
     this.dirtySinceMs ??= this.host.node.env.clock.monotonicMs();
     return true;

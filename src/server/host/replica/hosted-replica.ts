@@ -62,6 +62,9 @@ export interface HostedReplica {
   checkpoint(): Promise<LogIndex>;
   compactTo(index: LogIndex): void;
   readIndex(request: ReadRequest): void;
+  /** For whoever looks at a follower: applies what it has put off (`apply-turn.ts`), at once as far as its buckets are in memory.
+   *  @returns the last of those entries; 0: there were none */
+  catchUp(): LogIndex;
   whenApplied(index: LogIndex, run: () => void): () => void;
   proposeConfChange(change: ConfChange): ConfChangeResult;
   transferLeader(to: ReplicaId): 'ok' | TransferRefusal;

@@ -175,8 +175,11 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
     this.raft.tick(pace);
     if (this.#reads.tick(pace.election)) this.idleTicks = 0;
     if (this.isLeader && this.#mayRest()) this.#rest();
+    const { turn, size } = this.#applying;
+    turn.tick();
     // What group 0 has applied is acted on in its next turn.
-    if (this.group === 0 || this.raft.hasReady() || this.#waiting > 0) this.#host.wake(this);
+    if (this.group === 0 || this.raft.hasReady() || this.#waiting > 0 || (size > 0 && !this.#putsOff))
+      this.#host.wake(this);
   }
 
   /** Commands and reads. */
@@ -383,8 +386,24 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
 
   // --- applying ---
 
+  /** Asleep it has no next turn, and all nodes act on what group 0 has applied. */
+  get #putsOff(): boolean {
+    const { turn, isAwaited } = this.#applying;
+    const isFree = this.role === 'follower' && !isAwaited && this.#reads.size === 0;
+    return isFree && !turn.isDue && !this.raft.asleep && this.group !== 0;
+  }
+
+  catchUp(): LogIndex {
+    const { applied, size, turn } = this.#applying;
+    if (size === 0 || !this.#putsOff) return 0;
+    turn.isDue = true;
+    this.#applyAll();
+    this.#host.wake(this);
+    return applied.index + size;
+  }
+
   #applyAll(): void {
-    if (this.closed) return;
+    if (this.closed || this.#putsOff) return;
     if (this.#applying.run()) this.#appliedMore();
     this.#release();
   }

@@ -1,0 +1,129 @@
+/** In a sale a follower applies many entries in a row. Nobody who looks at it, or needs it, is to notice. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { pb } from '../../src/proto/index.js';
+import { PUT_OFF_MAX, TURN_TICKS } from '../../src/server/host/replica/apply-turn.js';
+import { changeGroup } from '../sim/change-group.js';
+import type { ClusterOptions } from '../sim/cluster.js';
+import { publish, purchase, RUN } from '../sim/sample-commands.js';
+import { at } from '../sim/split-world.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const FOREVER = Number.POSITIVE_INFINITY;
+const TURN_MS = TURN_TICKS * 100;
+/** For a follower to hear of a commit. */
+const HEARD_MS = 30;
+
+/** A follower just behind its turn, which has put off one purchase. */
+async function inSale(options: Partial<ClusterOptions> = {}) {
+  const { cluster, group } = await trainOnSale(options, 50);
+  onTestFinished(() => cluster.shutDown());
+  const leader = await cluster.waitForLeader(group);
+  const node = cluster.live().find((each) => each !== leader)!;
+  const follower = node.replica(group)!;
+  const behind = (): number => follower.raft.commit - follower.applied.index;
+  let orders = 0;
+  const sell = async (): Promise<void> => {
+    orders += 1;
+    await cluster.execute(group, purchase(cluster.time.nowMs, `order-${orders}`));
+  };
+  const putOff = async (): Promise<void> => {
+    do {
+      await sell();
+      await cluster.run(HEARD_MS);
+    } while (behind() === 0);
+  };
+  await putOff();
+  await cluster.until(() => behind() === 0, 'its turn has come');
+  await putOff();
+  return { cluster, group, leader, node, follower, behind, sell, putOff };
+}
+
+describe('a follower that nobody asks', () => {
+  it('applies at its next turn, and at once what comes after a pause', async () => {
+    const { cluster, behind, sell } = await inSale();
+    await sell();
+    await cluster.run(HEARD_MS);
+    expect(behind()).toBe(2);
+    await cluster.run(TURN_MS);
+    expect(behind()).toBe(0);
+    await cluster.run(TURN_MS);
+    await sell();
+    await cluster.run(HEARD_MS);
+    expect(behind()).toBe(0);
+  });
+
+  it('puts off a bounded number of entries', async () => {
+    const { follower, behind, sell } = await inSale();
+    vi.spyOn(follower, 'tick').mockImplementation(() => {});
+    let most = 0;
+    for (let sales = 0; sales < 3 * PUT_OFF_MAX.entries; sales += 1) {
+      await sell();
+      most = Math.max(most, behind());
+    }
+    expect(most).toBe(PUT_OFF_MAX.entries - 1);
+  });
+
+  it('does not sleep on what it has put off', async () => {
+    const { cluster, follower, behind } = await inSale({ limits: { quiesceAfterTicks: 1 } });
+    await cluster.until(() => follower.asleep, 'it sleeps');
+    expect(behind()).toBe(0);
+  });
+
+  it('carries out a change of members without waiting for its turn', async () => {
+    const { cluster, group, follower } = await inSale();
+    vi.spyOn(follower, 'tick').mockImplementation(() => {});
+    await changeGroup(cluster, group, { setAckQuorum: { ackQuorum: 3 } });
+    await cluster.run(HEARD_MS);
+    expect(follower.meta.configuration.ackQuorum).toBe(3);
+  });
+
+  it('splits without waiting for its turn', async () => {
+    const { cluster, group, follower } = await inSale();
+    const { rangeVersion } = follower.meta.epoch;
+    vi.spyOn(follower, 'tick').mockImplementation(() => {});
+    await changeGroup(cluster, group, { splitGroup: { key: at('G5') } });
+    await cluster.run(200);
+    expect(follower.meta.epoch.rangeVersion).toBeGreaterThan(rangeVersion);
+  });
+
+  it('has all of it in its rows once its node was stopped', async () => {
+    const { cluster, node, follower } = await inSale();
+    const { commit } = follower.raft;
+    await cluster.finish(node.running.stop());
+    expect(follower.meta.applied.index).toBeGreaterThanOrEqual(commit);
+  });
+});
+
+describe('a follower that is asked', () => {
+  it.each(['STALE', 'SESSION', 'LINEARIZABLE'] as const)(
+    'answers a %s read with all it has put off',
+    async (name) => {
+      const { cluster, group, node, follower } = await inSale();
+      const { commit } = follower.raft;
+      const read = { level: pb.ReadLevel[`READ_LEVEL_${name}`] };
+      const bytes = await cluster.finish(
+        node.services.tickets.getRun({ routed: { group }, run: RUN, read }, FOREVER),
+      );
+      expect(pb.GetRunResponse.decode(bytes).asOf?.position?.index).toBe(commit);
+    },
+  );
+
+  it('knows a train that was published meanwhile, though it has to look at its disk first', async () => {
+    const { cluster, group, node, behind } = await inSale();
+    const run = { ...RUN, train: 'G9' };
+    await cluster.execute(group, publish(cluster.time.nowMs, run, 5));
+    await cluster.run(HEARD_MS);
+    expect(behind()).toBe(2);
+    const bytes = await cluster.finish(node.services.tickets.getRun({ routed: { group }, run }, FOREVER));
+    expect(pb.GetRunResponse.decode(bytes).run?.train).toBe('G9');
+  });
+
+  it('is not behind in the eyes of an operator', async () => {
+    const { cluster, group, node, putOff } = await inSale();
+    const { groups } = await cluster.finish(node.services.admin.nodeStatus({ groups: true }));
+    const status = groups?.find((each) => each.group === group);
+    expect(status?.applied).toBe(status?.commit);
+    await putOff();
+    expect((await cluster.finish(node.services.admin.nodeTraffic({}))).behindMost).toBe(0);
+  });
+});
