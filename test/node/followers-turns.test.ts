@@ -114,8 +114,40 @@ describe('a follower that is asked', () => {
     await cluster.execute(group, publish(cluster.time.nowMs, run, 5));
     await cluster.run(HEARD_MS);
     expect(behind()).toBe(2);
-    const bytes = await cluster.finish(node.services.tickets.getRun({ routed: { group }, run }, FOREVER));
-    expect(pb.GetRunResponse.decode(bytes).run?.train).toBe('G9');
+    const ask = () => node.services.tickets.getRun({ routed: { group }, run }, FOREVER);
+    const answers = await cluster.finish(Promise.all([ask(), ask()]));
+    expect(answers.map((bytes) => pb.GetRunResponse.decode(bytes).run?.train)).toEqual(['G9', 'G9']);
+  });
+
+  it('answers with all it has put off also when its turn has come and is not taken yet', async () => {
+    const { cluster, group, node, follower } = await inSale();
+    const { commit } = follower.raft;
+    for (let tick = 0; tick < TURN_TICKS; tick += 1) follower.tick({ election: 0, heartbeat: 0 });
+    const { asOf } = await cluster.readRun(node, { routed: { group }, run: RUN });
+    expect(asOf?.position?.index).toBe(commit);
+  });
+
+  it('calls its answer as new as the last word of its leader, not the first that it put off', async () => {
+    const { cluster, group, node, follower, sell } = await inSale();
+    vi.spyOn(follower, 'tick').mockImplementation(() => {});
+    for (let sales = 0; sales < 10; sales += 1) {
+      await sell();
+      await cluster.run(200);
+    }
+    const { asOf } = await cluster.readRun(node, { routed: { group }, run: RUN });
+    expect(asOf?.ageMs).toBeLessThan(1_000);
+  });
+
+  it('puts nothing off while a read waits for what is still to come', async () => {
+    const { cluster, group, node, follower, sell } = await inSale();
+    vi.spyOn(follower, 'tick').mockImplementation(() => {});
+    const minPosition = { group, index: follower.raft.commit + 2 };
+    const read = { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition };
+    const waiting = node.services.tickets.getRun({ routed: { group }, run: RUN, read }, FOREVER);
+    await sell();
+    await sell();
+    const { asOf } = pb.GetRunResponse.decode(await cluster.finish(waiting));
+    expect(asOf?.position?.index).toBe(minPosition.index);
   });
 
   it('is not behind in the eyes of an operator', async () => {

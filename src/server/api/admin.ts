@@ -96,9 +96,8 @@ export class NodeAdminService implements AdminService {
     const { clock } = this.node.core.env;
     const replica = host.get(group);
     if (replica === undefined) throw gates.absent(group);
-    replica.catchUp();
     if (request.confirmed === true) await confirm(replica, clock.monotonicMs() + CATCH_UP_MS);
-    await reach(replica, minIndex, CATCH_UP_MS, clock);
+    await reach(replica, Math.max(minIndex, replica.catchUp()), CATCH_UP_MS, clock);
     yield* exports.serve({
       group,
       replicaId: 0,

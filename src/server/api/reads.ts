@@ -1,6 +1,7 @@
-/** Reads on any replica, as fresh as the caller asks: stale at once, session once this replica has applied what the client
- *  saw, linearizable after a ReadIndex round that serves all who wait. Buckets are loaded first; the read itself is one
+/** Reads on any replica, as fresh as the caller asks: stale as of what it knows to be committed, session once it has applied what
+ *  the client saw, linearizable after a ReadIndex round that serves all who wait. Buckets are loaded first; the read itself is one
  *  synchronous look, so its position is exact. */
+import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { LogIndex } from '../../raft/ids.js';
@@ -90,17 +91,20 @@ export async function readAt<Value>(
   const { env, config } = node;
   const level = options?.level ?? pb.ReadLevel.READ_LEVEL_STALE;
   const isConfirmed = level === pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
-  const putOffTo = replica.catchUp();
-  // Its buckets are being loaded, as for a train that is new. If that takes long, the answer says how old it is.
-  if (putOffTo > replica.applied.index)
-    await reach(replica, putOffTo, PUT_OFF_MS_MAX, env.clock).catch(() => undefined);
+  const putOffTo = isConfirmed ? 0 : replica.catchUp();
+  // Buckets may have to be loaded for it, as for a train that is new. If that takes long, the answer says how old it is.
+  if (putOffTo > replica.applied.index) {
+    const waitMs = Math.min(PUT_OFF_MS_MAX, leftMs(env.clock, deadlineMs));
+    await reach(replica, putOffTo, waitMs, env.clock).catch(() => undefined);
+  }
   if (isConfirmed) {
     if (replica.divergence !== undefined) throw new RailkvError('REPLICA_DAMAGED', replica.divergence);
     const waitsUntilMs = env.clock.monotonicMs() + CONFIRM_MS_MAX;
     await confirm(replica, Math.min(waitsUntilMs, monotonicDeadline(env.clock, deadlineMs)));
   } else if (level === pb.ReadLevel.READ_LEVEL_SESSION) {
-    const leftMs = Math.max(0, monotonicDeadline(env.clock, deadlineMs) - env.clock.monotonicMs());
-    const waitMs = catchesUp(node, replica) ? Math.min(config.limits.sessionWaitMsMax, leftMs) : 0;
+    const waitMs = catchesUp(node, replica)
+      ? Math.min(config.limits.sessionWaitMsMax, leftMs(env.clock, deadlineMs))
+      : 0;
     await reach(replica, options?.minPosition?.index ?? 0, waitMs, env.clock);
   }
   for (let turn = 0; ; turn += 1) {
@@ -140,6 +144,10 @@ async function answer<Value>(
     throw error;
   }
 }
+
+/** @param deadlineMs wall clock */
+const leftMs = (clock: Clock, deadlineMs: number): number =>
+  Math.max(0, monotonicDeadline(clock, deadlineMs) - clock.monotonicMs());
 
 /** Whether what is missing may come soon: not to a node that is cut off, where whoever asks would wait in vain. */
 function catchesUp({ liveness }: Pick<NodeView, 'liveness'>, replica: HostedReplica): boolean {

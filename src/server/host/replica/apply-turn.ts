@@ -6,11 +6,11 @@ import type { Entry } from '../../../raft/message.js';
 
 /** From one turn to the next. */
 export const TURN_TICKS = 5;
-/** So much is applied within milliseconds: by one that has to lead, and while all other groups of the node wait. */
+/** Where its buckets are in memory, so much is applied within milliseconds: by one that has to lead, and while all other groups wait. */
 export const PUT_OFF_MAX = { entries: 32, bytes: 128 * 1_024 } as const;
 
 export class ApplyTurn {
-  /** Until all that is committed is applied. */
+  /** Until all that the core has handed over is applied. */
   isDue = true;
   #ticks: number;
   #entries = 0;

@@ -5,11 +5,15 @@ import type { Position } from '../../../store/group-state.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
+/** What was committed at a word of its leader, in which term, and when that was said. */
+type Word = Position & { readonly atMs: number };
+
 export class Freshness {
   /** The highest commit index that a leader told of. */
   #knownCommit: LogIndex = 0;
-  /** What was committed at a word of its leader and is not applied here yet, in which term, and when that was said. */
-  #told: (Position & { readonly atMs: number }) | undefined;
+  /** Of the words that tell of more than is applied here: one that is far behind never gets to the last. */
+  #first: Word | undefined;
+  #last: Word | undefined;
   #freshMs = Number.NEGATIVE_INFINITY;
 
   /** Monotonic ms; before its first word from a leader, long ago. */
@@ -27,9 +31,11 @@ export class Freshness {
 
   /** As fresh as the word that told of it: entries are applied late, and after a restart without any word at all. */
   applied(applied: Position): void {
-    if (this.#told === undefined || !covers(applied, this.#told)) return;
-    this.#freshMs = Math.max(this.#freshMs, this.#told.atMs);
-    this.#told = undefined;
+    while (this.#first !== undefined && covers(applied, this.#first)) {
+      this.#freshMs = Math.max(this.#freshMs, this.#first.atMs);
+      this.#first = this.#last;
+      this.#last = undefined;
+    }
   }
 
   /** The leader of this term, which may be this replica, had committed no more at that time. */
@@ -37,7 +43,8 @@ export class Freshness {
     this.#knownCommit = Math.max(this.#knownCommit, index);
     const told = { index: this.#knownCommit, term, atMs };
     if (covers(applied, told)) this.#freshMs = Math.max(this.#freshMs, atMs);
-    else this.#told ??= told;
+    else if (this.#first === undefined) this.#first = told;
+    else this.#last = told;
   }
 }
 

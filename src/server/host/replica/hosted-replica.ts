@@ -62,8 +62,8 @@ export interface HostedReplica {
   checkpoint(): Promise<LogIndex>;
   compactTo(index: LogIndex): void;
   readIndex(request: ReadRequest): void;
-  /** For whoever looks at a follower: applies what it has put off (`apply-turn.ts`), at once as far as its buckets are in memory.
-   *  @returns the last of those entries; 0: there were none */
+  /** For whoever looks at a follower: has it apply what it has put off (`apply-turn.ts`), mostly at once.
+   *  @returns up to where it ever put entries off: what is not applied of them will be in a moment */
   catchUp(): LogIndex;
   whenApplied(index: LogIndex, run: () => void): () => void;
   proposeConfChange(change: ConfChange): ConfChangeResult;

@@ -71,6 +71,7 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   /** What is proposed now is carried out in this turn. */
   #pumping = false;
   #answerable: LogIndex = 0;
+  #putOffTo: LogIndex = 0;
 
   constructor(options: ReplicaOptions<Answer, Machine>) {
     const { meta, state, log, host } = options;
@@ -394,17 +395,19 @@ export class Replica<Answer, Machine extends StateMachine<Answer>> implements Ho
   }
 
   catchUp(): LogIndex {
-    const { applied, size, turn } = this.#applying;
-    if (size === 0 || !this.#putsOff) return 0;
-    turn.isDue = true;
-    this.#applyAll();
-    this.#host.wake(this);
-    return applied.index + size;
+    // Else a pump is planned, or buckets are being loaded; and what waits may be a change of the group, which is for a pump.
+    if (this.#applying.size > 0 && this.#putsOff) {
+      this.#applying.turn.isDue = true;
+      this.#applyAll();
+      this.#host.wake(this);
+    }
+    return this.closed ? 0 : this.#putOffTo;
   }
 
   #applyAll(): void {
-    if (this.closed || this.#putsOff) return;
-    if (this.#applying.run()) this.#appliedMore();
+    if (this.closed) return;
+    if (this.#putsOff) this.#putOffTo = this.applied.index + this.#applying.size;
+    else if (this.#applying.run()) this.#appliedMore();
     this.#release();
   }
 
