@@ -14,7 +14,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 describe('railkv beside other systems', () => {
   it('sells as much as it answers in each, and names those that are not there', async () => {
     const page = join(directory, 'page.html');
-    const works = ['--works', 'stale,alone', '--seconds', '0.3', '--turns', '1'];
+    const works = ['--works', 'stale,alone', '--seconds', '0.3', '--turns', '1', '--warm', '1'];
     const { stdout } = await promisify(execFile)(
       process.execPath,
       [join(projectRoot, 'dist/bench/main.js'), '--peers', ...works, '-o', 'json', '--page', page],

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
-import { count, developmentCommand, positive } from '../test/command-line.js';
+import { count, developmentCommand, positive, whole } from '../test/command-line.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { page } from './peers/page.js';
 import { railkv } from './peers/railkv.js';
@@ -18,6 +18,7 @@ interface Flags {
   readonly works?: readonly string[];
   readonly seconds: number;
   readonly turns: number;
+  readonly warm: number;
   readonly minutes: number;
   readonly output: 'table' | 'json';
   readonly page?: string;
@@ -46,6 +47,12 @@ const flags = developmentCommand('bench --peers')
   .option('--seconds <s>', 'of each measurement', positive, 3)
   .option('--turns <n>', 'of all systems', count, 3)
   .option(
+    '--warm <n>',
+    'turns before them that do not count, of servers in JavaScript; 0: as just started',
+    whole,
+    3,
+  )
+  .option(
     '--minutes <n>',
     'in which all turns should end: fewer are made where the machine is busy',
     positive,
@@ -67,6 +74,7 @@ const figures = await run({
   ],
   works,
   turns: flags.turns,
+  warmTurns: flags.warm,
   withinMs: flags.minutes * 60_000,
   warmupMs: measureMs * WARMUP_SHARE,
   measureMs,

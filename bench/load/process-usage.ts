@@ -1,5 +1,6 @@
 /** What processes have used, as the kernel counts it: a server may be a family of them. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 
 /** Of the kernel's clock that /proc counts CPU time in. */
 const TICKS_PER_SECOND = 100;
@@ -44,6 +45,18 @@ function families(roots: readonly number[]): Map<number, Stat>[] {
 /** CPU time of each process and its descendants so far. */
 export const cpuUsOf = (pids: readonly number[]): number[] =>
   families(pids).map((family) => [...family.values()].reduce((sum, { cpuUs }) => sum + cpuUs, 0));
+
+const QUIET = { lookMs: 200, cores: 0.25, waitMsMax: 3_000 } as const;
+
+/** Resolves once they have done what a load left them with, such as compactions; or do not seem to get there. */
+export async function quiet(pids: readonly number[]): Promise<void> {
+  const usedUs = (): number => cpuUsOf(pids).reduce((sum, us) => sum + us, 0);
+  for (let waitedMs = 0; waitedMs < QUIET.waitMsMax; waitedMs += QUIET.lookMs) {
+    const beforeUs = usedUs();
+    await setTimeout(QUIET.lookMs);
+    if (usedUs() - beforeUs <= QUIET.cores * QUIET.lookMs * 1_000) return;
+  }
+}
 
 /** Memory of each process and its descendants, where what they share counts once. */
 export const memoryMbOf = (pids: readonly number[]): number[] =>

@@ -24,6 +24,7 @@ export const emptyCall: System = {
 
 class RunningServer implements RunningSystem {
   readonly version = '';
+  readonly warmsUp = true;
 
   constructor(
     private readonly child: ChildProcess,

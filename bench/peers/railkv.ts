@@ -32,6 +32,7 @@ export const railkv = (name: string, dist: string, lines: number): System => ({
 
 class RunningRailkv implements RunningSystem {
   readonly version: string;
+  readonly warmsUp = true;
   private trains = 0;
 
   constructor(

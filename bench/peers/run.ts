@@ -5,7 +5,7 @@ import { removeScratch, scratchDirectory } from '../cluster/scratch.js';
 import { type Driven, drive } from '../load/drive.js';
 import { answerTo, h2load } from '../load/h2load.js';
 import type { Load } from '../load/load-process.js';
-import { memoryMbOf } from '../load/process-usage.js';
+import { memoryMbOf, quiet } from '../load/process-usage.js';
 import { missing, pathOf } from './programs.js';
 import { ServerProcess } from './server-process.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
@@ -16,6 +16,8 @@ export interface Plan {
   readonly systems: readonly System[];
   readonly works: readonly Work[];
   readonly turns: number;
+  /** Before them, of the systems that warm up. */
+  readonly warmTurns: number;
   /** No turn begins that would not end within it. */
   readonly withinMs: number;
   readonly warmupMs: number;
@@ -53,7 +55,7 @@ export interface Figures {
 
 const LOAD_PROCESSES = 2;
 const H2LOAD = { program: 'h2load', package: 'nghttp2-client' };
-/** The first time, compilers and caches have yet to warm up. */
+/** The first time, load generators and caches have yet to warm up. */
 const FIRST_WARMUPS = 3;
 
 interface Step {
@@ -134,6 +136,9 @@ async function measureAll(
   const steps: Step[] = plan.works.flatMap((work) =>
     systems.flatMap((system) => system.ways(work).map((way) => ({ work, system, way, turns: [] }))),
   );
+  const canDo = ({ load }: Prepared): boolean => !('path' in load) || canRepeat === undefined;
+  await warmUp(plan, steps, canDo);
+  const pids = systems.flatMap((system) => system.pids);
   const startMs = performance.now();
   for (let turn = 0; turn < plan.turns; turn += 1) {
     const turnMs = (performance.now() - startMs) / Math.max(1, turn);
@@ -143,7 +148,8 @@ async function measureAll(
     }
     for (const [at, { work, system, way, turns }] of steps.entries()) {
       const prepared = await way.prepare();
-      if ('path' in prepared.load && canRepeat !== undefined) continue;
+      if (!canDo(prepared)) continue;
+      await quiet(pids);
       const warmupMs = plan.warmupMs * (turn === 0 ? FIRST_WARMUPS : 1);
       const loop = { atOnce: work.atOnce, warmupMs, measureMs: plan.measureMs };
       const figures = await measure(prepared, system.pids, loop);
@@ -160,6 +166,23 @@ async function measureAll(
       .filter((step) => step.work === work && step.turns.length > 0)
       .map(({ way: { name }, turns }) => ({ name, turns })),
   }));
+}
+
+async function warmUp(
+  plan: Plan,
+  steps: readonly Step[],
+  canDo: (prepared: Prepared) => boolean,
+): Promise<void> {
+  const { warmTurns, warmupMs, measureMs } = plan;
+  for (let turn = 0; turn < warmTurns; turn += 1)
+    for (const { work, system, way } of steps.filter((step) => step.system.warmsUp)) {
+      const prepared = await way.prepare();
+      if (!canDo(prepared)) continue;
+      const figures = await measure(prepared, system.pids, { atOnce: work.atOnce, warmupMs, measureMs });
+      if (figures.wrong !== undefined) throw new Error(`${work.title}: ${way.name}: ${figures.wrong}`);
+      const result = `${Math.round(figures.perSecond)} a second`;
+      plan.say(`warming up, ${turn + 1} of ${warmTurns}: ${work.title}: ${way.name}: ${result}`);
+    }
 }
 
 type Loop = Pick<Load, 'atOnce' | 'warmupMs' | 'measureMs'>;
