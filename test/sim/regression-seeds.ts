@@ -214,4 +214,9 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     found:
       'a split believed a read that had left out the digest of a run: both halves had wrong digests on that node',
   },
+  {
+    seed: 230000107,
+    found:
+      'a read during a split named the position before it, and showed the seats of holds that it had ended',
+  },
 ];

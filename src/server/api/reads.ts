@@ -109,7 +109,8 @@ export async function readAt<Value>(
   }
   for (let turn = 0; ; turn += 1) {
     refuseClosed(replica);
-    const { index } = replica.applied;
+    // An order to split has had its effect on the machine before the rows are cut, with which it counts as applied.
+    const index = replica.applied.index + (replica.machine.splitOrdered === undefined ? 0 : 1);
     const now = look(index);
     const missing = now.missing();
     if (missing.length === 0) return await answer(node, replica, now, index, isConfirmed);

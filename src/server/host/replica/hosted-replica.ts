@@ -41,6 +41,7 @@ export interface HostedReplica {
   readonly inFlight: { readonly size: number; readonly unapplied: number };
   readonly machine: {
     readonly cachedBytes: number;
+    readonly splitOrdered: pb.SplitOrder.$Properties | undefined;
     nextDeadlineMs(): number | undefined;
     readonly timeMs: number;
     expireEntry(timeMs: number, nameDigest?: boolean): Uint8Array;
