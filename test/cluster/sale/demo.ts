@@ -30,7 +30,7 @@ interface Flags {
   readonly seats: number;
   readonly pressure: number;
   readonly buyers: number;
-  readonly seconds: number;
+  readonly seconds?: number;
   readonly kills: number;
   readonly loseDisks?: true;
   readonly unsynced?: true;
@@ -50,7 +50,11 @@ const values = developmentCommand('demo')
   .option('--seats <n>', 'of the hot train', count, 60)
   .option('--pressure <n>', 'buyers for each of its seats', count, 100)
   .option('--buyers <n>', 'of the other trains', whole, 2400)
-  .option('--seconds <s>', 'over which they arrive', positive, 20)
+  .option(
+    '--seconds <s>',
+    'over which they arrive (default: 20, and 40 with more than three nodes)',
+    positive,
+  )
   .option('--kills <n>', 'leaders killed one after another, at most 2', count, 2)
   .option(
     '--lose-disks',
@@ -144,7 +148,8 @@ class Demo {
         seeds: this.cluster.seeds,
         size: this.size,
         startMs: this.startMs,
-        arriveOverMs: values.seconds * 1000,
+        // On a machine with few cores a move, or the start of one node among many, takes ten seconds of the sale.
+        arriveOverMs: (values.seconds ?? (nodeCount > 3 ? 40 : 20)) * 1000,
         patienceMs: 60_000,
       },
       this.directory,
@@ -154,6 +159,12 @@ class Demo {
   /** Waits until a part of the buyers has been told. */
   async told(part: number): Promise<void> {
     while (this.buyers.told < part * this.plan.wishes.length && !this.buyers.ended) await sleep(20);
+  }
+
+  /** Waits for a moment with purchases in flight, unless the sale is over. */
+  async underWay(): Promise<{ inFlight: number; inFlightHot: number }> {
+    while (this.buyers.inFlight === 0 && !this.buyers.ended) await sleep(1);
+    return { inFlight: this.buyers.inFlight, inFlightHot: this.buyers.inFlightHot };
   }
 
   /** Which node leads each line now, as the nodes themselves say. */
@@ -174,7 +185,7 @@ class Demo {
     const linesLed = new Set(
       [...leaders].filter(([, leader]) => nodes.includes(leader)).map(([line]) => line),
     );
-    const { inFlight, inFlightHot } = this.buyers;
+    const { inFlight, inFlightHot } = await this.underWay();
     this.kills.push({ nodes, atMs: Date.now(), inFlight, inFlightHot, linesLed });
     await Promise.all(nodes.map((node) => this.cluster.end(node, 'SIGKILL')));
     say(
@@ -209,7 +220,6 @@ class Demo {
   async killAll(): Promise<void> {
     await this.told(0.4);
     const leaders = await this.leaders();
-    while (this.buyers.inFlight === 0 && !this.buyers.ended) await sleep(1);
     await this.kill(
       this.cluster.nodes.map((node) => node.id),
       leaders,
@@ -229,7 +239,7 @@ class Demo {
 
   /** Runs a change of the hot line's group as an operator would, while it sells. */
   async change(...command: string[]): Promise<void> {
-    const { inFlight, inFlightHot } = this.buyers;
+    const { inFlight, inFlightHot } = await this.underWay();
     const startedMs = Date.now();
     await promisify(execFile)(process.execPath, [
       join(projectRoot, 'dist/src/cli/main.js'),
