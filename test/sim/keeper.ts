@@ -73,9 +73,9 @@ export class Keeper {
     this.#of(node).rests = true;
   }
 
-  /** It was removed, and again when somebody started it all the same. */
+  /** It was removed, and again when somebody started it all the same. Nobody starts one whose disk is lost. */
   isRefused(node: SimNode): boolean {
-    return !node.up && this.#of(node).removals >= STARTS_OF_REMOVED;
+    return !node.up && (node.lost || this.#of(node).removals >= STARTS_OF_REMOVED);
   }
 
   /** A node whose disk may be damaged for good; undefined when no more may. @param may which ones make sense */

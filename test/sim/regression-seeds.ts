@@ -219,4 +219,8 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     found:
       'a read during a split named the position before it, and showed the seats of holds that it had ended',
   },
+  {
+    seed: 1798260044,
+    found: 'of what judges: a machine that was lost for good while it left was expected to start and be refused',
+  },
 ];
