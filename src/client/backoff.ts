@@ -18,9 +18,9 @@ export class Backoff {
     return atLeastMs + this.random.next() * ceiling;
   }
 
-  /** For a client whose retry budget is spent: the upper half of the longest wait. */
+  /** For a client whose retry budget is spent: the upper half of the longest wait, or later where the node asks for more. */
   longest(atLeastMs = 0): number {
     this.#waits += 1;
-    return atLeastMs + BACKOFF_CAP_MS * (1 + this.random.next()) * 0.5;
+    return Math.max(atLeastMs, BACKOFF_CAP_MS / 2) + (this.random.next() * BACKOFF_CAP_MS) / 2;
   }
 }

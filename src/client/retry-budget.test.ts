@@ -49,7 +49,11 @@ test('waits are spread over the whole of a window that doubles up to its cap', (
 test('what the node asks for comes on top of the jitter', () => {
   const backoff = new Backoff({ next: () => 0.5 });
   expect(backoff.next(300)).toBe(300 + BACKOFF_BASE_MS / 2);
-  expect(backoff.longest(300)).toBe(300 + BACKOFF_CAP_MS * 0.75);
+  expect(backoff.longest(700)).toBe(700 + BACKOFF_CAP_MS / 4);
+});
+
+test('a spent budget waits no longer because the node asks for a shorter wait', () => {
+  expect(new Backoff({ next: () => 0.5 }).longest(200)).toBe(BACKOFF_CAP_MS * 0.75);
 });
 
 test('a purchase earns as much as any other call', async () => {
