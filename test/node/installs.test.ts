@@ -143,3 +143,33 @@ describe('a copy that takes a snapshot', () => {
     expect(installs.mock.calls.filter(([{ meta }]) => meta.group === group)).toHaveLength(1);
   });
 });
+
+it('a copy whose leader ended while its snapshot was put in place does not wait for that leader', async () => {
+  const { leader, behind } = await oneBehind();
+  await cluster.finish(behind.start());
+  const { roster, installs } = behind.running.core;
+  const close = roster.close.bind(roster);
+  roster.close = async (replica, why) => {
+    await close(replica, why);
+    if (replica.group !== group) return;
+    leader.kill();
+    await new Promise<void>((resolve) => behind.clock.after(200, resolve));
+  };
+  await cluster.until(() => !leader.up && !installs.isInstalling(group), 'it is in place');
+  await cluster.until(() => cluster.leaderOf(group) !== undefined, 'another leads', 900);
+  expect(hosted(behind)?.leaderNode).not.toBe(leader.id);
+});
+
+it('a copy that was down for fewer entries than are kept needs no snapshot', async () => {
+  ({ cluster, group } = await onSale({ limits: { logKeepEntries: 200, checkpointAgeMs: 500 } }));
+  const leader = await cluster.waitForLeader(group);
+  const behind = cluster.live().find((node) => node !== leader)!;
+  await cluster.run(1_000);
+  behind.kill();
+  await cluster.run(3_000);
+  for (let order = 0; order < 150; order += 1) await buy(`order-${order}`);
+  await cluster.run(3_000);
+  await cluster.finish(behind.start());
+  await cluster.until(() => hosted(behind)?.applied.index === hosted(leader)?.applied.index, 'it catches up');
+  expect(behind.running.core.installs.installed).toBe(0);
+});

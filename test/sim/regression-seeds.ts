@@ -221,6 +221,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   },
   {
     seed: 1798260044,
-    found: 'of what judges: a machine that was lost for good while it left was expected to start and be refused',
+    found:
+      'of what judges: a machine that was lost for good while it left was expected to start and be refused',
   },
 ];

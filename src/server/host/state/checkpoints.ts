@@ -114,10 +114,8 @@ export class Checkpoints {
     const kept = Math.max(0, checkpoint - this.node.config.limits.logKeepEntries);
     let to = kept;
     if (replica.isLeader) {
-      const matches = replica.raft.progress
-        .filter((progress) => progress.recentActive && progress.match > 0)
-        .map((progress) => progress.match);
-      to = Math.max(kept, Math.min(checkpoint, ...matches));
+      // Also for one that is down: it is back within seconds, as a rule, and a snapshot costs as much as the group holds.
+      to = Math.max(kept, Math.min(checkpoint, ...replica.raft.progress.map(({ match }) => match)));
     }
     for (const { group, index } of this.#kept) if (group === replica.group) to = Math.min(to, index);
     const worth = Math.min(CUT_ENTRIES_MIN, this.node.config.limits.logKeepEntries);

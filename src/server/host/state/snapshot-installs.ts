@@ -116,7 +116,7 @@ export class SnapshotInstalls {
       staged.meta.applied.index <= raft.commit ||
       holds(replica, staged.meta.applied)
     ) {
-      replica.receive(message, this.node.liveness.sentAfterMs(fromNode)); // it caught up by itself, or the core says so
+      this.#tellCore(replica, message, fromNode); // it caught up by itself, or the core says so
       return;
     }
     const { applied, range } = staged.meta;
@@ -127,7 +127,14 @@ export class SnapshotInstalls {
     await roster.close(replica, new RailkvError('NO_LEADER', 'its state is being replaced by a snapshot'));
     // Entries may have become durable since.
     const reopened = holds(replica, applied) ? roster.open(group) : await this.#install(staged, true);
-    reopened.receive(message, this.node.liveness.sentAfterMs(fromNode));
+    this.#tellCore(reopened, message, fromNode);
+  }
+
+  /** The offer is old by now. The core takes it for a word of its leader, and then refuses votes for an election timeout: so not of a node
+   *  that has gone meanwhile. One that comes back offers again. */
+  #tellCore(replica: HostedReplica, offer: Message, fromNode: string): void {
+    const { liveness } = this.node;
+    if (!liveness.isAway(fromNode, replica.group)) replica.receive(offer, liveness.sentAfterMs(fromNode));
   }
 
   // --- a replica without rows ---
