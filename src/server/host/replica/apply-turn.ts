@@ -29,8 +29,12 @@ export class ApplyTurn {
   committed(entry: Entry): void {
     this.#entries += 1;
     this.#bytes += entry.data.length;
-    const isFull = this.#entries >= PUT_OFF_MAX.entries || this.#bytes >= PUT_OFF_MAX.bytes;
-    if (isFull || changesGroup(entry)) this.isDue = true;
+    if (this.isFull || changesGroup(entry)) this.isDue = true;
+  }
+
+  /** Until all that the core has handed over is applied. */
+  get isFull(): boolean {
+    return this.#entries >= PUT_OFF_MAX.entries || this.#bytes >= PUT_OFF_MAX.bytes;
   }
 
   allApplied(): void {

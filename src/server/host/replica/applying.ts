@@ -77,13 +77,18 @@ export class Applier<Answer> {
     }
   }
 
-  /** As far as the buckets are here. @returns whether anything was applied */
+  /** As far as the buckets are here, and a follower with a backlog has time. @returns whether anything was applied */
   run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
+    const isBacklog = this.turn.isFull && !this.replica.isLeader;
     let bytes = 0;
     let done = 0;
     try {
       for (const entry of this.#queue) {
+        if (isBacklog && !this.host.backlogTime.isLeft()) {
+          this.host.wake(this.replica);
+          break;
+        }
         if (!this.#applyOne(entry)) break;
         done += 1;
         bytes += entry.data.length;

@@ -7,6 +7,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { LogStore } from '../../../store/log-store.js';
 import type { PeerTransport } from '../../peer-transport.js';
+import { BacklogTime } from './backlog-time.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { LoadQueue } from './load-queue.js';
 import { OutgoingFrames } from './outgoing-frames.js';
@@ -15,6 +16,7 @@ import type { ReplicaHost, ReplicaNode } from './replica-host.js';
 
 export class GroupHost implements ReplicaHost {
   readonly loads = new LoadQueue();
+  readonly backlogTime: BacklogTime;
   readonly frames: OutgoingFrames;
   readonly #replicas = new Map<GroupId, HostedReplica>();
   readonly #awake = new Set<HostedReplica>();
@@ -31,6 +33,7 @@ export class GroupHost implements ReplicaHost {
     /** What other nodes are sent through. */
     peers: Pick<PeerTransport, 'send'>,
   ) {
+    this.backlogTime = new BacklogTime(node.env.clock);
     this.frames = new OutgoingFrames(peers, node.env.clock, node.config.limits.frameBytesMax);
   }
 
@@ -95,6 +98,7 @@ export class GroupHost implements ReplicaHost {
   #pump(): void {
     this.#pumpPlanned = false;
     if (this.#stopped) return;
+    this.backlogTime.nextTurn();
     const active = this.#active;
     this.#active = new Set();
     for (const replica of active) {

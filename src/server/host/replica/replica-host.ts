@@ -10,6 +10,7 @@ import type { GroupState } from '../../../store/group-state.js';
 import type { LogStore } from '../../../store/log-store.js';
 import type { StateMachine } from '../../../store/state-machine.js';
 import type { NodeConfig } from '../node-config.js';
+import type { BacklogTime } from './backlog-time.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { LoadQueue } from './load-queue.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
@@ -47,6 +48,7 @@ export interface ReplicaHost {
   readonly node: ReplicaNode;
   readonly log: LogStore;
   readonly loads: LoadQueue;
+  readonly backlogTime: BacklogTime;
   readonly frames: OutgoingFrames;
   /** Entries proposed since the start, all replicas. */
   proposed: number;

@@ -1,5 +1,6 @@
 /** What wakes a sleeping group from outside, or deposes its leader: news of a node that carries a replica of it. */
 import type { GroupId } from '../../../raft/ids.js';
+import { PUT_OFF_MAX } from './apply-turn.js';
 import { type HostedReplica, hasMemberOn } from './hosted-replica.js';
 
 /** Groups led there, and groups led here with replicas there: what they believe of each other may be old. */
@@ -14,7 +15,8 @@ export function wakeGroupsOf(replicas: Iterable<HostedReplica>, node: string): v
 const TURN_TICKS = 3;
 
 /** The process that led these groups has ended, or has been silent for long: there is nothing more to wait for. Those who are left try one after
- *  the other, in each group in another order, so that nobody takes votes from another and leaders spread. */
+ *  the other, in each group in another order, so that nobody takes votes from another and leaders spread. Who has a backlog could not
+ *  sell before it is applied, and comes after all others. */
 export function replaceLeadersOn(
   replicas: Iterable<HostedReplica>,
   node: string,
@@ -27,8 +29,10 @@ export function replaceLeadersOn(
       .filter((id) => id === replica.id || !liveness.isAway(members.get(id)?.node ?? '', group))
       .sort((a, b) => a - b);
     const at = heirs.indexOf(replica.id);
+    const hasBacklog = raft.commit - replica.applied.index > PUT_OFF_MAX.entries;
+    const place = ((at + group) % heirs.length) + (hasBacklog ? heirs.length : 0);
     if (at < 0) raft.forgetLeader();
-    else raft.succeed(1 + TURN_TICKS * ((at + group) % heirs.length));
+    else raft.succeed(1 + TURN_TICKS * place);
     replica.stir();
   }
 }

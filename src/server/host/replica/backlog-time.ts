@@ -1,0 +1,29 @@
+/** How long the followers of a node work off what they are behind with, in one turn of its event loop. After a start that is seconds of
+ *  work, and votes and acknowledgements, which a line may be waiting for, each need several turns. */
+import type { Clock } from '../../../env/env.js';
+
+export const BACKLOG_MS_MIN = 10;
+
+export class BacklogTime {
+  /** Undefined until somebody asks in this turn. */
+  #untilMs: number | undefined;
+  #ranOutMs: number | undefined;
+
+  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
+
+  nextTurn(): void {
+    this.#untilMs = undefined;
+  }
+
+  /** Asked before each entry. A turn has as long as all other work took since time ran out: however busy the node, a backlog gets half. */
+  isLeft(): boolean {
+    const nowMs = this.clock.monotonicMs();
+    if (this.#untilMs === undefined) {
+      this.#untilMs = nowMs + Math.max(BACKLOG_MS_MIN, nowMs - (this.#ranOutMs ?? nowMs));
+      this.#ranOutMs = undefined;
+    }
+    if (nowMs < this.#untilMs) return true;
+    this.#ranOutMs ??= nowMs;
+    return false;
+  }
+}

@@ -1,0 +1,57 @@
+/** A node that has much to apply, as after its start, is needed all the same when another one ends just then. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { PUT_OFF_MAX } from '../../src/server/host/replica/apply-turn.js';
+import { BACKLOG_MS_MIN } from '../../src/server/host/replica/backlog-time.js';
+import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
+import type { Place } from '../../src/server/host/replica/load-queue.js';
+import type { SimNode } from '../sim/cluster.js';
+import { purchase } from '../sim/sample-commands.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const SALES = 4 * PUT_OFF_MAX.entries;
+const NEVER_LOADED: Place = { taken: new Promise(() => undefined), hurry() {}, leave() {} };
+
+/** @param which of the two followers has missed the sales, and is started again */
+async function afterItsStart(which = 0) {
+  const { cluster, group } = await trainOnSale({}, SALES);
+  onTestFinished(() => cluster.shutDown());
+  const leader = await cluster.waitForLeader(group);
+  const node = cluster.live().filter((each) => each !== leader)[which]!;
+  node.kill();
+  for (let sale = 0; sale < SALES; sale += 1)
+    await cluster.execute(group, purchase(cluster.time.nowMs, `order-${sale}`));
+  await cluster.finish(node.start());
+  return { cluster, group, leader, node, replica: node.replica(group)! };
+}
+
+/** On the clock of its node each entry takes a millisecond. @returns how many it applies in each pump that applies any */
+function slowToApply({ clock }: SimNode, replica: HostedReplica): readonly number[] {
+  const monotonicMs = clock.monotonicMs.bind(clock);
+  const first = replica.applied.index;
+  clock.monotonicMs = () => monotonicMs() + replica.applied.index - first;
+  const runs: number[] = [];
+  const pump = replica.pump.bind(replica);
+  replica.pump = () => {
+    const from = replica.applied.index;
+    pump();
+    if (replica.applied.index > from) runs.push(replica.applied.index - from);
+  };
+  return runs;
+}
+
+it('applies it in short turns, one behind the other', async () => {
+  const { cluster, group, leader, node, replica } = await afterItsStart();
+  const runs = slowToApply(node, replica);
+  vi.spyOn(replica, 'tick').mockImplementation(() => {});
+  await cluster.until(() => replica.applied.index === leader.replica(group)?.raft.commit, 'all is applied');
+  expect(Math.max(...runs)).toBe(BACKLOG_MS_MIN);
+});
+
+it.each([0, 1])('leaves the lead to one that can sell at once (follower %i)', async (which) => {
+  const { cluster, group, leader, node, replica } = await afterItsStart(which);
+  vi.spyOn(node.running.core.host.loads, 'enter').mockReturnValue(NEVER_LOADED);
+  await cluster.until(() => replica.raft.commit === leader.replica(group)?.raft.commit, 'it holds all');
+  leader.kill();
+  await cluster.until(() => cluster.live().some((each) => each.replica(group)?.isLeader), 'one leads');
+  expect(node.replica(group)?.isLeader).toBe(false);
+});
