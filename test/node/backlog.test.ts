@@ -44,7 +44,8 @@ it('applies it in short turns, one behind the other', async () => {
   const runs = slowToApply(node, replica);
   vi.spyOn(replica, 'tick').mockImplementation(() => {});
   await cluster.until(() => replica.applied.index === leader.replica(group)?.raft.commit, 'all is applied');
-  expect(Math.max(...runs)).toBe(BACKLOG_MS_MIN);
+  expect(Math.max(...runs.slice(0, -1))).toBe(BACKLOG_MS_MIN);
+  expect(runs.at(-1)).toBeLessThanOrEqual(PUT_OFF_MAX.entries);
 });
 
 it.each([0, 1])('leaves the lead to one that can sell at once (follower %i)', async (which) => {

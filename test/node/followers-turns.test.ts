@@ -119,6 +119,28 @@ describe('a follower that is asked', () => {
     expect(answers.map((bytes) => pb.GetRunResponse.decode(bytes).run?.train)).toEqual(['G9', 'G9']);
   });
 
+  it('waits a moment for rows that do not come, and then answers with what it has', async () => {
+    const { cluster, group, node, follower } = await inSale();
+    await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, train: 'G9' }, 5));
+    await cluster.run(HEARD_MS);
+    const never = { taken: new Promise<void>(() => undefined), hurry() {}, leave() {} };
+    vi.spyOn(node.running.core.host.loads, 'enter').mockReturnValue(never);
+    const bytes = await cluster.finish(
+      node.services.tickets.getRun({ routed: { group }, run: RUN }, FOREVER),
+      200,
+    );
+    expect(pb.GetRunResponse.decode(bytes).asOf?.position?.index).toBe(follower.raft.commit - 1);
+  });
+
+  it('shows an audit all it has put off', async () => {
+    const { cluster, group, node, follower } = await inSale();
+    const { commit } = follower.raft;
+    const chunks = node.services.admin.scanReplica({ group })[Symbol.asyncIterator]();
+    const first = await cluster.finish(chunks.next());
+    await chunks.return?.();
+    expect(first.value?.header?.metadata?.index).toBe(commit);
+  });
+
   it('answers with all it has put off also when its turn has come and is not taken yet', async () => {
     const { cluster, group, node, follower } = await inSale();
     const { commit } = follower.raft;

@@ -144,21 +144,33 @@ describe('a copy that takes a snapshot', () => {
   });
 });
 
-it('a copy whose leader ended while its snapshot was put in place does not wait for that leader', async () => {
-  const { leader, behind } = await oneBehind();
-  await cluster.finish(behind.start());
-  const { roster, installs } = behind.running.core;
-  const close = roster.close.bind(roster);
-  roster.close = async (replica, why) => {
-    await close(replica, why);
-    if (replica.group !== group) return;
-    leader.kill();
-    await new Promise<void>((resolve) => behind.clock.after(200, resolve));
-  };
-  await cluster.until(() => !leader.up && !installs.isInstalling(group), 'it is in place');
-  await cluster.until(() => cluster.leaderOf(group) !== undefined, 'another leads', 900);
-  expect(hosted(behind)?.leaderNode).not.toBe(leader.id);
-});
+it.each(['stays away', 'is back at once'])(
+  'a copy does not wait for a leader that ended during its snapshot and %s',
+  async (then) => {
+    const { leader, behind } = await oneBehind();
+    await cluster.finish(behind.start());
+    const { roster, installs } = behind.running.core;
+    const close = roster.close.bind(roster);
+    let hasEnded = false;
+    roster.close = async (replica, why) => {
+      await close(replica, why);
+      if (replica.group !== group) return;
+      leader.kill();
+      hasEnded = true;
+      if (then === 'is back at once') void leader.start();
+      await new Promise<void>((resolve) => behind.clock.after(200, resolve));
+    };
+    const believed = new Set<string | undefined>();
+    await cluster.until(() => hasEnded && !installs.isInstalling(group), 'it is in place');
+    const isLed = (): boolean => {
+      believed.add(hosted(behind)?.leaderNode);
+      return cluster.leaderOf(group) !== undefined;
+    };
+    await cluster.run(1);
+    await cluster.until(isLed, 'another leads', 900);
+    expect(believed).not.toContain(leader.id);
+  },
+);
 
 it('a copy that was down for fewer entries than are kept needs no snapshot', async () => {
   ({ cluster, group } = await onSale({ limits: { logKeepEntries: 200, checkpointAgeMs: 500 } }));

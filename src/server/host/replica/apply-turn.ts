@@ -29,12 +29,8 @@ export class ApplyTurn {
   committed(entry: Entry): void {
     this.#entries += 1;
     this.#bytes += entry.data.length;
-    if (this.isFull || changesGroup(entry)) this.isDue = true;
-  }
-
-  /** Until all that the core has handed over is applied. */
-  get isFull(): boolean {
-    return this.#entries >= PUT_OFF_MAX.entries || this.#bytes >= PUT_OFF_MAX.bytes;
+    const isFull = this.#entries >= PUT_OFF_MAX.entries || this.#bytes >= PUT_OFF_MAX.bytes;
+    if (isFull || changesGroup(entry)) this.isDue = true;
   }
 
   allApplied(): void {

@@ -11,6 +11,7 @@ import type { BucketId } from '../../../store/bucket.js';
 import type { StateMachine } from '../../../store/state-machine.js';
 import { isPlacement } from '../new-group.js';
 import { ApplyTurn } from './apply-turn.js';
+import { hasBacklog } from './backlog-time.js';
 import type { BucketLoads } from './bucket-loads.js';
 import type { DigestTurn } from './digest-turn.js';
 import type { HostedReplica } from './hosted-replica.js';
@@ -80,12 +81,13 @@ export class Applier<Answer> {
   /** As far as the buckets are here, and a follower with a backlog has time. @returns whether anything was applied */
   run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
-    const isBacklog = this.turn.isFull && !this.replica.isLeader;
+    // Answers wait for a leader, and the whole node for group 0.
+    const mayWait = hasBacklog(this.replica) && !this.replica.isLeader && !isPlacement(this.replica.group);
     let bytes = 0;
     let done = 0;
     try {
       for (const entry of this.#queue) {
-        if (isBacklog && !this.host.backlogTime.isLeft()) {
+        if (mayWait && !this.host.backlogTime.isLeft()) {
           this.host.wake(this.replica);
           break;
         }

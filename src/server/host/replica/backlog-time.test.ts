@@ -19,11 +19,11 @@ it('is short where the node has little else to do, and half of its time where it
   expect(applied(turns)).toEqual([BACKLOG_MS_MIN, BACKLOG_MS_MIN, 70, BACKLOG_MS_MIN]);
 });
 
-it('is not saved up while nobody is behind', () => {
+it.each([3, 0])('is not saved up once a backlog has ended with %i more entries', (entries) => {
   const turns = [
     { otherMs: 0, entries: 1_000 },
-    { otherMs: 0, entries: 3 },
+    { otherMs: 0, entries },
     { otherMs: 60_000, entries: 1_000 },
   ];
-  expect(applied(turns)).toEqual([BACKLOG_MS_MIN, 3, BACKLOG_MS_MIN]);
+  expect(applied(turns)).toEqual([BACKLOG_MS_MIN, entries, BACKLOG_MS_MIN]);
 });

@@ -64,7 +64,7 @@ export interface HostedReplica {
   compactTo(index: LogIndex): void;
   readIndex(request: ReadRequest): void;
   /** For whoever looks at a follower: has it apply what it has put off (`apply-turn.ts`), mostly at once.
-   *  @returns up to where it ever put entries off: what is not applied of them will be in a moment */
+   *  @returns up to where it ever put entries off: what is not applied of them will be in a moment, unless it has a backlog */
   catchUp(): LogIndex;
   whenApplied(index: LogIndex, run: () => void): () => void;
   proposeConfChange(change: ConfChange): ConfChangeResult;

@@ -1,6 +1,6 @@
 /** What wakes a sleeping group from outside, or deposes its leader: news of a node that carries a replica of it. */
 import type { GroupId } from '../../../raft/ids.js';
-import { PUT_OFF_MAX } from './apply-turn.js';
+import { hasBacklog } from './backlog-time.js';
 import { type HostedReplica, hasMemberOn } from './hosted-replica.js';
 
 /** Groups led there, and groups led here with replicas there: what they believe of each other may be old. */
@@ -16,7 +16,7 @@ const TURN_TICKS = 3;
 
 /** The process that led these groups has ended, or has been silent for long: there is nothing more to wait for. Those who are left try one after
  *  the other, in each group in another order, so that nobody takes votes from another and leaders spread. Who has a backlog could not
- *  sell before it is applied, and comes after all others. */
+ *  sell before it is applied, and comes after all others; where it alone has the whole log, that costs their turns. */
 export function replaceLeadersOn(
   replicas: Iterable<HostedReplica>,
   node: string,
@@ -29,8 +29,7 @@ export function replaceLeadersOn(
       .filter((id) => id === replica.id || !liveness.isAway(members.get(id)?.node ?? '', group))
       .sort((a, b) => a - b);
     const at = heirs.indexOf(replica.id);
-    const hasBacklog = raft.commit - replica.applied.index > PUT_OFF_MAX.entries;
-    const place = ((at + group) % heirs.length) + (hasBacklog ? heirs.length : 0);
+    const place = ((at + group) % heirs.length) + (hasBacklog(replica) ? heirs.length : 0);
     if (at < 0) raft.forgetLeader();
     else raft.succeed(1 + TURN_TICKS * place);
     replica.stir();

@@ -109,6 +109,7 @@ export class SnapshotInstalls {
   async #replace(replica: HostedReplica, message: Message, fromNode: string): Promise<void> {
     const { group, id, raft } = replica;
     const minIndex = message.snapshot?.index ?? 0;
+    const tellCore = this.#keep(message, group, fromNode);
     const staged = await this.#stage(fromNode, { group, replicaId: id, minIndex }, true);
     if (this.#stopped || replica.closed) return;
     if (
@@ -116,7 +117,7 @@ export class SnapshotInstalls {
       staged.meta.applied.index <= raft.commit ||
       holds(replica, staged.meta.applied)
     ) {
-      this.#tellCore(replica, message, fromNode); // it caught up by itself, or the core says so
+      tellCore(replica); // it caught up by itself, or the core says so
       return;
     }
     const { applied, range } = staged.meta;
@@ -127,14 +128,18 @@ export class SnapshotInstalls {
     await roster.close(replica, new RailkvError('NO_LEADER', 'its state is being replaced by a snapshot'));
     // Entries may have become durable since.
     const reopened = holds(replica, applied) ? roster.open(group) : await this.#install(staged, true);
-    this.#tellCore(reopened, message, fromNode);
+    tellCore(reopened);
   }
 
-  /** The offer is old by now. The core takes it for a word of its leader, and then refuses votes for an election timeout: so not of a node
-   *  that has gone meanwhile. One that comes back offers again. */
-  #tellCore(replica: HostedReplica, offer: Message, fromNode: string): void {
+  /** @returns how to give the offer to a core later. That takes it for a word of its leader, and then refuses votes for an election
+   *  timeout: so it is dropped if its sender has gone meanwhile. One that is heard again offers again. */
+  #keep(offer: Message, group: GroupId, fromNode: string): (replica: HostedReplica) => void {
     const { liveness } = this.node;
-    if (!liveness.isAway(fromNode, replica.group)) replica.receive(offer, liveness.sentAfterMs(fromNode));
+    const incarnation = liveness.incarnation(fromNode);
+    return (replica) => {
+      if (liveness.isAway(fromNode, group) || liveness.incarnation(fromNode) !== incarnation) return;
+      replica.receive(offer, liveness.sentAfterMs(fromNode));
+    };
   }
 
   // --- a replica without rows ---
