@@ -66,7 +66,7 @@ export interface PlacedGroup {
   /** Voters; 0: the cluster's default. */
   readonly wantedReplicas: number;
   /** Nodes with a learner that placement made and that does not vote yet. Placement removes those that it left unfinished, and
-   *  no other learners. Known to group 0 only. */
+   *  no other learners but on removed nodes. Known to group 0 only. */
   readonly placementLearners: readonly string[];
   /** The ack quorum before a recovery from lost quorum, while it is higher than `ackQuorum`; absent: nothing is to be
    *  restored. */

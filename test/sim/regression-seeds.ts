@@ -220,6 +220,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
       'a read during a split named the position before it, and showed the seats of holds that it had ended',
   },
   {
+    seed: 240000157,
+    found: 'a person added a copy on a node that had just been removed, and it stayed a learner for ever',
+  },
+  {
     seed: 1798260044,
     found:
       'of what judges: a machine that was lost for good while it left was expected to start and be refused',

@@ -110,6 +110,14 @@ describe('repair', () => {
     expect(sim.decide()).toEqual([]);
   });
 
+  it('takes away anybody’s learner on a node that was removed', () => {
+    const group = simGroup(1, ['n1', 'n2', 'n3']);
+    const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: false };
+    const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
+    sim.putNode(simNode('n4', { state: 'removed' }));
+    expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
+  });
+
   it('says whose learner has the last node, where a copy has nowhere else to go', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: true };

@@ -59,6 +59,12 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
       [{ kind: 'remove', node: stray.node }],
       `the copy on ${stray.node} was begun for an operator that has ended`,
     );
+  // A person may have asked a leader for it that had not heard of the removal yet.
+  const left = group.members.find(
+    ({ learner, node }) => learner && picture.node(node)?.node.state === 'removed',
+  );
+  if (left !== undefined && group.operator === undefined)
+    return wants('repair', group, [{ kind: 'remove', node: left.node }], whyLost(picture, left));
   const silent = voters.find(({ node }) => picture.node(node)?.node.health === 'disconnected');
   if (silent !== undefined)
     return waits(

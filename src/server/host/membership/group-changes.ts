@@ -322,6 +322,7 @@ export class GroupChanges {
       heard,
       damaged,
       unknown: new Set([...nodes].filter((node) => view.node(node) === undefined)),
+      removed: new Set([...nodes].filter((node) => view.node(node)?.state === 'removed')),
       nextReplica: replicaId(meta.recoveryEpoch, meta.replicaCounter + 1),
       split: change.kind === 'splitGroup' ? this.#splitPicture(replica, change.key) : undefined,
     };

@@ -42,6 +42,7 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderPicture {
     heard: new Set([...nodesThat(({ heard }) => heard !== false), ...others]),
     damaged: new Set(nodesThat(({ damaged }) => damaged === true)),
     unknown: new Set(),
+    removed: new Set(),
     nextReplica: 99,
     split: undefined,
   };
@@ -50,6 +51,13 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderPicture {
 const remove = (node: string): GroupChange => ({ kind: 'removeReplica', node, ackQuorum: 0 });
 const SOUND: Copy = {};
 const LAGGING: Copy = { match: LAST - 129 };
+
+it('a node that was removed gets no copy, and loses one that it has', () => {
+  const group = { ...picture(2, SOUND, SOUND, SOUND), removed: new Set(['n3', 'n4']) };
+  const add: GroupChange = { kind: 'addReplica', node: 'n4', learner: true, ackQuorum: 0 };
+  expect(planChange(group, add)).toMatchObject({ reason: 'NODE_REMOVED' });
+  expect(planChange(group, remove('n3'))).toMatchObject({ kind: 'propose' });
+});
 
 describe('a voter is taken away', () => {
   it('where an ack quorum of the others has everything', () => {

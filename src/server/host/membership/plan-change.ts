@@ -10,7 +10,7 @@ import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
 import type { Member } from '../../../store/group-meta.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
-import { type GroupChange, namedNodes } from './group-change.js';
+import { broughtTo, type GroupChange, namedNodes } from './group-change.js';
 import { planSplit, type SplitPicture } from './plan-split.js';
 
 /** What the leader knows. */
@@ -29,8 +29,9 @@ export interface LeaderPicture {
   readonly heard: ReadonlySet<string>;
   /** on which of them the copy has stopped for good, as its node says; */
   readonly damaged: ReadonlySet<string>;
-  /** and who is no node of the cluster. */
+  /** who is no node of the cluster, and who is none any more. */
   readonly unknown: ReadonlySet<string>;
+  readonly removed: ReadonlySet<string>;
   /** Never used before, and only used if the change that names it commits. */
   readonly nextReplica: ReplicaId;
   /** Where the change is a split. */
@@ -72,6 +73,12 @@ export function planChange(picture: LeaderPicture, change: GroupChange): Step {
   );
   if (unknown !== undefined)
     return refuse('NODE_NOT_FOUND', `the cluster has no node ${unknown}: railkv status lists them`);
+  const to = broughtTo(change);
+  if (to !== undefined && picture.removed.has(to))
+    return refuse(
+      'NODE_REMOVED',
+      `node ${to} was removed from the cluster: railkv status lists those that can take a copy`,
+    );
   const { configuration } = picture;
   if (configuration.votersOutgoing.length > 0) return wait(sayJoint(picture));
   switch (change.kind) {
