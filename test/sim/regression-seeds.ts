@@ -224,6 +224,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     found: 'a person added a copy on a node that had just been removed, and it stayed a learner for ever',
   },
   {
+    seed: 240000646,
+    found:
+      'of what judges: a client was to die with a hold, in weather in which nobody was elected to sell one',
+  },
+  {
     seed: 1798260044,
     found:
       'of what judges: a machine that was lost for good while it left was expected to start and be refused',

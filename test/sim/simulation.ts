@@ -277,7 +277,13 @@ class Simulation implements World {
     const startMs = this.nowMs;
     for (const fault of this.plan.faults) this.after(fault.atMs, () => this.#begin(fault));
     await this.#until(() => false, startMs + this.plan.durationMs - this.nowMs);
-    await this.#until(() => this.#unstruck().length === 0, STRUCK_WITHIN_MS);
+    const allStruck = (): boolean => this.#unstruck().length === 0;
+    await this.#until(allStruck, STRUCK_WITHIN_MS);
+    if (!allStruck()) {
+      // Some faults need a sale, and in some weather no election comes to an end.
+      this.cluster.network.weather = CALM;
+      await this.#until(allStruck, STRUCK_WITHIN_MS);
+    }
     if (this.#failed()) return;
     this.#calmDown();
     if (this.#machines.dead.size > 0)
