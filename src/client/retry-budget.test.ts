@@ -52,7 +52,7 @@ test('what the node asks for comes on top of the jitter', () => {
   expect(backoff.longest(700)).toBe(700 + BACKOFF_CAP_MS / 4);
 });
 
-test('a spent budget waits no longer because the node asks for a shorter wait', () => {
+test('a short wait that the node asks for adds nothing to that of a spent budget', () => {
   expect(new Backoff({ next: () => 0.5 }).longest(200)).toBe(BACKOFF_CAP_MS * 0.75);
 });
 
