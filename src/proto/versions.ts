@@ -19,7 +19,9 @@ const PROTOCOL_MAX = 2;
  *  6: commands on runs of over 64 stops, or of over 7 days.
  *  7: commands, of which the orders of a run share rows.
  *  8: commands, and purchases in columns.
- *  9: commands, of which some are about money and messages, and whether orders note what happens to them. */
+ *  9: commands, of which some are about money and messages, and whether orders note what happens to them.
+ *  10: commands that write no event rows and keep plain keys in a key tree; steps that migrate the hash buckets to that tree; an
+ *      order to split the group at a plain key. */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
 export const OUTCOME_ENTRY_FORMAT = 3;
@@ -29,6 +31,7 @@ export const LONG_RUNS_ENTRY_FORMAT = 6;
 export const SHARED_ROWS_ENTRY_FORMAT = 7;
 export const COLUMNS_ENTRY_FORMAT = 8;
 export const LEDGER_ENTRY_FORMAT = 9;
+export const KEY_RANGES_ENTRY_FORMAT = 10;
 /** Newest that this program applies. */
 export const ENTRY_FORMAT_MAX = 9;
 
@@ -105,6 +108,7 @@ export const LEVEL_OF = {
   purchaseColumns: 11,
   ledger: 12,
   sales: 13,
+  keyRanges: 14,
 } as const;
 
 /** What one program speaks and supports. */
