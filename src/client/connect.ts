@@ -63,6 +63,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     close: async () => {
       context.lifetime.close();
       commands.close();
+      services.close();
       context.queries.close();
       await context.transport.close();
     },

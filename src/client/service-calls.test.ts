@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../proto/errors.js';
-import { NOTIFICATIONS, PLACEMENT } from '../proto/services.js';
+import { CALLS, NOTIFICATIONS, ORDERS, PLACEMENT } from '../proto/services.js';
+import { SERVICES_REFRESH_MS, UNSUPPORTED_MS } from './service-directory.js';
 import { addressOf, NODES } from './testing/fake-cluster.js';
 import { testClient } from './testing/test-client.js';
 
@@ -23,7 +24,7 @@ async function withServices(...services: string[]) {
     client.cluster.calls
       .filter(({ path }) => path === NOTIFICATIONS.listMessages.path)
       .map(({ address }) => address);
-  return { ...client, asked };
+  return { ...client, asked, services };
 }
 
 describe('a call of a service', () => {
@@ -48,4 +49,42 @@ describe('a call of a service', () => {
       expect(clock.wallMs() - beganMs).toBeLessThan(1_000);
     }
   });
+});
+
+describe('the list of services', () => {
+  it('gains a process that was started later, which then takes its share of the calls', async () => {
+    const { railkv, run, clock, asked, services } = await withServices('a.test:1');
+    await run(railkv.messages.list());
+    services.push('b.test:1');
+    await clock.advance(SERVICES_REFRESH_MS);
+    await run(railkv.messages.list());
+    await clock.advance(10);
+    for (let call = 0; call < 4; call += 1) {
+      await run(railkv.messages.list());
+      await run(railkv.cluster.describe()); // calls to nodes must not shift the turn
+    }
+    expect(asked().slice(2).sort()).toEqual(['a.test:1', 'a.test:1', 'b.test:1', 'b.test:1']);
+  });
+
+  it('keeps a process that answers while a restarted node lists none', async () => {
+    const { railkv, run, clock, services } = await withServices('a.test:1');
+    await run(railkv.messages.list());
+    services.pop();
+    for (let call = 0; call < 3; call += 1) {
+      await clock.advance(SERVICES_REFRESH_MS);
+      expect(await run(railkv.messages.list())).toHaveLength(1);
+    }
+  });
+});
+
+it('a process without the stream gets unary calls, and is offered the stream again later', async () => {
+  const { railkv, run, clock, cluster } = await withServices('a.test:1');
+  cluster.answer(ORDERS.get, () => ({ order: { state: 'held' }, price: 7 }));
+  const get = async () => (await run(railkv.orders.get('jinghu/G1/2026-12-01/o1'))).price;
+  expect([await get(), await get()]).toEqual([7, 7]);
+  await clock.advance(UNSUPPORTED_MS);
+  await get();
+  const [stream, unary] = [CALLS.stream.path, ORDERS.get.path];
+  const paths = cluster.calls.filter(({ address }) => address === 'a.test:1').map(({ path }) => path);
+  expect(paths).toEqual([stream, unary, unary, stream, unary]);
 });

@@ -1,27 +1,32 @@
-/** Calls of the services around the store: orders, payments, notifications. Nodes know where such are, so nobody has to configure it. Each
- *  call may safely be made again, and goes to another address where one does not answer. */
+/** Calls of the order, payment and notification services. Every call is idempotent, and is retried at another process if one does not
+ *  answer. The frequent calls share a batching stream to each process. */
 import { RailkvError } from '../proto/errors.js';
-import { type Method, PLACEMENT } from '../proto/services.js';
+import { CALLS, type Method, STREAMED_CALLS } from '../proto/services.js';
 import type { CallOptions } from './call-options.js';
+import { CallStream } from './call-stream.js';
 import type { Attempt } from './client-transport.js';
 import type { ClientContext } from './context.js';
-import type { Deadline } from './deadline.js';
 import type { Placement } from './placement.js';
 import { callUntilAnswered } from './retrying.js';
+import { ServiceDirectory } from './service-directory.js';
 
 /** A service may have to ask a bank or a mail server. */
 const ATTEMPT_MS = 30_000;
 
 export class ServiceCalls {
-  #addresses: readonly string[] = [];
-  #clusterId = '';
+  readonly #directory: ServiceDirectory;
+  /** By address. */
+  readonly #streams = new Map<string, CallStream>();
 
   constructor(
     private readonly context: ClientContext,
-    private readonly placement: Placement,
-  ) {}
+    placement: Placement,
+  ) {
+    this.#directory = new ServiceDirectory(context, placement);
+  }
 
-  /** @param failed told of each attempt that failed
+  /** @param request is encoded anew for each attempt, so `failed` may change it
+   *  @param failed called for each failed attempt, unless the process does not have the method
    *  @throws RailkvError SERVICES_AWAY */
   ask<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
@@ -34,12 +39,14 @@ export class ServiceCalls {
     return callUntilAnswered<DR>(this.context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
-        const address = await this.#choose(tried, deadline, without);
+        const address = await this.#directory.choose(method.path, tried, without, deadline);
         return {
           address,
           send: (attempt) => this.#send(address, method, request, attempt, without),
           learn: (error) => {
-            failed(error);
+            // A process that lacks this method is not down, and did nothing.
+            if (without.has(address)) this.context.directory.markWell(address);
+            else failed(error);
             return false;
           },
         };
@@ -47,7 +54,7 @@ export class ServiceCalls {
     });
   }
 
-  /** Many answers, from one service. Another is asked only before the first. @throws RailkvError as `ask` */
+  /** Many answers from one process. Another process is tried only before the first answer. @throws RailkvError as `ask` */
   async *stream<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
@@ -56,7 +63,7 @@ export class ServiceCalls {
     const deadline = this.context.commandDeadline(options);
     const without = new Set<string>();
     for (let begun = false; ; ) {
-      const address = await this.#choose(new Set(), deadline, without);
+      const address = await this.#directory.choose(method.path, without, without, deadline);
       try {
         const attempt = deadline.attempt(this.context.metadata);
         for await (const answer of this.context.transport.serverStream(address, method, request, attempt)) {
@@ -72,31 +79,12 @@ export class ServiceCalls {
     }
   }
 
-  /** @param without those that run other services only */
-  async #choose(
-    tried: ReadonlySet<string>,
-    deadline: Deadline,
-    without: ReadonlySet<string>,
-  ): Promise<string> {
-    const { directory } = this.context;
-    if (!this.#addresses.some((address) => !tried.has(address) && !directory.isAway(address))) {
-      const { services, clusterId } = await this.placement.read(PLACEMENT.getCluster, {}, deadline);
-      this.#addresses = services;
-      this.#clusterId = clusterId;
-    }
-    const candidates = this.#addresses.filter((each) => !without.has(each));
-    const address = directory.pick(candidates, tried);
-    if (address !== undefined) return address;
-    throw new RailkvError(
-      'SERVICES_AWAY',
-      without.size === 0
-        ? 'no services are with this cluster: start them with railkv services'
-        : 'the services that are with this cluster do not include this one: start it with railkv services',
-      { metadata: { clusterId: this.#clusterId } },
-    );
+  close(): void {
+    for (const stream of this.#streams.values()) stream.close();
+    this.#streams.clear();
   }
 
-  /** A process may run some of the services only. */
+  /** A process may run only some of the services. */
   async #send<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -105,11 +93,48 @@ export class ServiceCalls {
     without: Set<string>,
   ): Promise<DR> {
     try {
-      return await this.context.transport.unary(address, method, request, attempt);
+      return await this.#call(address, method, request, attempt);
     } catch (error) {
-      if (!(error instanceof RailkvError) || error.reason !== 'NOT_IMPLEMENTED') throw error;
+      if (!isNotImplemented(error)) throw error;
       without.add(address);
+      this.#directory.markLacking(address, method.path);
       throw new RailkvError('UNREACHABLE', `${address} does not serve ${method.path}`, { cause: error });
     }
   }
+
+  /** Uses the stream if possible. A stream belongs to the caller that opened it, so a client whose token may change makes unary calls.
+   *  The call is repeated here only after NOT_IMPLEMENTED: `ask` must see every attempt that may have had an effect. */
+  async #call<Q, DQ extends Q, R, DR extends R>(
+    address: string,
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    attempt: Attempt,
+  ): Promise<DR> {
+    const { transport, env } = this.context;
+    const feature = `streamed ${method.path}`;
+    const mayShare = STREAMED_CALLS.has(method.path) && transport.callersVary !== true;
+    if (!mayShare || this.#directory.lacks(address, feature))
+      return transport.unary(address, method, request, attempt);
+    const endMs = env.clock.monotonicMs() + attempt.timeoutMs;
+    try {
+      return await this.#streamTo(address).call(method, request, attempt);
+    } catch (error) {
+      if (!isNotImplemented(error)) throw error;
+      this.#directory.markLacking(address, feature);
+    }
+    const timeoutMs = Math.max(1, endMs - env.clock.monotonicMs());
+    return transport.unary(address, method, request, { ...attempt, timeoutMs });
+  }
+
+  #streamTo(address: string): CallStream {
+    const known = this.#streams.get(address);
+    if (known !== undefined) return known;
+    const { transport, env } = this.context;
+    const stream = new CallStream(CALLS.stream, transport, env.clock, address, () => this.context.metadata);
+    this.#streams.set(address, stream);
+    return stream;
+  }
 }
+
+const isNotImplemented = (error: unknown): boolean =>
+  error instanceof RailkvError && error.reason === 'NOT_IMPLEMENTED';

@@ -197,6 +197,11 @@ export const NOTIFICATIONS = {
   resend: method('/railkv.v1.Notifications/Resend', pb.ResendRequest, pb.Message),
 } as const;
 
+/** Served by every process of services. */
+export const CALLS = {
+  stream: method('/railkv.v1.Calls/Stream', pb.QueryBatch, pb.ReplyBatch, 'bidi'),
+} as const;
+
 /** On the peer listener only. */
 export const PEER = {
   exchange: method('/railkv.v1.Peer/Exchange', pb.PeerFrame, pb.PeerFrame, 'bidi'),
@@ -229,11 +234,12 @@ export const ORDER_SERVICES = {
   'railkv.v1.Orders': ORDERS,
   'railkv.v1.Payments': PAYMENTS,
   'railkv.v1.Notifications': NOTIFICATIONS,
+  'railkv.v1.Calls': CALLS,
 } as const;
 
 const PACKAGE = '/railkv.v1.';
 
-/** How a QueryStream names a method: `Tickets/GetRun`. */
+/** How Tickets.QueryStream and Calls.Stream name a method: `Tickets/GetRun`. */
 export const queryName = ({ path }: { readonly path: string }): string => path.slice(PACKAGE.length);
 
 /** Paths of what may be asked over a QueryStream. Not what has large answers: they would hold up those behind them. */
@@ -252,6 +258,11 @@ export const QUERIES: ReadonlySet<string> = new Set(
 
 /** Those of them whose answer depends on who asks. */
 export const PERSONAL_QUERIES: ReadonlySet<string> = new Set([TICKETS.getOrder.path, KV.get.path]);
+
+/** Paths of the methods that Calls.Stream carries: those that are called for every order. */
+export const STREAMED_CALLS: ReadonlySet<string> = new Set(
+  [ORDERS.place, ORDERS.get, ORDERS.setContact, PAYMENTS.begin].map(({ path }) => path),
+);
 
 /** Metadata of every call. */
 export const CALLER_METADATA = 'x-railkv-caller';

@@ -4,7 +4,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
-import { type Method, PLACEMENT } from '../../proto/services.js';
+import { CALLS, type Method, PLACEMENT } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
 import type {
   Attempt,
@@ -167,6 +167,9 @@ export class FakeCluster implements ClientTransport {
       if (open) this.#streams.add(stream);
       else this.#streams.delete(stream);
     });
+    // The fake's services have unary methods only, as those of the first releases do.
+    if (method.path === CALLS.stream.path)
+      this.clock.soon(() => stream.break(new RailkvError('NOT_IMPLEMENTED', `${method.path} is not served`)));
     return {
       write: (message) => {
         const decoded = method.requestDeserialize(method.requestSerialize(message));

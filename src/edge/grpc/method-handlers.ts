@@ -114,16 +114,6 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
   };
 }
 
-/** Handlers of methods that a service offers as they are. */
-export function handlersOf(parts: HandlerParts) {
-  return <Request, Decoded extends Request, Response, DecodedResponse extends Response>(
-    method: Method<Request, Decoded, Response, DecodedResponse>,
-    work: Work,
-    run: (caller: Caller, request: Decoded, deadlineMs: number) => Promise<Response>,
-  ): handleUnaryCall<Buffer, Buffer> =>
-    unaryHandler(parts, method, work, ({ caller, deadlineMs }, request) => run(caller, request, deadlineMs));
-}
-
 export function serverStreamHandler<
   Request,
   Decoded extends Request,

@@ -7,6 +7,7 @@ import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
 import { type CallerRole, ROLES } from '../../proto/principal.js';
 import {
   ADMIN,
+  CALLS,
   KV,
   NOTIFICATIONS,
   ORDERS,
@@ -116,6 +117,9 @@ const RPC_ROLES = {
     listMessages: { roles: SALES },
     resend: { roles: SERVICES, audited: true },
   },
+  calls: {
+    stream: { roles: SALES }, // each call has a row of its own
+  },
 } as const satisfies {
   readonly tickets: Readonly<Record<keyof typeof TICKETS, RpcRow>>;
   readonly kv: Readonly<Record<keyof typeof KV, RpcRow>>;
@@ -125,6 +129,7 @@ const RPC_ROLES = {
   readonly orders: Readonly<Record<keyof typeof ORDERS, RpcRow>>;
   readonly payments: Readonly<Record<keyof typeof PAYMENTS, RpcRow>>;
   readonly notifications: Readonly<Record<keyof typeof NOTIFICATIONS, RpcRow>>;
+  readonly calls: Readonly<Record<keyof typeof CALLS, RpcRow>>;
 };
 
 export type CommandKind = Exclude<
@@ -185,6 +190,7 @@ const API = [
   [ORDERS, RPC_ROLES.orders],
   [PAYMENTS, RPC_ROLES.payments],
   [NOTIFICATIONS, RPC_ROLES.notifications],
+  [CALLS, RPC_ROLES.calls],
 ] as const;
 
 const BY_PATH: ReadonlyMap<string, RpcRow> = new Map(

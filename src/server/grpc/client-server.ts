@@ -3,6 +3,7 @@
 import type { UntypedHandleCall } from '@grpc/grpc-js';
 import { workOf } from '../../edge/admission/command-kind.js';
 import type { Work } from '../../edge/admission/node-limit.js';
+import { BatchStreams } from '../../edge/grpc/batch-streams.js';
 import { CallListener, type CallListenerParts } from '../../edge/grpc/call-listener.js';
 import { type HandlerParts, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
 import type { pb } from '../../proto/index.js';
@@ -18,7 +19,6 @@ import {
 } from '../../proto/services.js';
 import type { Limits } from '../config/limits.js';
 import type { Relay } from '../relay/relay.js';
-import { BatchStreams } from './batch-streams.js';
 import { type CommandParts, takeCommands } from './execute-stream.js';
 import { takeFollowers } from './follow-stream.js';
 import { takeQueries } from './query-stream.js';

@@ -1,5 +1,6 @@
 /** ExecuteStream: batches of commands in, batches of outcomes out, with no promise or timer a command. */
 
+import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { decodeRequest, type HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { type AuditedAct, auditedCommand, resultOf } from '../../edge/identity/audit.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -8,7 +9,6 @@ import { TICKETS } from '../../proto/services.js';
 import { failureFromError } from '../../proto/status-details.js';
 import { OUTCOMES_PER_MESSAGE } from '../relay/method-shapes.js';
 import type { Relay } from '../relay/relay.js';
-import type { BatchStream, TakeBatch } from './batch-streams.js';
 import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 
 const { path, requestDeserialize, responseDeserialize } = TICKETS.executeStream;

@@ -1,8 +1,9 @@
 /** Follow: what a service says on its stream, and the orders that it is given. */
+
+import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { OWED } from '../../proto/services.js';
 import { NO_MESSAGE } from '../relay/call-letters.js';
 import type { Relay } from '../relay/relay.js';
-import type { BatchStream, TakeBatch } from './batch-streams.js';
 
 export const takeFollowers =
   (relay: Relay) =>

@@ -1,10 +1,10 @@
 /** The stream on which this node sends frames to one other node: dialled again whenever it ends, greeted with a Hello, and
  *  open for frames once the other side has answered with its own. What cannot be sent is dropped: Raft sends again. */
 import type { Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { Outbox } from '../../edge/grpc/outbox.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
-import { Outbox } from '../grpc/outbox.js';
 import type { HelloRefusal, PeerAddress, PeerHandlers } from '../peer-transport.js';
 import { refusalFromError } from './greeting.js';
 import { peerClient, peerError } from './peer-channel.js';

@@ -1,9 +1,17 @@
 /** The services that a process runs, on one address for buyers, sellers and operators: the same certificates, tokens, limits, health
  *  and reflection as at a node's client address. Adapts; decides nothing about orders. */
 import type { UntypedHandleCall } from '@grpc/grpc-js';
-import { CallListener, type CallListenerParts } from '../../edge/grpc/call-listener.js';
-import { type HandlerParts, handlersOf, serverStreamHandler } from '../../edge/grpc/method-handlers.js';
-import { NOTIFICATIONS, ORDERS, PAYMENTS } from '../../proto/services.js';
+import type { Work } from '../../edge/admission/node-limit.js';
+import { BatchStreams, type StreamLimits } from '../../edge/grpc/batch-streams.js';
+import {
+  CallListener,
+  type CallListenerLimits,
+  type CallListenerParts,
+} from '../../edge/grpc/call-listener.js';
+import { type StreamedMethod, takeCalls } from '../../edge/grpc/call-stream.js';
+import { decodeRequest, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
+import type { Caller } from '../../proto/principal.js';
+import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } from '../../proto/services.js';
 import type { NotificationsService, OrdersService, PaymentsService } from '../services.js';
 
 /** Absent: not served here. */
@@ -13,63 +21,113 @@ export interface ServedHere {
   readonly notifications?: NotificationsService | undefined;
 }
 
+export interface ServicesServerParts extends CallListenerParts {
+  readonly limits: CallListenerLimits & StreamLimits;
+}
+
 /** One for each method. */
 type Handlers<Methods> = Readonly<Record<keyof Methods, UntypedHandleCall>>;
 
-export function servicesListener(
-  parts: CallListenerParts,
-  { orders, payments, notifications }: ServedHere,
-): CallListener {
-  const names = [
-    ...(orders ? ['railkv.v1.Orders'] : []),
-    ...(payments ? ['railkv.v1.Payments'] : []),
-    ...(notifications ? ['railkv.v1.Notifications'] : []),
-  ];
-  const listener = new CallListener(parts, names);
-  const { handlers } = listener;
-  if (orders) listener.add(ORDERS, ordersHandlers(handlers, orders));
-  if (payments) listener.add(PAYMENTS, paymentsHandlers(handlers, payments));
-  if (notifications) listener.add(NOTIFICATIONS, notificationsHandlers(handlers, notifications));
-  return listener;
-}
+export class ServicesServer {
+  readonly #listener: CallListener;
+  readonly #streams: BatchStreams;
+  readonly #streamed: StreamedMethod[] = [];
 
-function ordersHandlers(parts: HandlerParts, orders: OrdersService): Handlers<typeof ORDERS> {
-  const serve = handlersOf(parts);
-  return {
-    fares: serve(ORDERS.fares, 'query', (...call) => orders.fares(...call)),
-    place: serve(ORDERS.place, 'sale', (...call) => orders.place(...call)),
-    get: serve(ORDERS.get, 'query', (...call) => orders.get(...call)),
-    list: serve(ORDERS.list, 'query', (...call) => orders.list(...call)),
-    cancel: serve(ORDERS.cancel, 'settle', (...call) => orders.cancel(...call)),
-    quoteRefund: serve(ORDERS.quoteRefund, 'query', (...call) => orders.quoteRefund(...call)),
-    refund: serve(ORDERS.refund, 'settle', (...call) => orders.refund(...call)),
-    setContact: serve(ORDERS.setContact, 'sale', (...call) => orders.setContact(...call)),
-    getContact: serve(ORDERS.getContact, 'query', (...call) => orders.getContact(...call)),
-  };
-}
+  constructor(parts: ServicesServerParts, { orders, payments, notifications }: ServedHere) {
+    const names = [
+      ...(orders ? ['railkv.v1.Orders'] : []),
+      ...(payments ? ['railkv.v1.Payments'] : []),
+      ...(notifications ? ['railkv.v1.Notifications'] : []),
+      'railkv.v1.Calls',
+    ];
+    const listener = new CallListener(parts, names, () => this.#streams.sweep());
+    this.#listener = listener;
+    if (orders) listener.add(ORDERS, this.#ordersHandlers(orders));
+    if (payments) listener.add(PAYMENTS, this.#paymentsHandlers(payments));
+    if (notifications) listener.add(NOTIFICATIONS, this.#notificationsHandlers(notifications));
+    const { handlers } = listener;
+    const { path } = CALLS.stream;
+    this.#streams = new BatchStreams(path, handlers, parts.limits, takeCalls(handlers, path, this.#streamed));
+    listener.add(CALLS, { stream: this.#streams.handler });
+  }
 
-/** Whoever holds seats has to be able to pay for them, also where much is asked. */
-function paymentsHandlers(parts: HandlerParts, payments: PaymentsService): Handlers<typeof PAYMENTS> {
-  const serve = handlersOf(parts);
-  return {
-    begin: serve(PAYMENTS.begin, 'settle', (...call) => payments.begin(...call)),
-    look: serve(PAYMENTS.look, 'query', (...call) => payments.look(...call)),
-    payBackAgain: serve(PAYMENTS.payBackAgain, 'settle', (...call) => payments.payBackAgain(...call)),
-    reconcile: serverStreamHandler(parts, PAYMENTS.reconcile, 'settle', ({ caller }, request) =>
-      payments.reconcile(caller, request),
-    ),
-  };
-}
+  /** @returns the address it listens on. @throws ListenError */
+  start(address: string): Promise<string> {
+    return this.#listener.start(address);
+  }
 
-function notificationsHandlers(
-  parts: HandlerParts,
-  notifications: NotificationsService,
-): Handlers<typeof NOTIFICATIONS> {
-  const serve = handlersOf(parts);
-  return {
-    listMessages: serve(NOTIFICATIONS.listMessages, 'query', (...call) =>
-      notifications.listMessages(...call),
-    ),
-    resend: serve(NOTIFICATIONS.resend, 'settle', (...call) => notifications.resend(...call)),
-  };
+  /** Sets what grpc.health.v1 reports for the process and each of its services. */
+  setServing(serving: boolean): void {
+    this.#listener.setServing(serving);
+  }
+
+  /** Refuses new calls, lets those in progress end within `limits.drain`, then closes. */
+  async stop(): Promise<void> {
+    this.#streams.drain();
+    await this.#listener.stop();
+  }
+
+  figures(): { connections: number; turnedAway: number } {
+    return this.#listener.figures();
+  }
+
+  #ordersHandlers(orders: OrdersService): Handlers<typeof ORDERS> {
+    return {
+      fares: this.#serve(ORDERS.fares, 'query', (...call) => orders.fares(...call)),
+      place: this.#serve(ORDERS.place, 'sale', (...call) => orders.place(...call)),
+      get: this.#serve(ORDERS.get, 'query', (...call) => orders.get(...call)),
+      list: this.#serve(ORDERS.list, 'query', (...call) => orders.list(...call)),
+      cancel: this.#serve(ORDERS.cancel, 'settle', (...call) => orders.cancel(...call)),
+      quoteRefund: this.#serve(ORDERS.quoteRefund, 'query', (...call) => orders.quoteRefund(...call)),
+      refund: this.#serve(ORDERS.refund, 'settle', (...call) => orders.refund(...call)),
+      setContact: this.#serve(ORDERS.setContact, 'sale', (...call) => orders.setContact(...call)),
+      getContact: this.#serve(ORDERS.getContact, 'query', (...call) => orders.getContact(...call)),
+    };
+  }
+
+  /** Begin is never shed, because a buyer who holds seats must be able to pay for them under any load. */
+  #paymentsHandlers(payments: PaymentsService): Handlers<typeof PAYMENTS> {
+    return {
+      begin: this.#serve(PAYMENTS.begin, 'settle', (...call) => payments.begin(...call)),
+      look: this.#serve(PAYMENTS.look, 'query', (...call) => payments.look(...call)),
+      payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) => payments.payBackAgain(...call)),
+      reconcile: serverStreamHandler(
+        this.#listener.handlers,
+        PAYMENTS.reconcile,
+        'settle',
+        ({ caller }, request) => payments.reconcile(caller, request),
+      ),
+    };
+  }
+
+  #notificationsHandlers(notifications: NotificationsService): Handlers<typeof NOTIFICATIONS> {
+    return {
+      listMessages: this.#serve(NOTIFICATIONS.listMessages, 'query', (...call) =>
+        notifications.listMessages(...call),
+      ),
+      resend: this.#serve(NOTIFICATIONS.resend, 'settle', (...call) => notifications.resend(...call)),
+    };
+  }
+
+  /** Makes the unary handler of a method, and offers the method on the stream if it is one of STREAMED_CALLS. */
+  #serve<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
+    method: Method<Request, Decoded, Response, DecodedResponse>,
+    work: Work,
+    run: (caller: Caller, request: Decoded, deadlineMs: number) => Promise<Response>,
+  ): UntypedHandleCall {
+    const { path, requestDeserialize, responseSerialize } = method;
+    if (STREAMED_CALLS.has(path))
+      this.#streamed.push({
+        path,
+        work,
+        begin: ({ caller, deadlineMs }, bytes, { done, failed }) => {
+          run(caller, decodeRequest(requestDeserialize, bytes), deadlineMs)
+            .then(responseSerialize)
+            .then(done, failed);
+        },
+      });
+    return unaryHandler(this.#listener.handlers, method, work, ({ caller, deadlineMs }, request) =>
+      run(caller, request, deadlineMs),
+    );
+  }
 }

@@ -3,10 +3,10 @@
 import type { Following, RailkvClient } from '../../client/index.js';
 import { formatAddress, isEverywhere, isLoopback, parseAddress } from '../../edge/address.js';
 import { Admission, type AdmissionLimits } from '../../edge/admission/admission.js';
-import type { CallListener, CallListenerLimits, ClientSecurity } from '../../edge/grpc/call-listener.js';
+import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Env } from '../../env/env.js';
-import { servicesListener } from '../grpc/services-server.js';
+import { ServicesServer, type ServicesServerParts } from '../grpc/services-server.js';
 import { ServicesMetrics } from '../http/metrics.js';
 import { postedWebhook } from '../http/webhooks.js';
 import type {
@@ -49,7 +49,7 @@ export interface ServicesOptions extends Pick<EnterOptions, 'connect' | 'cluster
   /** host:port, each; port 0 lets the system pick. */
   readonly client: string;
   readonly http: string;
-  readonly limits: CallListenerLimits & AdmissionLimits;
+  readonly limits: ServicesServerParts['limits'] & AdmissionLimits;
   /** Absent: plain text, and callers are who they say they are. */
   readonly security?: ClientSecurity | undefined;
   /** Of the software. */
@@ -102,7 +102,7 @@ class ServicesRun {
   readonly #admission: Admission;
   #railkv: RailkvClient | undefined;
   #made: Made = { orders: undefined, payments: undefined, notifications: undefined };
-  #listener: CallListener | undefined;
+  #listener: ServicesServer | undefined;
   #working: readonly Worker[] = [];
   /** Nodes know of this process as long as it lasts. */
   #telling: Following | undefined;
@@ -144,7 +144,7 @@ class ServicesRun {
     this.#railkv = railkv;
     const { advertise = options.client } = options;
     this.#made = await this.#make({ railkv, clusterId, env, http: reachable(http, advertise) });
-    this.#listener = servicesListener(
+    this.#listener = new ServicesServer(
       {
         env,
         clusterId,

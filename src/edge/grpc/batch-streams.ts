@@ -2,14 +2,14 @@
  *  answers are untaken, a stream is read no further; a client that takes none of its answers for a while is cut. What a batch
  *  holds is for whoever takes it. */
 import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js';
-import { failureOf } from '../../edge/failure.js';
-import { grpcStatus } from '../../edge/grpc/call-status.js';
-import { cutStream, widenWindow } from '../../edge/grpc/http2-stream.js';
-import type { HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { RailkvError } from '../../proto/errors.js';
 import { withNothingRead } from '../../proto/nothing-read.js';
 import type { Caller } from '../../proto/principal.js';
 import { failureFromError } from '../../proto/status-details.js';
+import { failureOf } from '../failure.js';
+import { grpcStatus } from './call-status.js';
+import { cutStream, widenWindow } from './http2-stream.js';
+import type { HandlerParts } from './method-handlers.js';
 import { Outbox } from './outbox.js';
 
 export interface StreamLimits {
@@ -223,7 +223,7 @@ export class BatchStream {
       this.call.end();
     } else if (this.#draining) {
       this.fail(
-        new RailkvError('SHUTTING_DOWN', 'this node stops: everything sent was answered; go on elsewhere'),
+        new RailkvError('SHUTTING_DOWN', 'this server stops: everything sent was answered; go on elsewhere'),
       );
     }
   }

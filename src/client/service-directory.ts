@@ -1,0 +1,92 @@
+/** The processes of services that a client knows. Nodes report them, so nobody configures an address. Calls go to them in turn, and
+ *  the list is refreshed while calls are made, so a process that was just started takes its share within seconds. */
+import { RailkvError } from '../proto/errors.js';
+import { PLACEMENT } from '../proto/services.js';
+import type { ClientContext } from './context.js';
+import type { Deadline } from './deadline.js';
+import type { Placement } from './placement.js';
+
+/** A call that finds the list older than this refreshes it in the background. An idle client asks nothing. */
+export const SERVICES_REFRESH_MS = 5_000;
+/** How long NOT_IMPLEMENTED is remembered. The process may be replaced by a newer one at the same address. */
+export const UNSUPPORTED_MS = 60_000;
+
+export class ServiceDirectory {
+  #addresses: readonly string[] = [];
+  #clusterId = '';
+  /** Monotonic ms. */
+  #refreshDueMs = 0;
+  /** By address and feature: until when it counts as unsupported, in monotonic ms. */
+  readonly #unsupported = new Map<string, number>();
+  /** By method path. With one counter for all, methods that are called alternately would each stay with one of two processes. */
+  readonly #turns = new Map<string, number>();
+
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+  ) {}
+
+  /** @param path of the method  @param tried in this round of attempts  @param without answered NOT_IMPLEMENTED to this very call
+   *  @throws RailkvError SERVICES_AWAY */
+  async choose(
+    path: string,
+    tried: ReadonlySet<string>,
+    without: ReadonlySet<string>,
+    deadline: Deadline,
+  ): Promise<string> {
+    const { directory, env } = this.context;
+    const isGood = (address: string): boolean =>
+      !tried.has(address) && !directory.isAway(address) && !this.lacks(address, path);
+    if (!this.#addresses.some(isGood)) this.#addresses = await this.#list(deadline);
+    else if (env.clock.monotonicMs() >= this.#refreshDueMs) this.#refreshInBackground();
+    const good = this.#addresses.filter(isGood);
+    const others = (): string[] => this.#addresses.filter((each) => !without.has(each));
+    const address =
+      good.length > 0 ? good[this.#nextTurn(path) % good.length] : directory.pick(others(), tried);
+    if (address !== undefined) return address;
+    throw new RailkvError(
+      'SERVICES_AWAY',
+      without.size === 0
+        ? 'no services are with this cluster: start them with railkv services'
+        : 'the services that are with this cluster do not include this one: start it with railkv services',
+      { metadata: { clusterId: this.#clusterId } },
+    );
+  }
+
+  /** Records that a process answered NOT_IMPLEMENTED. */
+  markLacking(address: string, feature: string): void {
+    const nowMs = this.context.env.clock.monotonicMs();
+    for (const [key, untilMs] of this.#unsupported) if (untilMs <= nowMs) this.#unsupported.delete(key);
+    this.#unsupported.set(`${address} ${feature}`, nowMs + UNSUPPORTED_MS);
+  }
+
+  lacks(address: string, feature: string): boolean {
+    if (this.#unsupported.size === 0) return false;
+    const untilMs = this.#unsupported.get(`${address} ${feature}`);
+    return untilMs !== undefined && untilMs > this.context.env.clock.monotonicMs();
+  }
+
+  async #list(deadline: Deadline): Promise<readonly string[]> {
+    this.#refreshDueMs = this.context.env.clock.monotonicMs() + SERVICES_REFRESH_MS;
+    const { services, clusterId } = await this.placement.read(PLACEMENT.getCluster, {}, deadline);
+    this.#clusterId = clusterId;
+    return services;
+  }
+
+  /** The known addresses stay if the question fails, or if a node lists none, as it does for a moment after its start. */
+  #refreshInBackground(): void {
+    this.#list(this.context.readDeadline({})).then(
+      (addresses) => {
+        if (addresses.length > 0) this.#addresses = addresses;
+      },
+      (error: unknown) => this.context.env.log.debug({ error }, 'refreshing the list of services failed'),
+    );
+  }
+
+  /** Starts at random, so that clients which make a single call do not all use the first process. */
+  #nextTurn(path: string): number {
+    const turn = this.#turns.get(path) ?? Math.floor(this.context.env.random.next() * 1_024);
+    this.#turns.set(path, turn + 1);
+    return turn;
+  }
+}

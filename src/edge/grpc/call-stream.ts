@@ -1,0 +1,108 @@
+/** Serves unary methods over a batching stream (Tickets.QueryStream at nodes, Calls.Stream at services), because one gRPC call costs
+ *  more CPU than most of these methods do. Each call on the stream is authorised, admitted and counted as its unary form is. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { queryName, TICKETS } from '../../proto/services.js';
+import type { Work } from '../admission/node-limit.js';
+import { failureOf } from '../failure.js';
+import { authoriseCall } from '../identity/permissions.js';
+import { type BatchStream, REPLY_BYTES, type TakeBatch } from './batch-streams.js';
+import type { CallContext } from './call-context.js';
+import { decodeRequest, type HandlerParts } from './method-handlers.js';
+
+/** A unary method that a stream may carry. It must not be an audited one, because streams write no audit lines. */
+export interface StreamedMethod {
+  readonly path: string;
+  readonly work: Work;
+  /** Starts one call, and later invokes exactly one of the two callbacks. */
+  begin(
+    context: CallContext,
+    request: Buffer,
+    outcome: { done(response: Buffer): void; failed(error: unknown): void },
+  ): void;
+}
+
+/** Both streams have the same messages. */
+const { requestDeserialize, responseSerialize } = TICKETS.queryStream;
+const NO_MESSAGE = Buffer.alloc(0);
+
+/** @param path of the stream, under which calls of unknown methods are counted */
+export function takeCalls(
+  parts: HandlerParts,
+  path: string,
+  methods: readonly StreamedMethod[],
+): (stream: BatchStream) => TakeBatch {
+  const byName = new Map(methods.map((method) => [queryName(method), method]));
+  return (stream) => {
+    const calls = new CallsOfStream(stream, parts, path, byName);
+    return (bytes) => calls.take(bytes);
+  };
+}
+
+class CallsOfStream {
+  /** The replies of this turn of the event loop, which are sent together. */
+  #replies: pb.QueryReply.$Properties[] = [];
+
+  constructor(
+    private readonly stream: BatchStream,
+    private readonly parts: HandlerParts,
+    private readonly path: string,
+    private readonly methods: ReadonlyMap<string, StreamedMethod>,
+  ) {}
+
+  take(bytes: Buffer): void {
+    const batch = decodeRequest(requestDeserialize, bytes);
+    this.stream.expect(batch.queries.length);
+    for (const call of batch.queries) this.#begin(call);
+  }
+
+  #begin({ sequence, method: name, request, timeoutMs }: pb.Query.$Properties): void {
+    const { admission, clock, contexts, ended, log } = this.parts;
+    const { caller } = this.stream;
+    const startedMs = clock.monotonicMs();
+    const method = this.methods.get(name ?? '');
+    const path = method?.path ?? this.path;
+    let admitted = false;
+    const reply = (reply: pb.QueryReply.$Properties): void => {
+      if (admitted) admission.release(caller.id);
+      ended(path, reply.failure?.reason ?? 'OK', clock.monotonicMs() - startedMs);
+      this.#reply({ sequence: sequence ?? 0, ...reply });
+    };
+    const failed = (error: unknown): void => reply({ failure: failureOf(error, log, { path }) });
+    try {
+      if (method === undefined)
+        throw new RailkvError('NOT_IMPLEMENTED', `this stream does not carry ${name}: make a unary call`);
+      authoriseCall(caller.role, path);
+      const deadlineMs = timeoutMs ? contexts.within(timeoutMs) : contexts.defaultDeadline();
+      admission.admit(method.work, caller.id);
+      admitted = true;
+      method.begin({ path, caller, deadlineMs }, request?.length ? (request as Buffer) : NO_MESSAGE, {
+        done: (response) => reply({ response }),
+        failed,
+      });
+    } catch (error) {
+      failed(error);
+    }
+  }
+
+  #reply(reply: pb.QueryReply.$Properties): void {
+    this.#replies.push(reply);
+    if (this.#replies.length === 1) this.parts.clock.soon(() => this.#flush());
+  }
+
+  #flush(): void {
+    const replies = this.#replies;
+    this.#replies = [];
+    const messages: Buffer[] = [];
+    let from = 0;
+    let bytes = 0;
+    for (const [at, { response }] of replies.entries()) {
+      bytes += response?.length ?? 0;
+      if (bytes < REPLY_BYTES && at < replies.length - 1) continue;
+      messages.push(responseSerialize({ replies: replies.slice(from, at + 1) }));
+      from = at + 1;
+      bytes = 0;
+    }
+    this.stream.reply(replies.length, messages);
+  }
+}
