@@ -161,6 +161,12 @@ describe('cluster.yaml', () => {
     expect(complaintsOf(yaml({ nodes: [any(1), any(2), any(3)] }))).toEqual([]);
   });
 
+  it('takes auto for the cache alone, and no size of 0 in its place', () => {
+    expect(complaintsOf(yaml({ top: 'limits: { cache: auto }' }))).toEqual([]);
+    expect(complaintsOf(yaml({ top: 'limits: { cache: 0B }' }))[0]).toMatch(/must be 16KiB to 256GiB, not/);
+    expect(complaintsOf(yaml({ top: 'limits: { answers: auto }' }))[0]).toMatch(/must be a size/);
+  });
+
   it('says what a limit may be', () => {
     expect(complaintsOf(yaml({ top: 'limits: { deadlineMax: 1500 }' }))[0]).toMatch(
       /must be a duration: .*150ms/,

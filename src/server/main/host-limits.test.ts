@@ -4,5 +4,5 @@ import { HOST_LIMITS } from '../host/node-config.js';
 import { hostLimits } from './host-limits.js';
 
 it('the defaults of cluster.yaml are those of the host', () => {
-  expect(hostLimits(DEFAULT_LIMITS)).toEqual(HOST_LIMITS);
+  expect(hostLimits(DEFAULT_LIMITS, HOST_LIMITS.cacheBytesMax)).toEqual(HOST_LIMITS);
 });

@@ -2,7 +2,8 @@
 import type { Limits } from '../config/limits.js';
 import type { HostLimits } from '../host/node-config.js';
 
-export function hostLimits(limits: Limits): HostLimits {
+/** @param cacheBytesMax What `limits.cache` comes to on this machine. */
+export function hostLimits(limits: Limits, cacheBytesMax: number): HostLimits {
   return {
     tickMs: limits.tick,
     electionTicks: limits.electionTicks,
@@ -23,7 +24,7 @@ export function hostLimits(limits: Limits): HostLimits {
     digestLogBytes: limits.digestLog,
     digestAgeMs: limits.digestAge,
     logKeepEntries: limits.logKeep,
-    cacheBytesMax: limits.cache,
+    cacheBytesMax,
     answerBytesMax: limits.answers,
     sessionWaitMsMax: limits.sessionWait,
     lowDiskBytes: limits.lowSpace,

@@ -6,6 +6,7 @@ import type { Env, Timer } from '../../env/env.js';
 import { VERSIONS } from '../../proto/versions.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
+import { cacheSizeOf } from '../config/cache-size.js';
 import { type ClusterConfig, type ConfiguredNode, findNode } from '../config/cluster-config.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
 import type { NodeConfig, Vitals } from '../host/node-config.js';
@@ -21,6 +22,7 @@ import { type KnownCluster, readKnownCluster, writeKnownCluster } from './known-
 import { LISTENER_PROGRAM, ListenerThread } from './listener-thread.js';
 import { measuredDisk } from './measured-disk.js';
 import { certificateProblem, labelProblem } from './own-entry.js';
+import { processMemory } from './process-memory.js';
 import { realEnv } from './real-env.js';
 import { NodeStartError } from './start-error.js';
 import { threadPoolProblem } from './thread-pool.js';
@@ -178,6 +180,9 @@ class NodeRun {
     const http = await this.#http.listen(this.own.http);
     await this.#auditLog.requireWritable();
     await this.#clients.loaded; // else it might lead before anybody can reach it
+    const { warning, ...cache } = cacheSizeOf(this.options.config, this.own.id, processMemory());
+    this.env.log.info(cache, 'cache size chosen');
+    this.#warn(warning);
     this.#nodeStarted = true;
     await this.#node.start();
     const client = await this.#clients.listen(this.own.client);
@@ -320,6 +325,6 @@ export function nodeConfig({ config, nodeId, clusterId, directory, version }: Ru
     defaultReplicas: config.cluster.replicas,
     defaultAckQuorum: config.cluster.ackQuorum,
     sales: config.cluster.sales,
-    limits: hostLimits(config.limits),
+    limits: hostLimits(config.limits, cacheSizeOf(config, nodeId, processMemory()).bytes),
   };
 }

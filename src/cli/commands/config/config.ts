@@ -1,4 +1,4 @@
-/** `railkv config diff`: the cluster file beside what the cluster says of itself. */
+/** `railkv config`, and its subcommand `diff`: the cluster file beside what the cluster says of itself. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { EXIT } from '../../exit-codes.js';
@@ -6,6 +6,7 @@ import { clusterOptions } from '../../options.js';
 import { plural } from '../../output/quantities.js';
 import { renderTable } from '../../output/table.js';
 import { readClusterFile } from '../start/cluster-file.js';
+import { addCache } from './cache.js';
 import { differencesOf } from './differences.js';
 
 export function addConfig(parent: Command, cli: Cli): void {
@@ -13,6 +14,7 @@ export function addConfig(parent: Command, cli: Cli): void {
     .command('config')
     .helpGroup('Cluster:')
     .description('The cluster file. It only starts a cluster; afterwards the replicated state is the truth.');
+  addCache(config, cli);
   const diff = config
     .command('diff')
     .description('Where the cluster file differs from the replicated state, and which of them to change.');

@@ -1,0 +1,50 @@
+/** `railkv config cache`: the cache size that each node of the cluster file would choose on this machine, and why. */
+import type { Command } from 'commander';
+import { cacheSizeOf } from '../../../server/config/cache-size.js';
+import { processMemory } from '../../../server/main/process-memory.js';
+import { type Cli, examples } from '../../cli.js';
+import { EXIT } from '../../exit-codes.js';
+import { outputOption } from '../../options.js';
+import { formatBytes } from '../../output/quantities.js';
+import { hanging, renderTable, right } from '../../output/table.js';
+import { nodeOf, readClusterFile } from '../start/cluster-file.js';
+
+const NOTES = `Run it where the node runs, in the same container and with the same NODE_OPTIONS, because it measures its own process.
+It needs no running cluster: railkv status -o json has the sizes in use. Exit code 5 when limits.cache does not fit.`;
+
+export function addCache(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('cache')
+    .description('Show the cache size that a node would choose on this machine, and why.')
+    .option('--config <file>', 'the cluster file (default: cluster.yaml)')
+    .option('--node <id>', 'show only this node');
+  outputOption(command)
+    .addHelpText('after', examples(['railkv config cache', 'railkv config cache --node n2 -o json'], NOTES))
+    .action((values: { readonly config?: string; readonly node?: string }) =>
+      cli.run(command, 'reads', async ({ colours, terminal }) => {
+        const file = readClusterFile(values.config);
+        const memory = processMemory();
+        const nodes = values.node === undefined ? file.config.nodes : [nodeOf(file, values.node)];
+        const sizes = nodes.map(({ id }) => ({ nodeId: id, ...cacheSizeOf(file.config, id, memory) }));
+        const warnings = [...new Set(sizes.flatMap(({ warning }) => warning ?? []))];
+        return {
+          human: [
+            renderTable(
+              ['NODE', right('CACHE'), 'WHY'],
+              sizes.map(({ nodeId, bytes, reason }) => [nodeId, formatBytes(bytes), reason]),
+              colours,
+            ),
+            ...warnings.map(
+              (text) => `${colours.yellow('warning:')} ${hanging(text, 9, terminal.columns)}\n`,
+            ),
+          ].join(''),
+          json: {
+            file: file.config.file,
+            memory: { ...memory, containerBytes: memory.containerBytes ?? null },
+            nodes: sizes.map((size) => ({ ...size, warning: size.warning ?? null })),
+          },
+          exitCode: warnings.length === 0 ? EXIT.ok : EXIT.attention,
+        };
+      }),
+    );
+}

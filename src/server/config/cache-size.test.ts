@@ -1,0 +1,76 @@
+import { describe, expect, it } from 'vitest';
+import { cacheSizeOf, type Memory } from './cache-size.js';
+import type { ConfiguredNode } from './cluster-config.js';
+import { AUTO, DEFAULT_LIMITS } from './limits.js';
+
+const MIB = 2 ** 20;
+const GIB = 2 ** 30;
+
+const nodeAt = (address: string, at: number, host?: string): ConfiguredNode => ({
+  id: `n${at + 1}`,
+  peer: `${address}:${7101 + at}`,
+  client: `${address}:${7201 + at}`,
+  http: `${address}:${7301 + at}`,
+  labels: host === undefined ? {} : { host },
+  placement: true,
+});
+const nodesAt = (...addresses: string[]) => addresses.map((address, at) => nodeAt(address, at));
+const APART = nodesAt('10.0.0.1', '10.0.0.2', '10.0.0.3');
+
+function sizeOf(memory: Partial<Memory>, cache = AUTO, nodes = APART) {
+  const all = { heapBytes: 4_144 * MIB, machineBytes: 4 * GIB, containerBytes: undefined, ...memory };
+  return cacheSizeOf({ limits: { ...DEFAULT_LIMITS, cache }, nodes }, 'n1', all);
+}
+
+describe('the automatic cache size', () => {
+  it('follows the memory of the machine', () => {
+    expect(sizeOf({})).toEqual({
+      bytes: 480 * MIB,
+      bound: 'machine',
+      reason: "sized from the machine's memory of 4GiB",
+    });
+  });
+
+  it('follows the limit of a container', () => {
+    expect(sizeOf({ containerBytes: GIB })).toMatchObject({ bytes: 96 * MIB, bound: 'container' });
+  });
+
+  it('follows the heap limit on a large machine', () => {
+    expect(sizeOf({ machineBytes: 256 * GIB })).toMatchObject({ bytes: 1_004 * MIB, bound: 'heap' });
+  });
+
+  it.each([
+    ['loopback addresses', nodesAt('127.0.0.1', 'localhost', '[::1]')],
+    ['one address', nodesAt('10.0.0.1', '10.0.0.1', '10.0.0.1', '10.0.0.2')],
+    ['one host label', ['a', 'a', 'a', 'b'].map((host, at) => nodeAt(`10.0.0.${at}`, at, host))],
+  ])('is shared between nodes with %s', (_, nodes) => {
+    expect(sizeOf({}, AUTO, nodes)).toMatchObject({
+      bytes: 138 * MIB,
+      reason: "sized from the machine's memory of 4GiB, shared by 3 nodes",
+    });
+  });
+
+  it.each([{ containerBytes: 200 * MIB }, { heapBytes: 100 * MIB }])('has a minimum: %o', (memory) => {
+    expect(sizeOf(memory)).toMatchObject({ bytes: 16 * MIB, bound: 'minimum' });
+  });
+});
+
+describe('a cache size that is set', () => {
+  it.each([MIB, GIB])('is used if it fits: %i', (bytes) => {
+    expect(sizeOf({}, bytes)).toEqual({ bytes, bound: 'setting', reason: 'set by limits.cache' });
+  });
+
+  it('is lowered to what the heap holds, and the warning names a heap that holds it', () => {
+    const machineBytes = 64 * GIB;
+    const { bytes, bound, warning = '' } = sizeOf({ machineBytes }, 8 * GIB);
+    expect({ bytes, bound }).toEqual({ bytes: 2_008 * MIB, bound: 'heap' });
+    const heapBytes = Number(/--max-old-space-size=(\d+)/.exec(warning)?.[1]) * MIB;
+    expect(sizeOf({ machineBytes, heapBytes }, 8 * GIB)).toMatchObject({ bytes: 8 * GIB, bound: 'setting' });
+  });
+
+  it('is used with a warning if the container may be too small for it', () => {
+    const { bytes, warning } = sizeOf({ containerBytes: GIB }, 512 * MIB);
+    expect(bytes).toBe(512 * MIB);
+    expect(warning).toMatch(/may take 1792MiB, but it has only the container's memory of 1GiB/);
+  });
+});

@@ -1,0 +1,104 @@
+/**
+ * Chooses the size of a node's cache from `limits.cache` and from the memory that the node may use. Pure.
+ *
+ * A cache of size C costs up to 1.5 C of live heap, because changed rows wait for a checkpoint beside it. The process takes up to 3 C
+ * for it, because V8 lets the heap grow to twice its live size between collections (`main/garbage-collector.ts`).
+ */
+import { isLoopback, parseAddress } from '../../edge/address.js';
+import { formatSize } from '../../text/quantities.js';
+import type { ClusterConfig, ConfiguredNode } from './cluster-config.js';
+import { AUTO } from './limits.js';
+
+/** The memory of a process, in bytes. */
+export interface Memory {
+  /** V8's limit for the heap of the thread that runs the groups. */
+  readonly heapBytes: number;
+  readonly machineBytes: number;
+  /** The limit of the container or systemd unit, or undefined if there is none. */
+  readonly containerBytes: number | undefined;
+}
+
+export interface CacheSize {
+  readonly bytes: number;
+  /** Which bound decided the size. Stable, for programs. */
+  readonly bound: 'setting' | 'heap' | 'container' | 'machine' | 'minimum';
+  /** The same as a sentence. */
+  readonly reason: string;
+  /** Present if the setting does not fit. Includes the next step. */
+  readonly warning?: string;
+}
+
+const MIB = 2 ** 20;
+/** The part of the heap that is not the cache's: the young generation, log tails, queued commands and encoded answers. */
+const HEAP_RESERVE_BYTES = 128 * MIB;
+/** What a node takes with an empty cache: code, the listener's heap and LevelDB's buffers. */
+const PROCESS_RESERVE_BYTES = 256 * MIB;
+/** The automatic size is never smaller, because a smaller cache would save little beside the reserves. */
+const AUTO_BYTES_MIN = 16 * MIB;
+
+const wholeMib = (bytes: number): number => Math.floor(bytes / MIB) * MIB;
+const shown = (bytes: number): string => formatSize(wholeMib(bytes) || bytes);
+
+export function cacheSizeOf(
+  config: Pick<ClusterConfig, 'limits' | 'nodes'>,
+  nodeId: string,
+  memory: Memory,
+): CacheSize {
+  const share = shareOf(memory, nodesOnMachine(config.nodes, nodeId));
+  // At this size the live rows fill three quarters of the heap that is left. Above it, V8 does little but collect, and then aborts.
+  const heapFitsBytes = Math.max(AUTO_BYTES_MIN, wholeMib((memory.heapBytes - HEAP_RESERVE_BYTES) / 2));
+  const heap = `V8's heap limit of ${shown(memory.heapBytes)}`;
+  const setting = config.limits.cache;
+  if (setting === AUTO) {
+    const byHeap = wholeMib(heapFitsBytes / 2);
+    // The process then stays below half of its share. The rest is for the page cache, from which orders and evicted rows are read.
+    const byShare = wholeMib((share.bytes - PROCESS_RESERVE_BYTES) / 8);
+    const reason = `sized from ${byHeap < byShare ? heap : share.text}`;
+    const bytes = Math.min(byHeap, byShare);
+    if (bytes < AUTO_BYTES_MIN)
+      return { bytes: AUTO_BYTES_MIN, bound: 'minimum', reason: `${reason}, and raised to the minimum` };
+    return { bytes, bound: byHeap < byShare ? 'heap' : share.bound, reason };
+  }
+  const asked = `limits.cache is ${formatSize(setting)}`;
+  if (setting > heapFitsBytes)
+    return {
+      bytes: heapFitsBytes,
+      bound: 'heap',
+      reason: `lowered from ${formatSize(setting)} to fit ${heap}`,
+      warning: `${asked}, but ${heap} holds a cache of at most ${formatSize(heapFitsBytes)}, which is used instead: lower the setting, or start the node with NODE_OPTIONS=--max-old-space-size=${Math.ceil((2 * setting + HEAP_RESERVE_BYTES) / MIB)}`,
+    };
+  const asSet = { bytes: setting, bound: 'setting', reason: 'set by limits.cache' } as const;
+  const peakBytes = PROCESS_RESERVE_BYTES + 3 * setting;
+  if (peakBytes <= share.bytes || setting <= AUTO_BYTES_MIN) return asSet;
+  return {
+    ...asSet,
+    warning: `${asked}, with which the node may take ${shown(peakBytes)}, but it has only ${share.text}: lower or remove the setting, or the system may kill the node`,
+  };
+}
+
+/** The memory that one of `nodes` equal nodes may use. */
+function shareOf({ machineBytes, containerBytes = machineBytes }: Memory, nodes: number) {
+  const bound = containerBytes < machineBytes ? 'container' : 'machine';
+  const totalBytes = Math.min(containerBytes, machineBytes);
+  const total = `the ${bound}'s memory of ${shown(totalBytes)}`;
+  return {
+    bound,
+    bytes: totalBytes / nodes,
+    text: nodes === 1 ? total : `${total}, shared by ${nodes} nodes`,
+  } as const;
+}
+
+/** Counts the node itself, and the nodes that have its `host` label or its peer host. All loopback addresses are one host. */
+function nodesOnMachine(nodes: readonly ConfiguredNode[], nodeId: string): number {
+  const own = nodes.find(({ id }) => id === nodeId);
+  if (own === undefined) return 1;
+  const { host: label } = own.labels;
+  return nodes.filter(
+    (node) => peerHost(node) === peerHost(own) || (label !== undefined && node.labels.host === label),
+  ).length;
+}
+
+function peerHost({ peer }: ConfiguredNode): string {
+  const host = parseAddress(peer)?.host ?? peer;
+  return isLoopback(host) ? 'localhost' : host;
+}
