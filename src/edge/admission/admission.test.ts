@@ -231,3 +231,16 @@ describe('the kind of an encoded command', () => {
     expect(workOf(Uint8Array.of(0x0a, 0xff, 0xff, 0xff, 0xff, 0x7f))).toBe('sale');
   });
 });
+
+it('a service has no query rate, and is still refused at the limit of the node', () => {
+  const { made } = admission();
+  const query = () => made.admit('query', 'services', 'service');
+  for (let count = 0; count < 100; count += 1) {
+    query();
+    made.release('services');
+  }
+  const flood = () => {
+    for (let count = 0; count < 100; count += 1) query();
+  };
+  expect(refusal(flood).reason).toBe('SERVER_BUSY');
+});

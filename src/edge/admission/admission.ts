@@ -1,6 +1,7 @@
 /** What a node lets in: a rate per caller for queries, then the node's own limit, which callers share. The bounded,
  *  deadline-aware queue per group is the host's. */
 import { RailkvError, type Reason } from '../../proto/errors.js';
+import type { CallerRole } from '../../proto/principal.js';
 import { NodeLimit, type Work } from './node-limit.js';
 import { TokenBuckets } from './token-bucket.js';
 
@@ -42,10 +43,11 @@ export class Admission {
     this.#node = new NodeLimit(limits.inFlightMin, limits.inFlightMax, limits.eventLoopDelay, nowMs);
   }
 
-  /** One call begins; `release` it when it has ended.
+  /** One call begins; `release` it when it has ended. Services have no query rate, because all their processes call under one name
+   *  on behalf of all buyers, and apply the rate to their own callers. The node's limit holds for them too.
    *  @throws RailkvError RATE_LIMITED or SERVER_BUSY, with when to come back */
-  admit(work: Work, caller: string): void {
-    if (work === 'query') this.#admitRate(caller);
+  admit(work: Work, caller: string, role?: CallerRole): void {
+    if (work === 'query' && role !== 'service') this.#admitRate(caller);
     if (this.#node.room(work, caller) === 0) throw this.refuse(work === 'query' ? 'query' : 'sale', 1);
     this.#node.began(caller);
   }

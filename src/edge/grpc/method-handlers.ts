@@ -96,7 +96,11 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       const context = parts.contexts.of(call);
       const request = decodeRequest(method.requestDeserialize, call.request);
       audited = auditOf(method.path, context.caller, call.getPeer(), request);
-      admission.admit(typeof work === 'function' ? work(request) : work, context.caller.id);
+      admission.admit(
+        typeof work === 'function' ? work(request) : work,
+        context.caller.id,
+        context.caller.role,
+      );
       admitted = context.caller.id;
       run(context, request, call.request).then((response) => {
         let bytes: Buffer;
@@ -137,7 +141,7 @@ export function serverStreamHandler<
         const context = parts.contexts.of(call);
         const request = decodeRequest(method.requestDeserialize, call.request);
         audited = auditOf(method.path, context.caller, call.getPeer(), request);
-        parts.admission.admit(work, context.caller.id);
+        parts.admission.admit(work, context.caller.id, context.caller.role);
         admitted = context.caller.id;
         const { contexts } = parts;
         const encode = (response: Response): Buffer => {
