@@ -6,15 +6,17 @@ import { DEFAULT_RULES } from '../../src/services/orders/rules.js';
 import { Mortality } from '../../src/services/payments/testing/mortal-service.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, flatFares, OrderServices } from '../sim/order-services.js';
+import { publish } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 
 let cluster: Cluster;
+let group: number;
 let shop: OrderServices;
 beforeEach(async () => {
-  ({ cluster } = await trainOnSale());
+  ({ cluster, group } = await trainOnSale());
   shop = await OrderServices.start(cluster);
 });
 afterEach(() => cluster.shutDown());
@@ -255,4 +257,20 @@ it('fares are told for each class of a journey, and none for a run that is not t
     currency: 'CNY',
     journeys: [{ classes: [{ class: 'second', amount: 55_300 }] }, { classes: [] }],
   });
+});
+
+it('an order right after an acknowledged publish finds the run, though one replica lags', async () => {
+  const leader = await cluster.waitForLeader(group);
+  const lagging = cluster.nodes.find((node) => node !== leader)!;
+  cluster.network.clog(leader.id, lagging.id);
+  for (const train of ['G2', 'G3', 'G4']) {
+    const run = { line: 'jinghu', train, date: '2026-12-02' };
+    await cluster.execute(group, publish(cluster.time.nowMs, run));
+    // A process that has just started asks any replica.
+    for (let process = 0; process < 3; process += 1) {
+      const fresh = await OrderServices.start(cluster, shop);
+      const caller = { id: `${train}-${process}`, role: 'buyer' } as const;
+      expect(await reasonOf(fresh.place(caller.id, { run, caller }))).toBe('done');
+    }
+  }
 });

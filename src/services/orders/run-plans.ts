@@ -6,6 +6,7 @@ import type { FareStop } from './fares.js';
 
 const KEPT_MAX = 10_000;
 const KEPT_MS = 10 * 60_000;
+const NOT_FOUND: ReadonlySet<string> = new Set(['RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
 export interface PlannedStop extends FareStop {
   readonly stop: number;
@@ -27,16 +28,28 @@ export class RunPlans {
     private readonly clock: Clock,
   ) {}
 
-  /** @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND */
-  of(run: RunKey, call: CallOptions): Promise<Plan> {
+  /** Any replica can show a plan, but only a linearizable read shows that there is none: a replica may lag behind an acknowledged
+   *  publish, and a shared read may have begun before it.
+   *  @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND */
+  async of(run: RunKey, call: CallOptions): Promise<Plan> {
     const key = JSON.stringify([run.line, run.train, run.date]);
-    const nowMs = this.clock.monotonicMs();
     const kept = this.#kept.get(key);
-    if (kept !== undefined && kept.untilMs > nowMs) return kept.plan;
+    const isFresh = kept !== undefined && kept.untilMs > this.clock.monotonicMs();
+    try {
+      return await (isFresh ? kept.plan : this.#keep(key, this.tickets.run(run, call).then(planOf)));
+    } catch (error) {
+      if (!(error instanceof RailkvError) || !NOT_FOUND.has(error.reason)) throw error;
+    }
+    const plan = planOf(await this.tickets.run(run, { ...call, read: 'linearizable' }));
+    return await this.#keep(key, Promise.resolve(plan));
+  }
+
+  #keep(key: string, plan: Promise<Plan>): Promise<Plan> {
     this.#kept.delete(key);
-    const plan = this.tickets.run(run, call).then(planOf);
-    this.#kept.set(key, { plan, untilMs: nowMs + KEPT_MS });
-    plan.catch(() => this.#kept.delete(key));
+    this.#kept.set(key, { plan, untilMs: this.clock.monotonicMs() + KEPT_MS });
+    plan.catch(() => {
+      if (this.#kept.get(key)?.plan === plan) this.#kept.delete(key);
+    });
     const [oldest] = this.#kept.keys();
     if (this.#kept.size > KEPT_MAX && oldest !== undefined) this.#kept.delete(oldest);
     return plan;
