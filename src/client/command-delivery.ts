@@ -78,7 +78,7 @@ export class CommandDelivery {
       throw unknownError(command, error);
     }
     if (settled.refusal?.reason === 'REQUEST_EXPIRED') throw unknownError(command, undefined);
-    return settled;
+    return { ...settled, repeated: true }; // it is the answer that the id was given before
   }
 
   /** Asks what became of a command. @returns the answer that its id has */
@@ -152,8 +152,8 @@ class CommandSent implements Destination<Answer>, CommandAttempt {
 
   get routed(): pb.Routed.$Properties {
     const { group, epoch } = this.route;
-    const { maybeDone, repeated, buyer } = this.command;
-    return { group, epoch, maybeDone: maybeDone || repeated, buyer };
+    const { maybeDone, needsRecord, buyer } = this.command;
+    return { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
   }
 
   send({ timeoutMs }: Attempt): Promise<Answer> {

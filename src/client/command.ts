@@ -4,6 +4,7 @@ import { pb } from '../proto/index.js';
 import { reportOf } from '../proto/order-reports.js';
 import { CALLER_SHAPE } from '../proto/principal.js';
 import type { BuyerOption, CommandOptions } from './call-options.js';
+import type { HoldOptions } from './ledger-api.js';
 import type { ClientEnv } from './options.js';
 import { makeOrderId, makeTimedId } from './request-id.js';
 import type { Subject } from './unknown-outcome.js';
@@ -16,6 +17,8 @@ export const NOT_AFTER_MS_MAX = 14 * 60_000;
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 
 export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs' | '$unknowns'>;
+
+type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'>;
 
 /** What it takes to ask what became of a command. */
 export interface Asked {
@@ -40,6 +43,8 @@ export class Command implements Asked {
     readonly bytes: Uint8Array,
     /** The application may have sent this id before. */
     readonly repeated: boolean,
+    /** An earlier attempt of the application with this id may still arrive, so a refusal must be recorded in the log. */
+    readonly needsRecord: boolean,
   ) {}
 
   /** @param timeoutMs of the call  @throws RailkvError INVALID_REQUEST */
@@ -47,7 +52,7 @@ export class Command implements Asked {
     env: ClientEnv,
     subject: Subject,
     body: CommandBody,
-    { requestId: given, buyer = '' }: Pick<CommandOptions & BuyerOption, 'requestId' | 'buyer'>,
+    { requestId: given, buyer = '', soleAttempt = false }: Identity,
     timeoutMs: number,
     notAfterMsMin = 0,
   ): Command {
@@ -59,7 +64,8 @@ export class Command implements Asked {
       body.purchase ? makeOrderId(env.random) : makeTimedId(env.random, notAfterMs);
     const requestId = reportOf(body) ? '' : (given ?? made());
     const bytes = pb.Command.encode({ requestId, notAfterMs, ...body }).finish();
-    return new Command(subject, requestId, notAfterMs, buyer, bytes, given !== undefined);
+    const repeated = given !== undefined;
+    return new Command(subject, requestId, notAfterMs, buyer, bytes, repeated, repeated && !soleAttempt);
   }
 
   /** Nobody keeps what became of it: it is said again until somebody answers. */

@@ -6,9 +6,18 @@ import type { HoldRequest, Order } from './ticket-types.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
 
+/** For a hold with a `requestId` of the caller's own. */
+export interface HoldOptions {
+  /** No other attempt with this id is in progress. SOLD_OUT may then come from the leader's memory, without a log entry, and leaves
+   *  the id unused. An id that has an order is never refused that way. */
+  readonly soleAttempt?: boolean;
+  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning that order as it was when it was placed. */
+  readonly failIfRepeated?: boolean;
+}
+
 export interface LedgerApi {
   /** Takes seats at a price, until they are paid or `holdMs` have passed. @throws RailkvError as `tickets.buy` */
-  hold(request: HoldRequest & Price & OrderOptions): Promise<Order>;
+  hold(request: HoldRequest & Price & OrderOptions & HoldOptions): Promise<Order>;
 
   /** A payment was made ready at the provider, before anybody is told how to pay it. An order has one, for good: the answer says
    *  which. @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED */

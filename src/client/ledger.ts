@@ -7,6 +7,7 @@ import { OwedFollower } from './following.js';
 import type {
   Following,
   FollowOptions,
+  HoldOptions,
   LedgerApi,
   MoneyBack,
   MoneyRefund,
@@ -32,7 +33,7 @@ export class Ledger implements LedgerApi {
     private readonly orders: OrderCommands,
   ) {}
 
-  async hold(request: HoldRequest & Price & OrderOptions): Promise<Order> {
+  async hold(request: HoldRequest & Price & OrderOptions & HoldOptions): Promise<Order> {
     const { holdMs, fares, currency } = request;
     if (!(holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
     if (fares.length !== request.passengers.length)

@@ -7,6 +7,7 @@ import type { BuyerOption, CallOptions, CommandOptions } from './call-options.js
 import type { CommandBody } from './command.js';
 import type { Commands, Wanted } from './commands.js';
 import type { ClientContext } from './context.js';
+import type { HoldOptions } from './ledger-api.js';
 import type { Search } from './search.js';
 import { orderFrom } from './ticket-results.js';
 import type { BuyRequest, Order, Passenger, RunKey, Trip, TripChoice } from './ticket-types.js';
@@ -15,6 +16,13 @@ import { runSubject } from './unknown-outcome.js';
 export type OrderOptions = CommandOptions & BuyerOption;
 
 const ORDER: Wanted<Order> = { result: ({ order }) => orderFrom(order) };
+const NEW_ORDER: Wanted<Order> = {
+  result: ({ order, repeated, requestId }) => {
+    if (repeated !== true) return orderFrom(order);
+    const metadata = { requestId: requestId ?? '', reference: order?.reference ?? '' };
+    throw new RailkvError('REQUEST_ID_REUSED', `${metadata.reference} was placed before`, { metadata });
+  },
+};
 
 export class OrderCommands {
   constructor(
@@ -25,7 +33,7 @@ export class OrderCommands {
 
   /** @param holdMs 0: outright  @param price absent: it has none */
   async purchase(
-    request: BuyRequest & OrderOptions,
+    request: BuyRequest & OrderOptions & HoldOptions,
     holdMs: number,
     price: Pick<pb.Purchase.$Properties, 'fares' | 'currency'> = {},
   ): Promise<Order> {
@@ -43,7 +51,8 @@ export class OrderCommands {
       holdMs,
       ...price,
     };
-    return await this.commands.execute(runSubject(trip.run), { purchase }, request, ORDER, deadline);
+    const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
+    return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
   }
 
   /** @throws RailkvError RUN_NOT_FOUND; INVALID_REQUEST when several trains are called so */

@@ -55,6 +55,9 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
   /** The order's id, 1..64 printable ASCII characters: the same key again is the same order. Made for the call when absent; give your
    *  own to be able to repeat it after a crash. */
   readonly key?: string;
+  /** Set it when you repeat a key of your own that another client may still be placing, as after a crash. SOLD_OUT is then final for
+   *  the key: the earlier attempt cannot take a seat that is freed later. A client recognises its own retries without it. */
+  readonly retry?: boolean;
   /** What the buyer was shown for all together: at another price nothing is ordered. */
   readonly price?: number;
   /** The seats wait no longer for the money than this. The railway may say less; absent: as long as it says. */

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../proto/errors.js';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { ORDERS, PAYMENTS, PLACEMENT } from '../proto/services.js';
 import { addressOf, NODES } from './testing/fake-cluster.js';
 import { PURCHASE, type TestClient, testClient } from './testing/test-client.js';
@@ -48,7 +48,7 @@ describe('an order through the service', () => {
       order: { reference: REFERENCE, state: 'held' },
     });
     const [first, second] = placed();
-    expect(second).toEqual(first);
+    expect({ ...second, keyUse: first?.keyUse }).toEqual({ ...first });
     expect(first).toMatchObject({
       price: 55_300,
       purchase: { toStop: 3, toStation: 'SHQ', passengers: [{ passengerId: 'alice' }] },
@@ -81,6 +81,64 @@ describe('an order through the service', () => {
       url: 'http://bank/pay/p1',
       amount: 55_300,
     });
+  });
+});
+
+describe('what the service is told about the key', () => {
+  const { KEY_USE_NEW: NEW, KEY_USE_SETTLED: SETTLED, KEY_USE_OPEN: OPEN } = pb.KeyUse;
+  const busy = new RailkvError('SERVER_BUSY', 'wait');
+  const late = new RailkvError('DEADLINE_EXCEEDED', 'no answer in time');
+  const soldOut = new RailkvError('SOLD_OUT', 'no seat');
+  const uses = () => placed().map(({ keyUse }) => keyUse);
+  const answer = (...answers: (typeof HELD | RailkvError)[]) =>
+    client.cluster.answer(ORDERS.place, script<pb.PlacedOrder.$Properties>(...answers));
+  const place = (options: object = {}) =>
+    client.run(
+      orders()
+        .place({ ...PURCHASE, ...options })
+        .catch((error: RailkvError) => error),
+    );
+
+  it.each([lost, late])(
+    'is new at the first attempt only, and open for good after $reason',
+    async (failure) => {
+      answer(busy, failure, busy, HELD);
+      await place();
+      expect(uses()).toEqual([NEW, SETTLED, OPEN, OPEN]);
+    },
+  );
+
+  it('is settled for a key of the application whose calls have all ended with an answer', async () => {
+    answer(soldOut, HELD);
+    for (let call = 0; call < 3; call += 1) await place({ key: 'k1' });
+    expect(uses()).toEqual([SETTLED, SETTLED, SETTLED]);
+  });
+
+  it('is open after a call with that key ended with UNKNOWN', async () => {
+    answer(lost);
+    expect(await place({ key: 'k1' })).toMatchObject({ reason: 'UNKNOWN' });
+    answer(soldOut);
+    await place({ key: 'k1' });
+    expect(uses().at(-1)).toBe(OPEN);
+  });
+
+  it('is open while another call with that key is in progress', async () => {
+    answer(HELD);
+    await client.run(Promise.all([1, 2].map(() => orders().place({ ...PURCHASE, key: 'k1' }))));
+    expect(uses().sort()).toEqual([OPEN, SETTLED]);
+  });
+
+  it('is open for a key that an SDK made, and for a retry that the application declares', async () => {
+    answer(HELD);
+    await place();
+    await place({ key: placed()[0]?.key });
+    await place({ key: 'k1', retry: true });
+    expect(uses()).toEqual([NEW, OPEN, OPEN]);
+  });
+
+  it('leaves the outcome unknown when the token expires after an attempt was lost', async () => {
+    answer(lost, new RailkvError('TOKEN_EXPIRED', 'the token has expired'));
+    expect(await place()).toMatchObject({ reason: 'UNKNOWN' });
   });
 });
 

@@ -1,11 +1,12 @@
 /** The orders API over the order and the payment service. */
 import { RailkvError } from '../proto/errors.js';
-import type { pb } from '../proto/index.js';
+import { pb } from '../proto/index.js';
 import { formatOrderReference } from '../proto/order-reference.js';
 import { ORDERS, PAYMENTS } from '../proto/services.js';
 import type { BuyerOption, CallOptions } from './call-options.js';
 import type { ClientContext } from './context.js';
 import { type OrderCommands, passengerOf } from './order-commands.js';
+import { OrderKeys } from './order-keys.js';
 import type {
   ListOrdersOptions,
   OrderContact,
@@ -27,6 +28,8 @@ import type { BuyRequest, Trip } from './ticket-types.js';
 const TRIPS_MAX = 256;
 
 export class Orders implements OrdersApi {
+  readonly #keys = new OrderKeys();
+
   constructor(
     private readonly context: ClientContext,
     private readonly services: ServiceCalls,
@@ -75,16 +78,25 @@ export class Orders implements OrdersApi {
       passengers: request.passengers.map(passengerOf),
       holdMs: Math.max(0, Math.ceil(request.holdMs ?? 0)),
     };
-    const asked = { key, buyer: request.buyer ?? '', purchase, price: request.price ?? 0 };
+    const isGiven = request.key !== undefined;
+    const keyUse = isGiven ? this.#keys.begin(key, request.retry === true) : pb.KeyUse.KEY_USE_NEW;
+    const asked = { key, keyUse, buyer: request.buyer ?? '', purchase, price: request.price ?? 0 };
     const call = { ...request, timeoutMs: deadline.remainingMs };
     let isOpen = false;
+    const failed = (error: RailkvError): void => {
+      isOpen ||= mayBeDone(error);
+      if (isOpen) asked.keyUse = pb.KeyUse.KEY_USE_OPEN;
+      else if (asked.keyUse === pb.KeyUse.KEY_USE_NEW) asked.keyUse = pb.KeyUse.KEY_USE_SETTLED;
+    };
     try {
-      return placedFrom(
-        await this.services.ask(ORDERS.place, asked, call, (error) => (isOpen ||= mayBeDone(error))),
-      );
+      const placed = placedFrom(await this.services.ask(ORDERS.place, asked, call, failed));
+      if (isGiven) this.#keys.settle(key);
+      return placed;
     } catch (error) {
-      if (error instanceof RailkvError && !mayBeDone(error) && (!isOpen || error.retry === 'never'))
+      if (error instanceof RailkvError && isCertain(error, isOpen)) {
+        if (isGiven) this.#keys.settle(key);
         throw error;
+      }
       const reference = formatOrderReference({ ...run, orderId: key });
       throw new RailkvError(
         'UNKNOWN',
@@ -165,7 +177,7 @@ export class Orders implements OrdersApi {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (isOpen && error.reason === already) return this.get(reference, options);
-      if (!mayBeDone(error) && (!isOpen || error.retry === 'never')) throw error;
+      if (isCertain(error, isOpen)) throw error;
       throw new RailkvError(
         'UNKNOWN',
         `whether it was done is not known yet: look at ${reference}, or ask again, which does it once at most`,
@@ -178,6 +190,14 @@ export class Orders implements OrdersApi {
 /** Whether the service may have done what was asked, though this attempt failed. */
 const mayBeDone = ({ reason }: RailkvError): boolean =>
   reason === 'UNREACHABLE' || reason === 'DEADLINE_EXCEEDED' || reason === 'UNKNOWN' || reason === 'INTERNAL';
+
+/** Whether the last error of a call proves that nothing was done. A rejected token proves nothing about an earlier attempt.
+ *  @param isOpen an earlier attempt may have been done */
+function isCertain(error: RailkvError, isOpen: boolean): boolean {
+  if (mayBeDone(error)) return false;
+  const isAboutCaller = error.reason === 'TOKEN_EXPIRED' || error.reason === 'UNAUTHENTICATED';
+  return !isOpen || (error.retry === 'never' && !isAboutCaller);
+}
 
 const namedBy = (reference: string, { buyer = '' }: BuyerOption): { reference: string; buyer: string } => ({
   reference,

@@ -8,12 +8,16 @@ import type { Random } from '../env/env.js';
 const ALPHABET = '0123456789abcdefghjkmnpqrstvwxyz';
 /** 35 bits of seconds: enough for a thousand years. */
 const TIME_CHARACTERS = 7;
+const ORDER_ID = /^[0-9a-hjkmnp-tv-z]{24}$/;
 const TIMED = /^[0-9a-hjkmnp-tv-z]{7}-[0-9a-hjkmnp-tv-z]{16}$/;
 
 /** @returns 24 characters, 120 bits: for a purchase, whose id is the order's */
 export function makeOrderId(random: Random): string {
   return randomText(random, 24);
 }
+
+/** Whether an id has the form that `makeOrderId` gives. */
+export const isOrderId = (id: string): boolean => ORDER_ID.test(id);
 
 /** For one caller of `changeGroup`, who asks again and again until the change is done. */
 export function makeAskingId(random: Random): string {

@@ -18293,6 +18293,9 @@ export namespace railkv {
             /** PlaceRequest price. */
             price: number;
 
+            /** PlaceRequest keyUse. */
+            keyUse: railkv.v1.KeyUse;
+
             /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -18337,12 +18340,28 @@ export namespace railkv {
                 /** PlaceRequest price */
                 price?: (number|null);
 
+                /** PlaceRequest keyUse */
+                keyUse?: (railkv.v1.KeyUse|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PlaceRequest. */
             type $Shape = railkv.v1.PlaceRequest.$Properties;
+        }
+
+        /** KeyUse enum. */
+        enum KeyUse {
+
+            /** KEY_USE_OPEN value */
+            KEY_USE_OPEN = 0,
+
+            /** KEY_USE_SETTLED value */
+            KEY_USE_SETTLED = 1,
+
+            /** KEY_USE_NEW value */
+            KEY_USE_NEW = 2
         }
 
         /**

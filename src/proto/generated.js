@@ -46484,6 +46484,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [buyer] PlaceRequest buyer
              * @property {railkv.v1.Purchase.$Properties|null} [purchase] PlaceRequest purchase
              * @property {number|null} [price] PlaceRequest price
+             * @property {railkv.v1.KeyUse|null} [keyUse] PlaceRequest keyUse
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -46548,6 +46549,14 @@ export const railkv = $root.railkv = (() => {
             PlaceRequest.prototype.price = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * PlaceRequest keyUse.
+             * @member {railkv.v1.KeyUse} keyUse
+             * @memberof railkv.v1.PlaceRequest
+             * @instance
+             */
+            PlaceRequest.prototype.keyUse = 0;
+
+            /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.PlaceRequest
@@ -46587,6 +46596,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Purchase.encode(message.purchase, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.price != null && (typeof message.price === "object" ? message.price.low || message.price.high : message.price !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.price);
+                if (message.keyUse != null && message.keyUse !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).int32(message.keyUse);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46664,6 +46675,15 @@ export const railkv = $root.railkv = (() => {
                                 delete message.price;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.keyUse = value;
+                            else
+                                delete message.keyUse;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -46682,6 +46702,22 @@ export const railkv = $root.railkv = (() => {
             };
 
             return PlaceRequest;
+        })();
+
+        /**
+         * KeyUse enum.
+         * @name railkv.v1.KeyUse
+         * @enum {number}
+         * @property {number} KEY_USE_OPEN=0 KEY_USE_OPEN value
+         * @property {number} KEY_USE_SETTLED=1 KEY_USE_SETTLED value
+         * @property {number} KEY_USE_NEW=2 KEY_USE_NEW value
+         */
+        v1.KeyUse = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "KEY_USE_OPEN"] = 0;
+            values[valuesById[1] = "KEY_USE_SETTLED"] = 1;
+            values[valuesById[2] = "KEY_USE_NEW"] = 2;
+            return values;
         })();
 
         v1.PlacedOrder = (function() {

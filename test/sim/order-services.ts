@@ -92,7 +92,7 @@ export class OrderServices {
       holdMs: over.holdMs ?? 0,
       passengers,
     };
-    return this.orders.place(caller, { key, buyer, price, purchase }, this.byMs);
+    return this.orders.place(caller, { key, keyUse: over.keyUse ?? null, buyer, price, purchase }, this.byMs);
   }
 
   get(reference: string, caller = ALICE): Promise<pb.PlacedOrder.$Properties> {

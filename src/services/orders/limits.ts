@@ -39,9 +39,9 @@ export async function checkLimits(
       `${unpaid.length === 1 ? 'an order is' : `${unpaid.length} orders are`} not paid yet, and more at once are not allowed: pay or cancel ${first.reference}`,
       { metadata: { reference: first.reference } },
     );
-  const today = dateIn(rules.timezone, nowMs);
   const dropped = orders.filter(
-    ({ end, placedMs }) => end === 'dropped' && dateIn(rules.timezone, placedMs) === today,
+    ({ end, placedMs }) =>
+      end === 'dropped' && dateIn(rules.timezone, placedMs) === dateIn(rules.timezone, nowMs),
   );
   if (dropped.length >= rules.droppedADay)
     throw new RailkvError(

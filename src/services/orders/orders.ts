@@ -14,6 +14,7 @@ import { BuyerOrders } from './buyer-orders.js';
 import { Placing } from './placing.js';
 import { Refunds, type Returned } from './refunds.js';
 import { RunPlans, stopOf } from './run-plans.js';
+import { SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
 
 const JOURNEYS_MAX = 256;
@@ -43,7 +44,8 @@ export class Orders implements OrdersService {
     const { railkv, clock, log } = options;
     this.#plans = new RunPlans(railkv.tickets, clock);
     this.#listed = new BuyerOrders(railkv.kv);
-    this.#placing = new Placing({ railkv, plans: this.#plans, listed: this.#listed, clock, log });
+    const soldOut = new SoldOutJourneys(railkv.tickets);
+    this.#placing = new Placing({ railkv, plans: this.#plans, listed: this.#listed, soldOut, clock, log });
     this.#refunds = new Refunds(railkv, this.#listed, clock);
   }
 

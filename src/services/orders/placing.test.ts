@@ -4,12 +4,13 @@ import { silentLogger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { BuyerOrders } from './buyer-orders.js';
 import { Placing, type PlacingParts } from './placing.js';
+import { DEFAULT_RULES } from './rules.js';
 import type { RunPlans } from './run-plans.js';
 import type { Tariff } from './tariff.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 const REFERENCE = 'jinghu/G1/2026-12-01/k1';
-const stop = (at: number) => ({ station: `S${at}`, name: `S${at}`, stop: at, departureMs: at });
+const stop = (at: number) => ({ station: `S${at}`, name: `S${at}`, stop: at, departureMs: 2 ** 52 });
 const ORDER = {
   reference: REFERENCE,
   state: 'expired',
@@ -20,14 +21,8 @@ const ORDER = {
   money: { currency: 'CNY' },
 };
 
-/** The buyer's list has the order; whoever looks for it finds it only after so many looks. */
-function placing(looksInVain: number): Promise<unknown> {
-  let looks = 0;
-  const order = async () => {
-    looks += 1;
-    if (looks <= looksInVain) throw new RailkvError('ORDER_NOT_FOUND', 'there is none');
-    return ORDER;
-  };
+/** The buyer's list has the order. @param order answers the look for it */
+function placing(order: () => Promise<unknown>): Promise<unknown> {
   const parts = {
     railkv: { tickets: { order } } as unknown as PlacingParts['railkv'],
     plans: {
@@ -36,20 +31,30 @@ function placing(looksInVain: number): Promise<unknown> {
     listed: {
       newest: async () => ({ full: 0, orders: [{ reference: REFERENCE, placedMs: 1 }], free: [] }),
     } as unknown as BuyerOrders,
+    soldOut: {} as PlacingParts['soldOut'],
     clock: new VirtualClock(),
     log: silentLogger,
   };
   const purchase = { run: RUN, toStop: 1, class: 'second', passengers: [{ passengerId: 'alice' }] };
-  const tariff = { fares: { currency: 'CNY', of: () => 100 }, rules: { passengersAnOrder: 5 } };
+  const tariff = { fares: { currency: 'CNY', of: () => 100 }, rules: DEFAULT_RULES };
   return new Placing(parts).place('alice', { key: 'k1', purchase }, tariff as unknown as Tariff, {});
 }
 
 describe('a key that stands in the list of its buyer', () => {
   it('is the order that an earlier call with it placed just now', async () => {
-    expect(await placing(1)).toMatchObject({ reference: REFERENCE });
+    expect(await placing(async () => ORDER)).toMatchObject({ reference: REFERENCE });
   });
 
   it('is none to order with again, once its order is gone', async () => {
-    await expect(placing(9)).rejects.toMatchObject({ reason: 'REQUEST_ID_REUSED' });
+    const gone = () => Promise.reject(new RailkvError('ORDER_NOT_FOUND', 'there is none'));
+    await expect(placing(gone)).rejects.toMatchObject({ reason: 'REQUEST_ID_REUSED' });
+  });
+
+  it('has an unknown outcome while its order cannot be read', async () => {
+    const away = () => Promise.reject(new RailkvError('NO_LEADER', 'an election is in progress'));
+    await expect(placing(away)).rejects.toMatchObject({
+      reason: 'UNKNOWN',
+      metadata: { reference: REFERENCE },
+    });
   });
 });

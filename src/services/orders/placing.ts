@@ -1,25 +1,31 @@
-/** Places orders: seats at a price, held until they are paid. The buyer's key is the order's id, so the same key again finds the
- *  same order, whichever instance is asked and whatever the fares say by then. */
+/** Places orders: seats at a price, held until they are paid. The buyer's key is the order's id, so the same key finds the same order
+ *  again, whichever process is asked and whatever the fares are by then.
+ *
+ *  Nearly every key is unused, so an order is placed as a new one, and its key is looked up only if that is refused. */
 import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
 import { checkLimits } from './limits.js';
 import { timeToPayMs } from './rules.js';
 import { type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
+import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
 
 /** For the buyer's other orders, on lines that may be away. */
 const LOOK_MS = 2_000;
 
+const { KEY_USE_NEW, KEY_USE_OPEN, KEY_USE_SETTLED } = pb.KeyUse;
+
 export interface PlacingParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
   readonly plans: RunPlans;
   readonly listed: BuyerOrders;
+  readonly soldOut: SoldOutJourneys;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -27,6 +33,7 @@ export interface PlacingParts {
 /** What a buyer wants, looked up in the run's plan. */
 interface Wish {
   readonly key: string;
+  readonly keyUse: pb.KeyUse;
   readonly reference: string;
   readonly plan: Plan;
   readonly from: PlannedStop;
@@ -49,33 +56,24 @@ export class Placing {
     tariff: Tariff,
     call: CallOptions,
   ): Promise<Order> {
-    const { listed, clock } = this.parts;
     const wish = await this.#wishOf(request, call);
-    const newest = (): Promise<Page> => listed.newest(buyer, call);
-    const isListed = ({ orders }: Page): boolean =>
-      orders.some(({ reference }) => reference === wish.reference);
-    const [found, present] = await Promise.all([this.#placed(wish, buyer, call), newest()]);
-    // Orders are listed once they are there: an earlier call with the same key has placed this one meanwhile.
-    const known = found ?? (isListed(present) ? await this.#placed(wish, buyer, call) : undefined);
-    if (known !== undefined) {
-      if (known.state === 'held') await this.#list(buyer, known, present, newest, call);
+    const newest = (): Promise<Page> => this.parts.listed.newest(buyer, call);
+    const checked = async (): Promise<Page> => this.#checkLimits(await newest(), wish, buyer, tariff, call);
+    let page: Page;
+    let order: Order;
+    try {
+      const fares = faresOf(wish, tariff);
+      const terms = { ...fares, holdMs: holdMs(wish, tariff, this.parts.clock.wallMs()) };
+      if (isSoleAttempt(wish) && (await this.parts.soldOut.isSoldOut(journeyOf(wish)))) throw soldOut(wish);
+      page = await checked();
+      checkKey(wish, page);
+      order = await this.#hold(wish, buyer, terms, call);
+    } catch (error) {
+      const known = await this.#placedBefore(error, wish, buyer, call);
+      if (known.state === 'held') await this.#list(buyer, known, undefined, newest, call);
       return known;
     }
-    const fares = faresOf(wish, tariff);
-    const soon = { ...call, timeoutMs: Math.min(call.timeoutMs ?? LOOK_MS, LOOK_MS) };
-    const checked = async (newer: Page): Promise<Page> => {
-      if (isListed(newer)) return newer;
-      return checkLimits(newer, tariff.rules, clock.wallMs(), (each) => this.look(each, buyer, soon));
-    };
-    const page = await checked(present);
-    checkKey(wish, page);
-    const order = await this.#hold(
-      wish,
-      buyer,
-      { ...fares, holdMs: holdMs(wish, tariff, clock.wallMs()) },
-      call,
-    );
-    await this.#list(buyer, order, page, async () => checked(await newest()), call);
+    await this.#list(buyer, order, page, checked, call);
     return order;
   }
 
@@ -116,6 +114,7 @@ export class Placing {
         );
     return {
       key: key ?? '',
+      keyUse: request.keyUse ?? KEY_USE_OPEN,
       reference: formatOrderReference({ ...plan.run, orderId: key ?? '' }),
       plan,
       from,
@@ -127,14 +126,35 @@ export class Placing {
     };
   }
 
-  /** The order that the key has already. Compares what the buyer asked for: price and time to pay are those of then.
-   *  @throws RailkvError REQUEST_ID_REUSED */
-  async #placed(wish: Wish, buyer: string, call: CallOptions): Promise<Order | undefined> {
-    const order = await this.look(wish.reference, buyer, call);
-    if (order === undefined || isOf(order, wish)) return order;
-    throw reused(order.reference);
+  /** A refusal does not hold for a key that has an order already: that order is the answer, at the price and time to pay of then.
+   *  @throws `refusal` if the key has no order; REQUEST_ID_REUSED if its order is another one */
+  async #placedBefore(refusal: unknown, wish: Wish, buyer: string, call: CallOptions): Promise<Order> {
+    if (!(refusal instanceof RailkvError) || refusal.retry !== 'never') throw refusal;
+    // Even a new key can be in use: a retry may have overtaken this attempt, or the hold itself was sent twice.
+    const isInUse = refusal.reason === 'REQUEST_ID_REUSED';
+    if (wish.keyUse === KEY_USE_NEW && !isInUse) throw refusal;
+    const order = await this.look(wish.reference, buyer, call).catch((error: unknown) => {
+      throw isInUse ? unknown(wish, error) : error;
+    });
+    if (order === undefined) throw refusal;
+    if (!isOf(order, wish)) throw reused(order.reference);
+    return order;
   }
 
+  /** An order that is listed already was counted when it was listed. @throws RailkvError ORDER_LIMIT */
+  async #checkLimits(
+    page: Page,
+    wish: Wish,
+    buyer: string,
+    { rules }: Tariff,
+    call: CallOptions,
+  ): Promise<Page> {
+    if (page.orders.some(({ reference }) => reference === wish.reference)) return page;
+    const soon = { ...call, timeoutMs: Math.min(call.timeoutMs ?? LOOK_MS, LOOK_MS) };
+    return await checkLimits(page, rules, this.parts.clock.wallMs(), (each) => this.look(each, buyer, soon));
+  }
+
+  /** @throws RailkvError as `tickets.buy`; REQUEST_ID_REUSED if the key has an order, even the same one */
   async #hold(
     wish: Wish,
     buyer: string,
@@ -154,32 +174,33 @@ export class Placing {
         })),
         requestId: key,
         buyer,
+        soleAttempt: isSoleAttempt(wish),
+        failIfRepeated: true,
       });
       // The answer is the one that is kept for the key, without what changes later.
       const { fares, currency } = terms;
       return { ...order, money: { fares, currency, state: 'due', paid: 0, debts: [] } };
     } catch (error) {
-      if (!(error instanceof RailkvError) || error.reason !== 'REQUEST_ID_REUSED') throw error;
-      // Another instance was asked at the same time, with a fare or a clock of its own.
-      const order = await this.#placed(wish, buyer, call);
-      if (order !== undefined) return order;
+      if (error instanceof RailkvError && error.reason === 'SOLD_OUT')
+        this.parts.soldOut.remember(journeyOf(wish));
       throw error;
     }
   }
 
-  /** The order is there whatever becomes of its place in the list; only where the buyer orders more than he may, it goes again.
+  /** The order stands even if it cannot be listed. It is cancelled only if it turns out to exceed the buyer's limits.
+   *  @param page as it was read before the hold; undefined: it is read now
    *  @throws RailkvError ORDER_LIMIT */
   async #list(
     buyer: string,
     order: Order,
-    page: Page,
+    page: Page | undefined,
     again: () => Promise<Page>,
     call: CallOptions,
   ): Promise<void> {
     const { listed, railkv, log } = this.parts;
     const { reference, createdMs } = order;
     try {
-      await listed.add(buyer, page, { reference, placedMs: createdMs }, again, call);
+      await listed.add(buyer, page ?? (await again()), { reference, placedMs: createdMs }, again, call);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason !== 'ORDER_LIMIT') {
@@ -191,6 +212,32 @@ export class Placing {
     }
   }
 }
+
+/** Whether no other attempt with the key can still take a seat. Only then may SOLD_OUT go unrecorded. */
+const isSoleAttempt = ({ keyUse }: Wish): boolean => keyUse === KEY_USE_NEW || keyUse === KEY_USE_SETTLED;
+
+const journeyOf = (wish: Wish): Journey => ({
+  run: wish.plan.run,
+  class: wish.class,
+  fromStop: wish.from.stop,
+  toStop: wish.to.stop,
+  seats: wish.passengers.length,
+});
+
+const soldOut = ({ key }: Wish): RailkvError =>
+  new RailkvError('SOLD_OUT', 'too few seats are left on these segments: try another class, train or date', {
+    metadata: { requestId: key },
+  });
+
+const unknown = ({ key, reference }: Wish, cause: unknown): RailkvError =>
+  new RailkvError(
+    'UNKNOWN',
+    `${reference} may have been placed, and cannot be read now: place it again with the same key`,
+    {
+      metadata: { requestId: key, reference },
+      cause,
+    },
+  );
 
 function isOf(order: Order, { from, to, passengers, class: asked }: Wish): boolean {
   const ids = new Set(passengers.map(({ passengerId }) => passengerId ?? ''));

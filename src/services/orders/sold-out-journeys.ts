@@ -1,0 +1,93 @@
+/** Refuses the crowd that asks for a sold-out journey with shared linearizable reads of its run, instead of a command and a read of
+ *  the buyer's list for each order.
+ *
+ *  That a journey was sold out is remembered only as a hint. Every answer rests on a read that began after the order arrived, so a
+ *  seat that was freed before is never missed. */
+import type { RailkvClient, RunDetail, RunKey } from '../../client/index.js';
+import { RailkvError } from '../../proto/errors.js';
+
+/** Beyond this many journeys the oldest is forgotten, and its next order goes to the nodes. */
+const JOURNEYS_MAX = 10_000;
+/** A slower read is not worth waiting for: the order then takes the usual way. */
+const READ_MS = 1_000;
+
+export interface Journey {
+  readonly run: RunKey;
+  readonly class: string;
+  readonly fromStop: number;
+  readonly toStop: number;
+  readonly seats: number;
+}
+
+/** undefined: the read failed. */
+type Read = Promise<RunDetail | undefined>;
+
+/** The reads of one run: one in progress, and the one that those who arrived meanwhile wait for. */
+interface Reads {
+  readonly current: Read;
+  next?: Read;
+}
+
+export class SoldOutJourneys {
+  readonly #journeys = new Set<string>();
+  readonly #reads = new Map<string, Reads>();
+
+  constructor(private readonly tickets: Pick<RailkvClient['tickets'], 'run'>) {}
+
+  /** Records that a node refused this journey with SOLD_OUT. The journey is therefore a valid one. */
+  remember(journey: Journey): void {
+    this.#journeys.add(journeyKey(journey));
+    const [oldest] = this.#journeys;
+    if (this.#journeys.size > JOURNEYS_MAX && oldest !== undefined) this.#journeys.delete(oldest);
+  }
+
+  /** @returns true only if the journey was sold out at some moment during this call; false leaves the decision to the nodes */
+  async isSoldOut(journey: Journey): Promise<boolean> {
+    const key = journeyKey(journey);
+    if (!this.#journeys.has(key)) return false;
+    const run = await this.#freshRead(journey.run);
+    if (run !== undefined && lacksSeats(run, journey)) return true;
+    this.#journeys.delete(key);
+    return false;
+  }
+
+  /** A read in progress may have looked before the caller arrived, so the caller shares the next one. */
+  #freshRead(run: RunKey): Read {
+    const reads = this.#reads.get(runKey(run));
+    if (reads === undefined) return this.#beginRead(run);
+    reads.next ??= reads.current.then(() => this.#beginRead(run));
+    return reads.next;
+  }
+
+  #beginRead(run: RunKey): Read {
+    const key = runKey(run);
+    const reads: Reads = {
+      current: this.#read(run).finally(() => {
+        if (reads.next === undefined) this.#reads.delete(key);
+      }),
+    };
+    this.#reads.set(key, reads);
+    return reads.current;
+  }
+
+  async #read(run: RunKey): Read {
+    try {
+      return await this.tickets.run(run, { timeoutMs: READ_MS, read: 'linearizable' });
+    } catch (error) {
+      if (error instanceof RailkvError) return undefined;
+      throw error;
+    }
+  }
+}
+
+/** One segment with too few free seats proves it. A journey can also be sold out because no single seat is free on all its segments;
+ *  only the nodes see that. */
+function lacksSeats({ open, inventory }: RunDetail, journey: Journey): boolean {
+  const free = inventory.find((each) => each.class === journey.class)?.free ?? [];
+  return open && free.slice(journey.fromStop, journey.toStop).some((seats) => seats < journey.seats);
+}
+
+const runKey = ({ line, train, date }: RunKey): string => `${line}\0${train}\0${date}`;
+
+const journeyKey = (journey: Journey): string =>
+  `${runKey(journey.run)}\0${journey.class}\0${journey.fromStop}\0${journey.toStop}\0${journey.seats}`;
