@@ -17,3 +17,12 @@ export interface HttpAnswer {
 
 /** Calls another server. @throws where no answer came: it may have done what was asked */
 export type HttpSend = (request: HttpRequest) => Promise<HttpAnswer>;
+
+/** Longer pauses than this are not granted. */
+const RETRY_AFTER_S_MAX = 24 * 3_600;
+
+/** @returns the pause that a response asks for in its Retry-After header, or undefined if that names no number of seconds */
+export function retryAfterMs({ headers }: HttpAnswer): number | undefined {
+  const seconds = headers['retry-after'] ?? '';
+  return /^\d{1,9}$/.test(seconds) ? 1_000 * Math.min(Number(seconds), RETRY_AFTER_S_MAX) : undefined;
+}

@@ -1,16 +1,29 @@
-/** Calls of other servers, over this machine's network. */
+/** The HTTP client for servers that the operator has configured: services call the bank with it, and the sandbox bank posts its
+ *  webhooks with it. Addresses that buyers choose go through webhook-client.ts. */
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
 import type { HttpSend } from '../http-exchange.js';
+import { exchange, IDLE_MS_MAX } from './exchange.js';
 
-/** What takes longer counts as lost: it may have been done. */
 const TIMEOUT_MS = 10_000;
+/** For each server. Further requests wait for a free connection. */
+export const CONNECTIONS_MAX = 128;
+const RESPONSE_BYTES_MAX = 16 * 2 ** 20;
 
-export const httpSend: HttpSend = async ({ method, url, headers, body }) => {
-  const answer = await fetch(url, {
-    method,
-    headers,
-    redirect: 'error',
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-    ...(body !== '' && { body }),
-  });
-  return { status: answer.status, headers: Object.fromEntries(answer.headers), body: await answer.text() };
-};
+export function httpClient(timeoutMs = TIMEOUT_MS): HttpSend {
+  const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxSockets: CONNECTIONS_MAX };
+  const pool = {
+    plain: new HttpAgent(options),
+    secure: new HttpsAgent(options),
+    timeoutMs,
+    responseBytesMax: RESPONSE_BYTES_MAX,
+  };
+  return async (request) => {
+    const { status, headers, body } = await exchange(pool, new URL(request.url), request);
+    if (body === undefined) throw new Error(`the response has more than ${RESPONSE_BYTES_MAX} bytes`);
+    return { status, headers, body: body.toString() };
+  };
+}
+
+/** The client that a process shares. */
+export const httpSend: HttpSend = httpClient();

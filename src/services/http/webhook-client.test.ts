@@ -130,7 +130,7 @@ describe('a webhook', () => {
 
   it('that does not answer, or is not there, is a failure that says so', async () => {
     expect(await send(await receiver(() => {}), { timeoutMs: 50 })).toMatchObject({
-      failure: { why: 'it did not answer within 0.05 s' },
+      failure: { why: '127.0.0.1: it did not answer within 0.05 s' },
     });
     const address = await answering(200);
     servers.pop()?.close();

@@ -3,19 +3,18 @@
  *  and a few headers: what a server inside the railway's network says is not for a buyer to read. */
 import type { LookupAddress } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
-import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
-import type { HttpAnswer, HttpSend } from '../http-exchange.js';
+import type { HttpSend } from '../http-exchange.js';
 import { hostOf, type WebhookAddresses } from '../webhook-addresses.js';
+import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 /** From looking up the name to the end of the answer. Standard Webhooks proposes 15 to 30 seconds. */
 export const WEBHOOK_MS_MAX = 15_000;
 /** Of one question to a name server. */
 const NAME_MS_MAX = 2_500;
 const ANSWER_BYTES_MAX = 64 * 1_024;
-/** Of an idle connection: most servers keep theirs a little longer. */
-const IDLE_MS_MAX = 4_000;
 
 /** @param timeoutMs @param resolver only tests give others */
 export function webhookSend(
@@ -24,54 +23,25 @@ export function webhookSend(
   resolver = new Resolver({ timeout: NAME_MS_MAX, tries: 2 }),
 ): HttpSend {
   const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxFreeSockets: 64 };
-  const secure = new HttpsAgent({ ...options, lookup: checkedLookup(addresses, 'https:', resolver) });
-  const plain = new HttpAgent({ ...options, lookup: checkedLookup(addresses, 'http:', resolver) });
-  return async ({ method, url: text, headers, body }) => {
-    const url = new URL(text);
+  const pool = {
+    secure: new HttpsAgent({ ...options, lookup: checkedLookup(addresses, 'https:', resolver) }),
+    plain: new HttpAgent({ ...options, lookup: checkedLookup(addresses, 'http:', resolver) }),
+    timeoutMs,
+    responseBytesMax: ANSWER_BYTES_MAX,
+  };
+  return async (request) => {
+    const url = new URL(request.url);
     const host = hostOf(url);
     const refusal = isIP(host) === 0 ? undefined : addresses.refusal(host, url.protocol);
     if (refusal !== undefined) throw new Error(refusal);
-    const signal = AbortSignal.timeout(timeoutMs);
     try {
-      return await new Promise((resolve, reject) => {
-        const taken = (answer: IncomingMessage): void => read(answer, resolve, reject);
-        const asked = { method, headers: { ...headers, 'content-length': Buffer.byteLength(body) }, signal };
-        const request =
-          url.protocol === 'https:'
-            ? httpsRequest(url, { ...asked, agent: secure }, taken)
-            : httpRequest(url, { ...asked, agent: plain }, taken);
-        request.on('error', reject);
-        request.end(body);
-      });
+      const { status, headers } = await exchange(pool, url, request);
+      const pause = headers['retry-after'];
+      return { status, headers: pause === undefined ? {} : { 'retry-after': pause }, body: '' };
     } catch (error) {
-      throw signal.aborted
-        ? new Error(`it did not answer within ${timeoutMs / 1_000} s`)
-        : unreached(error, host);
+      throw unreached(error, host);
     }
   };
-}
-
-function read(
-  answer: IncomingMessage,
-  resolve: (answer: HttpAnswer) => void,
-  reject: (error: Error) => void,
-): void {
-  let bytes = 0;
-  const pause = answer.headers['retry-after'];
-  const done = (): void =>
-    resolve({
-      status: answer.statusCode ?? 0,
-      headers: pause === undefined ? {} : { 'retry-after': pause },
-      body: '',
-    });
-  answer.on('data', (part: Buffer) => {
-    bytes += part.length;
-    if (bytes <= ANSWER_BYTES_MAX) return;
-    done();
-    answer.destroy();
-  });
-  answer.on('end', done);
-  answer.on('error', reject);
 }
 
 /** Without the address: what names stand for inside the railway's network is not for a buyer to read either. */

@@ -3,14 +3,12 @@ import { Webhook } from 'standardwebhooks';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import type { Contact, Contacts } from '../contacts.js';
-import type { HttpAnswer, HttpSend } from '../http-exchange.js';
+import { type HttpAnswer, type HttpSend, retryAfterMs } from '../http-exchange.js';
 import { EVENT_CONTENT_TYPE, eventOf } from './event.js';
 import type { Message } from './message.js';
 import type { Failure, Way } from './way.js';
 
 const GONE = 410;
-/** Longer pauses than this are not granted. */
-const PAUSE_S_MAX = 24 * 3_600;
 
 export class WebhookWay implements Way {
   readonly name = 'webhook';
@@ -48,13 +46,9 @@ export class WebhookWay implements Way {
     }
     const { status } = answer;
     if (status >= 200 && status < 300) return undefined;
-    if (status !== GONE) return { why: `it answered ${status}`, ...pauseOf(answer) };
+    const pauseMs = retryAfterMs(answer);
+    if (status !== GONE) return { why: `it answered ${status}`, ...(pauseMs !== undefined && { pauseMs }) };
     await this.contacts.webhookGone(message.buyer, webhook, atMs);
     return { why: 'it answered 410, and is switched off until it is set again', final: true };
   }
-}
-
-function pauseOf({ headers }: HttpAnswer): Pick<Failure, 'pauseMs'> {
-  const seconds = headers['retry-after'] ?? '';
-  return /^\d{1,9}$/.test(seconds) ? { pauseMs: 1_000 * Math.min(Number(seconds), PAUSE_S_MAX) } : {};
 }

@@ -1,5 +1,6 @@
 /** The socket of the sandbox bank. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { headersOf, readBody } from '../../../../edge/http/incoming-message.js';
 import type { HttpAnswer, HttpRequest } from '../../../http-exchange.js';
 import { CUT } from '../bank-api.js';
 
@@ -34,24 +35,20 @@ async function answer(
   response: ServerResponse,
   answering: Answering,
 ): Promise<void> {
-  const parts: Buffer[] = [];
-  let bytes = 0;
-  for await (const part of request as AsyncIterable<Buffer>) {
-    parts.push(part);
-    bytes += part.length;
-    if (bytes > BODY_BYTES_MAX) {
-      response.writeHead(413, { connection: 'close' }).end(`a request has at most ${BODY_BYTES_MAX} bytes\n`);
-      return;
-    }
+  const body = await readBody(request, BODY_BYTES_MAX);
+  if (body === undefined) {
+    response.writeHead(413, { connection: 'close' }).end(`a request has at most ${BODY_BYTES_MAX} bytes\n`);
+    return;
   }
   const answered = await answering({
     method: request.method ?? '',
     url: request.url ?? '/',
-    headers: Object.fromEntries(
-      Object.entries(request.headers).map(([name, value]) => [name, String(value)]),
-    ),
-    body: Buffer.concat(parts).toString(),
+    headers: headersOf(request),
+    body: body.toString(),
   });
   if (answered === CUT) response.destroy();
-  else response.writeHead(answered.status, answered.headers).end(answered.body);
+  else {
+    const headers = { ...answered.headers, 'content-length': Buffer.byteLength(answered.body) };
+    response.writeHead(answered.status, headers).end(answered.body);
+  }
 }
