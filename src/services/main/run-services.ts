@@ -209,6 +209,11 @@ class ServicesRun {
         help: 'Connections closed at once, since there were as many as may be',
         value: turnedAway,
       },
+      {
+        name: 'railkv_payment_webhooks_refused_total',
+        help: 'Webhooks of the provider that got 503 because too many were in progress',
+        value: this.#http.postsRefused,
+      },
       ...[orders, payments, notifications].flatMap((each) => each?.figures?.() ?? []),
     ];
   }
