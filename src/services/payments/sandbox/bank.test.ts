@@ -104,14 +104,15 @@ describe('the sandbox bank', () => {
     expect(balanceOf(await now(id))).toBe(0);
   });
 
-  it('tells the shop of every change until it has heard, and signs what it says', async () => {
-    const { id } = await paidWith('good');
+  it('sends one signed webhook for a paid payment, and none for opening it or for a declined card', async () => {
+    const { id } = await paidWith('declined');
+    await bank.pay(id);
     await clock.advance(0);
     const webhooks = heard.map(({ headers, body }) => ({ headers, body: Buffer.from(body) }));
-    expect(webhooks.map((webhook) => bank.provider.verify(webhook))).toEqual([id, id]);
+    expect(webhooks.map((webhook) => bank.provider.verify(webhook))).toEqual([id]);
     bank.restart();
     await clock.advance(HOUR_MS);
-    expect(heard).toHaveLength(2);
+    expect(heard).toHaveLength(1);
   });
 
   it('shows the page to whoever pays, and the ledger only to who has the secret', async () => {

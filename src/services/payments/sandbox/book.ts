@@ -73,6 +73,9 @@ interface Used {
   readonly atMs: number;
 }
 
+/** The entries that can change an order. A payment that is opened, declined or pending leaves its order waiting. */
+const HAS_WEBHOOK: ReadonlySet<Entry['kind']> = new Set(['paid', 'closed', 'refunded', 'refund failed']);
+
 export class Book {
   /** By id, in the order in which they were made. */
   readonly accounts = new Map<string, Account>();
@@ -80,7 +83,7 @@ export class Book {
   readonly keys = new Map<string, Used>();
   /** What comes by itself, by the line that said so. */
   readonly due = new Map<number, Due>();
-  /** Lines of which no shop has heard, with their payment. */
+  /** Lines whose webhook no shop has accepted yet, with their payment. */
   readonly untold = new Map<number, string>();
   forwardMs = 0;
   lines = 0;
@@ -94,7 +97,7 @@ export class Book {
     else if (entry.kind === 'later') this.due.set(n, entry);
     else {
       this.accounts.set(entry.payment, this.#changed(entry, atMs));
-      this.untold.set(n, entry.payment);
+      if (HAS_WEBHOOK.has(entry.kind)) this.untold.set(n, entry.payment);
     }
   }
 

@@ -1,6 +1,7 @@
-/** Tells shops that something happened to a payment, until one of the addresses it was made with takes it. */
+/** Delivers the sandbox bank's webhooks. Each goes to one of the addresses that its payment was created with. The addresses take
+ *  turns, so that every service process gets a share, and a webhook that no address accepts is retried with backoff. */
 import type { Clock } from '../../../env/env.js';
-import type { HttpSend } from '../../http-exchange.js';
+import { type HttpSend, retryAfterMs } from '../../http-exchange.js';
 import type { Account } from './book.js';
 import { cardOf } from './cards.js';
 import type { Mood } from './mood.js';
@@ -20,15 +21,20 @@ const PAUSES_MS = [
   24 * HOUR_MS,
   36 * HOUR_MS,
 ];
+/** An address that did not answer is tried last for this long, because each try there may cost a timeout. */
+const AVOIDED_MS = 30 * SECOND_MS;
 
 export class WebhookSender {
+  readonly #avoided = new Set<string>();
+  #rotation = 0;
+
   constructor(
     private readonly send: HttpSend,
     private readonly secret: string,
     private readonly clock: Clock,
     private readonly mood: Mood,
-    /** Told the line whose webhook was taken. */
-    private readonly taken: (line: number) => void,
+    /** Called with the ledger line whose webhook was accepted. */
+    private readonly delivered: (line: number) => void,
   ) {}
 
   /** @param line of the ledger: what happened */
@@ -39,15 +45,33 @@ export class WebhookSender {
       this.clock.after(delayMs, () => void this.#try(line, account, 0));
   }
 
-  async #try(line: number, account: Account, turn: number): Promise<void> {
+  /** A response with Retry-After does not count as a failure, because the service is only busy and has said when to come back. */
+  async #try(line: number, account: Account, failures: number): Promise<void> {
     const webhook = signedWebhook(this.secret, `evt_${line}`, this.clock.wallMs(), account.id);
-    for (const url of account.notify) {
+    let askedMs: number | undefined;
+    for (const url of this.#inTurn(account.notify)) {
       const answer = await this.send({ method: 'POST', url, ...webhook }).catch(() => undefined);
-      if (answer === undefined || answer.status < 200 || answer.status > 299) continue;
-      this.taken(line);
-      return;
+      if (answer === undefined) this.#avoid(url);
+      else if (answer.status >= 200 && answer.status < 300) return this.delivered(line);
+      else askedMs ??= retryAfterMs(answer);
     }
-    const pauseMs = PAUSES_MS[turn];
-    if (pauseMs !== undefined) this.clock.after(pauseMs, () => void this.#try(line, account, turn + 1));
+    const pauseMs = askedMs === undefined ? PAUSES_MS[failures] : Math.max(askedMs, SECOND_MS);
+    const counted = askedMs === undefined ? failures + 1 : failures;
+    if (pauseMs !== undefined) this.clock.after(pauseMs, () => void this.#try(line, account, counted));
+  }
+
+  /** @returns the addresses in the order in which the next webhook tries them */
+  #inTurn(addresses: readonly string[]): readonly string[] {
+    const answering = addresses.filter((url) => !this.#avoided.has(url));
+    this.#rotation += 1;
+    const first = this.#rotation % Math.max(1, answering.length);
+    const avoided = addresses.filter((url) => this.#avoided.has(url));
+    return [...answering.slice(first), ...answering.slice(0, first), ...avoided];
+  }
+
+  #avoid(url: string): void {
+    if (this.#avoided.has(url)) return;
+    this.#avoided.add(url);
+    this.clock.after(AVOIDED_MS, () => this.#avoided.delete(url));
   }
 }

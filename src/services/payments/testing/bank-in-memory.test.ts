@@ -11,7 +11,7 @@ it('a bank that has ended writes nothing into the ledger of the next', async () 
   );
   const open = (reference: string) =>
     bank.provider.create({ cluster: 'main', reference, buyer: 'alice' }, 100, 'CNY', reference);
-  await open('o1');
+  await bank.pay((await open('o1')).id);
   await clock.advance(1);
   expect(taken).toHaveLength(1);
   bank.restart();
