@@ -9,14 +9,20 @@ export type News =
   | { readonly kind: 'unpaid'; readonly payment: string }
   | { readonly kind: 'money back'; readonly result: MoneyBack };
 
+/** @returns the money that came in, or undefined if none did */
+export const paidMoney = ({ id, paid }: ProviderPayment): PaidMoney | undefined =>
+  paid !== undefined && paid.amount > 0
+    ? { payment: id, amount: paid.amount, currency: paid.currency }
+    : undefined;
+
 export function newsFor({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly News[] {
-  const { id, paid, state } = payment;
+  const { id, state } = payment;
+  const paid = paidMoney(payment);
   const isOwn = money?.payment === id;
   const debts = (money?.debts ?? []).filter((debt) => debt.payment === id);
   const isKnown = debts.length > 0 || (isOwn && money.state === 'paid');
   const news: News[] = [];
-  if (paid !== undefined && paid.amount > 0 && !isKnown)
-    news.push({ kind: 'paid', money: { payment: id, amount: paid.amount, currency: paid.currency } });
+  if (paid !== undefined && !isKnown) news.push({ kind: 'paid', money: paid });
   else if (state === 'closed' && isOwn && (money.state === 'open' || money.state === 'closing'))
     news.push({ kind: 'unpaid', payment: id });
   for (const { number, state: known } of debts) {

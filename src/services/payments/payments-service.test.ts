@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -215,6 +215,29 @@ describe('a webhook', () => {
     await bank.pay(id);
     await service.takeWebhook(webhookOf(id));
     expect(await order()).toMatchObject({ state: 'sold', money: { payment: id } });
+  });
+
+  it('for a paid payment sells the ticket without reading the order', async () => {
+    const webhook = webhookOf(await paid());
+    const read = vi.spyOn(orders.tickets, 'order');
+    await service.takeWebhook(webhook);
+    expect(read).not.toHaveBeenCalled();
+    expect((await order()).state).toBe('sold');
+  });
+
+  it.each(['declined', 'slow'])('after the card %s costs the store nothing', async (card) => {
+    const webhook = webhookOf(await paid(card));
+    const read = vi.spyOn(orders.tickets, 'order');
+    await service.takeWebhook(webhook);
+    expect(read).not.toHaveBeenCalled();
+    expect(await order()).toMatchObject({ state: 'held', money: { state: 'open' } });
+  });
+
+  it('for an order that the store has lost is accepted, and moves no money', async () => {
+    const payment = await paid();
+    orders.lose(reference);
+    await service.takeWebhook(webhookOf(payment));
+    expect((await bank.provider.get(payment))?.refunds).toEqual([]);
   });
 
   it('is not answered before the store has', async () => {

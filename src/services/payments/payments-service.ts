@@ -99,7 +99,7 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
         'INVALID_REQUEST',
         `${own.name} knows no payment ${id}: is it the right account?`,
       );
-    if (this.payments.isOurs(payment)) await this.#reconciliation.compare(payment, 'orders');
+    if (this.payments.isOurs(payment)) await this.payments.changed(payment);
     this.#counts.webhooks += 1;
   }
 

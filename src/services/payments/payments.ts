@@ -9,7 +9,7 @@ import {
   type TicketsApi,
 } from '../../client/index.js';
 import { priceOf } from '../order-message.js';
-import { keyOfOrder, keyOfTry, type News, newsFor, resultOf, triesOf } from './differences.js';
+import { keyOfOrder, keyOfTry, type News, newsFor, paidMoney, resultOf, triesOf } from './differences.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
 
 /** What payments need of the SDK. */
@@ -84,6 +84,20 @@ export class Payments {
     return order;
   }
 
+  /** Brings an order up to date with a payment that a webhook named. The usual case, money that came in, needs no read of the order,
+   *  because Paid is idempotent and the store decides what the money buys. Money without an order is left to reconciliation. */
+  async changed(payment: ProviderPayment): Promise<void> {
+    const { reference, buyer } = payment.order;
+    const paid = paidMoney(payment);
+    try {
+      if (payment.refunds.length > 0 || (paid === undefined && payment.state === 'closed'))
+        await this.tell(await this.order(reference, buyer), buyer, payment);
+      else if (paid !== undefined) await this.store.ledger.paid(reference, paid, { buyer });
+    } catch (error) {
+      if (!isOrderGone(error)) throw error;
+    }
+  }
+
   /** @returns the order as it is afterwards */
   async tell(order: Order, buyer: string, payment: ProviderPayment): Promise<Order> {
     let told = order;
@@ -144,6 +158,11 @@ export class Payments {
     }
   }
 }
+
+const GONE: ReadonlySet<string> = new Set(['ORDER_NOT_FOUND', 'RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
+
+export const isOrderGone = (error: unknown): boolean =>
+  error instanceof RailkvError && GONE.has(error.reason);
 
 function notPayable({ reference, state, money }: Order): RailkvError {
   if (money === undefined) return new RailkvError('NO_PRICE', `${reference} has no price: confirm it`);

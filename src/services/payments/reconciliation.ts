@@ -1,10 +1,10 @@
 /** Compares the provider's payments with the orders they were for: finds what no webhook told, what a bank did by mistake, and what a
  *  disaster took from the store. */
-import { type Order, RailkvError } from '../../client/index.js';
+import type { Order } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import { type News, newsFor, oddities } from './differences.js';
-import type { Payments } from './payments.js';
+import { isOrderGone, type Payments } from './payments.js';
 import type { ProviderPayment } from './provider.js';
 
 export interface Difference {
@@ -35,7 +35,6 @@ export interface Compared {
 const AT_ONCE = 32;
 /** An order that has ended can be looked up for as long, whatever came in for it: docs/orders.md. */
 const ENDED_KEPT_MS = 24 * 3_600_000;
-const GONE: ReadonlySet<string> = new Set(['ORDER_NOT_FOUND', 'RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
 export class Reconciliation {
   constructor(
@@ -97,7 +96,7 @@ export class Reconciliation {
     try {
       return await this.payments.order(reference, buyer);
     } catch (error) {
-      if (error instanceof RailkvError && GONE.has(error.reason)) return undefined;
+      if (isOrderGone(error)) return undefined;
       throw error;
     }
   }
