@@ -71,6 +71,24 @@ describe('the audit log of a sale for somebody else', () => {
     });
   });
 
+  it('names the order in every kind of command that changes one', () => {
+    const kinds = ['confirm', 'cancel', 'refund', 'openPayment', 'paid', 'unpaid', 'moneyBack', 'told'];
+    for (const kind of kinds) {
+      const command = encode({ [kind]: { order: { run: RUN, orderId: 'o-9' } } });
+      expect(auditedCommand(seller, '', command, 'alice')?.on, kind).toBe('jinghu/G1/2026-12-01/o-9');
+    }
+  });
+
+  it('names the key of a command on a plain key', () => {
+    for (const kind of COMMAND_KINDS.filter((each) => each.startsWith('kv')))
+      expect(auditedCommand(seller, '', encode({ [kind]: { key: 'k' } }), 'alice')?.on, kind).toBe('k');
+  });
+
+  it('has an empty subject for a command of any kind that names none', () => {
+    for (const kind of COMMAND_KINDS)
+      expect(auditedCommand(seller, '', encode({ [kind]: {} }), 'alice')?.on, kind).toBe('');
+  });
+
   it('cuts what a caller made long', () => {
     const long = encode({
       requestId: 'r'.repeat(5_000),

@@ -1,6 +1,7 @@
 /** What the audit log says of an administrative act: who, as what, from where, what it was and what it came to. Pure; the
  *  file is main/audit-log.ts. What the state machine did is in the group's own log as well, with the caller. */
 import { pb } from '../../proto/index.js';
+import { reportOf } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import { bodyField } from '../admission/command-kind.js';
 import { COMMAND_KINDS, COMMAND_ROLES, type CommandKind } from './permissions.js';
@@ -66,14 +67,24 @@ export function auditedCommand(
   }
 }
 
+/** @returns the key, run or order that a command is about; empty if the command names none */
 function subjectOf(command: pb.Command): string {
   const { publish, setSale, purchase, confirm, cancel, refund, getOutcome } = command;
-  const order = confirm?.order ?? cancel?.order ?? refund?.order;
-  const run = order?.run ?? (publish ?? setSale ?? purchase ?? getOutcome)?.run ?? {};
+  const { kvPut, kvDelete, kvCompareAndSet, kvDecrement } = command;
+  const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
+  const run = (order ?? publish ?? setSale ?? purchase ?? getOutcome)?.run;
+  if (!run) return (kvPut ?? kvDelete ?? kvCompareAndSet ?? kvDecrement)?.key ?? '';
   const id = order?.orderId ?? getOutcome?.askedRequestId;
   const state = setSale ? ` ${setSale.open ? 'open' : 'closed'}` : '';
   return `${run.line}/${run.train}/${run.date}${id === null || id === undefined ? '' : `/${id}`}${state}`;
 }
+
+const ORDER_ACTS: ReadonlySet<string> = new Set(
+  COMMAND_KINDS.filter((kind) => COMMAND_ROLES[kind].forOthers),
+);
+
+/** Whether a line records an order command for a named buyer, as opposed to an administrative act. */
+export const isOrderLine = ({ act, buyer }: AuditLine): boolean => buyer !== undefined && ORDER_ACTS.has(act);
 
 /** @param path of an audited method @param request decoded */
 export function auditedCall(caller: Caller, from: string, path: string, request: unknown): AuditedAct {

@@ -71,6 +71,35 @@ describe('the audit log', () => {
     expect(readFileSync(join(directory, 'audit', 'audit.log.16'), 'utf8')).toContain('"on":"4"');
   });
 
+  it('keeps administrative records however many orders follow', async () => {
+    const log = new AuditLog(testEnv, directory, 'n1', 400);
+    log.record(LINE);
+    log.record({ ...LINE, act: 'publish', buyer: 'alice', result: 'INVALID_REQUEST' });
+    for (let i = 0; i < 20; i += 1) {
+      for (const act of ['purchase', 'openPayment', 'paid', 'told'])
+        log.record({ ...LINE, act, buyer: 'alice', on: `order ${i}` });
+      await log.close();
+    }
+    const read = (name: string): string => readFileSync(join(directory, 'audit', name), 'utf8');
+    expect(read('audit.log').match(/"act":"[^"]*"/g)).toEqual([
+      '"act":"Admin/ChangeGroup"',
+      '"act":"publish"',
+    ]);
+    expect(read('orders.log.1')).toContain('"on":"order 19"');
+    expect(readdirSync(join(directory, 'audit'))).toHaveLength(17);
+  });
+
+  it('writes the records of orders without being closed', async () => {
+    const path = join(directory, 'audit', 'orders.log');
+    const log = new AuditLog(testEnv, directory, 'n1');
+    for (const act of ['purchase', 'paid']) {
+      log.record({ ...LINE, act, buyer: 'alice' });
+      await until(() => existsSync(path) && readFileSync(path, 'utf8').includes(`"act":"${act}"`));
+    }
+    await log.close();
+    expect(readFileSync(path, 'utf8').trimEnd().split('\n')).toHaveLength(2);
+  });
+
   it('goes on in a file of its own when somebody has set the last one aside', async () => {
     const path = join(directory, 'audit', 'audit.log');
     const log = new AuditLog(testEnv, directory, 'n1');
