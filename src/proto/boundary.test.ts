@@ -1,25 +1,38 @@
 import { describe, expect, it } from 'vitest';
 import { boundaryKey, boundaryOf, describeKey, describeRange, parseBoundary } from './boundary.js';
-import { lineKey, plainKey, prefixEnd, runKey, trainKey } from './keys.js';
+import { lineKey, plainKey, prefixEnd, runKey, SPACE_PLAIN, trainKey } from './keys.js';
 
 describe('a boundary', () => {
   it.each([
     { line: 'jinghu' },
     { line: 'jinghu', train: 'C2909/C2912' },
     { line: 'jinghu', train: 'G1', date: '2026-12-01' },
-  ])('is a line, a train or a date: %j', (boundary) => {
+    { key: 'railkv/orders/m' },
+    { key: 'a\0京' },
+    { key: 'k'.repeat(256) },
+  ])('is a line, a train, a date or a plain key: %j', (boundary) => {
     expect(boundaryOf(boundaryKey(boundary))).toEqual(boundary);
   });
 
-  it('is no plain key, no part of a component, nothing longer than a run, and no nameless part', () => {
+  it('is no part of a component, nothing longer than a run, and no nameless part', () => {
     const run = runKey('jinghu', 'G1', '2026-12-01');
     for (const key of [
-      plainKey('a'),
       run.subarray(0, run.length - 1),
       new Uint8Array([...run, 0x61, 0, 0]),
       trainKey('jinghu', ''),
       new Uint8Array(0),
       new Uint8Array([0x10, 0xff, 0, 0]),
+    ])
+      expect(boundaryOf(key)).toBeUndefined();
+  });
+
+  it('is no plain key that is empty, too long, or another one once an SDK has decoded it', () => {
+    for (const key of [
+      Uint8Array.of(SPACE_PLAIN),
+      plainKey(''),
+      plainKey('k'.repeat(257)),
+      plainKey('\uFEFFa'),
+      new Uint8Array([...plainKey('a'), 0x62, 0, 0]),
     ])
       expect(boundaryOf(key)).toBeUndefined();
   });
@@ -36,7 +49,8 @@ describe('a boundary', () => {
 
   it('is said in words, and so is what lies between two', () => {
     expect(describeKey(runKey('jinghu', 'G1', '2026-12-01'))).toBe('train G1 of jinghu on 2026-12-01');
-    expect(describeKey(plainKey('a'))).toBe('key 0x20610000');
+    expect(describeKey(plainKey('a'))).toBe('plain key "a"');
+    expect(describeKey(Uint8Array.of(0x20, 0x61))).toBe('key 0x2061');
     const end = prefixEnd(lineKey('jinghu'));
     expect(describeRange({ start: lineKey('jinghu'), end })).toBe('jinghu');
     expect(describeRange({ start: trainKey('jinghu', 'G5'), end })).toBe('jinghu from G5');
@@ -46,6 +60,16 @@ describe('a boundary', () => {
     expect(describeRange({ start: lineKey('a'), end: prefixEnd(lineKey('b')) })).toBe(
       'a and the lines behind it',
     );
-    expect(describeRange({ start: plainKey('a'), end })).toBeUndefined();
+    expect(describeRange({ start: new Uint8Array(0), end })).toBeUndefined();
+  });
+
+  it('names the bounds of a range of plain keys', () => {
+    const [start, end] = [Uint8Array.of(SPACE_PLAIN), Uint8Array.of(SPACE_PLAIN + 1)];
+    expect(describeRange({ start, end })).toBe('plain keys');
+    expect(describeRange({ start, end: plainKey('h') })).toBe('plain keys before "h"');
+    expect(describeRange({ start: plainKey('h'), end: plainKey('p\n') })).toBe(
+      'plain keys from "h" before "p\\n"',
+    );
+    expect(describeRange({ start: plainKey('p'), end })).toBe('plain keys from "p"');
   });
 });

@@ -1,8 +1,25 @@
-/** The places at which a group may be split: before a line, before a train of a line, or before a date of a train. They can be
- *  written as keys and as people type them: `jinghu`, `jinghu/G7`, `jinghu/G7/2026-12-01`. Pure. */
-import { compareKeys, decodeKey, encodeKey, prefixEnd, SPACE_LINES } from './keys.js';
+/** The places at which a group may be split: before a line, before a train of a line, before a date of a train, or before a
+ *  plain key. Converts them to and from routed keys, and describes them for people. Pure. */
+import {
+  COMPONENT_BYTES_MAX,
+  compareKeys,
+  decodeKey,
+  encodeKey,
+  isPlainSpace,
+  plainKey,
+  prefixEnd,
+  SPACE_LINES,
+} from './keys.js';
+import type { KeyRange } from './range-map.js';
 
-export interface Boundary {
+export type Boundary = LineBoundary | PlainBoundary;
+
+export interface PlainBoundary {
+  /** The first plain key of the upper half. It need not exist. */
+  readonly key: string;
+}
+
+export interface LineBoundary {
   readonly line: string;
   /** Absent: before the whole line. */
   readonly train?: string;
@@ -12,27 +29,50 @@ export interface Boundary {
 
 /** @returns undefined when the key is no place to cut at */
 export function boundaryOf(key: Uint8Array): Boundary | undefined {
-  let components: string[];
+  return isPlainSpace(key) ? plainBoundaryOf(key) : lineBoundaryOf(key);
+}
+
+/** @returns undefined when the key is not that of a line, a train or a run */
+export function lineBoundaryOf(key: Uint8Array): LineBoundary | undefined {
+  return key[0] === SPACE_LINES ? lineBoundary(componentsOf(key)) : undefined;
+}
+
+function plainBoundaryOf(key: Uint8Array): PlainBoundary | undefined {
+  const [text] = componentsOf(key);
+  if (!text || Buffer.byteLength(text) > COMPONENT_BYTES_MAX) return undefined;
+  // An SDK continues a scan at the decoded end of a range, so the text must encode to the same bytes again. It does not if the
+  // key begins with a byte order mark, which decoding drops.
+  return compareKeys(plainKey(text), key) === 0 ? { key: text } : undefined;
+}
+
+/** @returns no components when the bytes are not a key, or not text */
+function componentsOf(key: Uint8Array): readonly string[] {
   try {
-    const decoded = decodeKey(key);
-    if (decoded.space !== SPACE_LINES) return undefined;
-    components = decoded.components;
+    return decodeKey(key).components;
   } catch {
-    return undefined; // not a key, or no text
+    return [];
   }
-  const [line, train, date, ...more] = components;
-  if (line === undefined || more.length > 0 || components.includes('')) return undefined;
+}
+
+function lineBoundary(parts: readonly string[]): LineBoundary | undefined {
+  const [line, train, date, ...more] = parts;
+  if (line === undefined || more.length > 0 || parts.includes('')) return undefined;
   return { line, ...(train !== undefined && { train }), ...(date !== undefined && { date }) };
 }
 
-export const boundaryKey = ({ line, train, date }: Boundary): Uint8Array =>
-  encodeKey(SPACE_LINES, [
+export function boundaryKey(boundary: Boundary): Uint8Array {
+  if ('key' in boundary) return plainKey(boundary.key);
+  const { line, train, date } = boundary;
+  return encodeKey(SPACE_LINES, [
     line,
     ...(train === undefined ? [] : [train]),
     ...(date === undefined ? [] : [date]),
   ]);
+}
 
-export function describeBoundary({ line, train, date }: Boundary): string {
+export function describeBoundary(boundary: Boundary): string {
+  if ('key' in boundary) return `plain key ${JSON.stringify(boundary.key)}`;
+  const { line, train, date } = boundary;
   if (train === undefined) return `line ${line}`;
   return date === undefined ? `train ${train} of ${line}` : `train ${train} of ${line} on ${date}`;
 }
@@ -43,18 +83,33 @@ export function describeKey(key: Uint8Array): string {
   return boundary === undefined ? `key 0x${Buffer.from(key).toString('hex')}` : describeBoundary(boundary);
 }
 
-/** `jinghu`, or the part of it: `jinghu from G5`, `jinghu before G5`. @returns undefined for a range that begins with no line */
-export function describeRange(range: {
-  readonly start: Uint8Array;
-  readonly end: Uint8Array;
-}): string | undefined {
-  const from = boundaryOf(range.start);
+/** The bounds of a range of plain keys, as a scan takes them: `from` is inclusive, `to` is exclusive, and '' is an open end.
+ *  @returns undefined for a range that holds no plain keys */
+export function plainBounds({ start, end }: KeyRange): { from: string; to: string } | undefined {
+  if (!isPlainSpace(start)) return undefined;
+  return { from: plainBoundaryOf(start)?.key ?? '', to: plainBoundaryOf(end)?.key ?? '' };
+}
+
+/** For example `jinghu`, `jinghu from G5`, `plain keys` or `plain keys from "h" before "p"`.
+ *  @returns undefined for a range that begins with neither a line nor plain keys */
+export function describeRange(range: KeyRange): string | undefined {
+  const bounds = plainBounds(range);
+  if (bounds === undefined) return describeLines(range);
+  return [
+    'plain keys',
+    ...(bounds.from === '' ? [] : [`from ${JSON.stringify(bounds.from)}`]),
+    ...(bounds.to === '' ? [] : [`before ${JSON.stringify(bounds.to)}`]),
+  ].join(' ');
+}
+
+function describeLines(range: KeyRange): string | undefined {
+  const from = lineBoundaryOf(range.start);
   if (from === undefined) return undefined;
-  const to = boundaryOf(range.end);
+  const to = lineBoundaryOf(range.end);
   const within = to?.line === from.line ? to : undefined;
   const lineEnd = prefixEnd(encodeKey(SPACE_LINES, [from.line]));
   const beyond = within === undefined && compareKeys(range.end, lineEnd) !== 0;
-  const place = ({ train, date }: Boundary): string =>
+  const place = ({ train, date }: LineBoundary): string =>
     date === undefined ? `${train}` : `${train} on ${date}`;
   return [
     from.line,
@@ -66,14 +121,10 @@ export function describeRange(range: {
 
 /** @param text `LINE`, `LINE/TRAIN` or `LINE/TRAIN/DATE`, each part escaped as in an order reference
  *  @returns undefined when it is none of these */
-export function parseBoundary(text: string): Boundary | undefined {
-  let parts: string[];
+export function parseBoundary(text: string): LineBoundary | undefined {
   try {
-    parts = text.split('/').map(decodeURIComponent);
+    return lineBoundary(text.split('/').map(decodeURIComponent));
   } catch {
     return undefined; // a stray %
   }
-  const [line, train, date, ...more] = parts;
-  if (line === undefined || more.length > 0 || parts.includes('')) return undefined;
-  return { line, ...(train !== undefined && { train }), ...(date !== undefined && { date }) };
 }

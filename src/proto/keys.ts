@@ -99,6 +99,8 @@ export const trainKey = (line: string, train: string): Uint8Array => encodeKey(S
 export const runKey = (line: string, train: string, date: string): Uint8Array =>
   encodeKey(SPACE_LINES, [line, train, date]);
 export const plainKey = (key: string): Uint8Array => encodeKey(SPACE_PLAIN, [key]);
+/** Whether a routed key, or the start of a range, lies among the plain keys. */
+export const isPlainSpace = (key: Uint8Array): boolean => key[0] === SPACE_PLAIN;
 
 /** Byte order, as LevelDB and ranges have it: -1, 0 or 1. Keys are too short to be worth a call into native code. */
 export function compareKeys(a: Uint8Array, b: Uint8Array): number {

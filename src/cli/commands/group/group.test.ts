@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { GroupChange, GroupChangeProgress, RunSummary } from '../../../client/index.js';
 import { RailkvError } from '../../../client/index.js';
 import { boundaryKey } from '../../../proto/boundary.js';
-import { lineKey, prefixEnd, trainKey } from '../../../proto/keys.js';
+import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { EXIT } from '../../exit-codes.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
 import { describeVotes, losses, survivalOf } from './arithmetic.js';
@@ -84,6 +84,12 @@ describe('railkv group split', () => {
     expect(slip.cuts).toEqual([]);
     expect((await split('--train', 'G5')).cuts).toContainEqual(trainKey('jinghu', 'G5'));
     expect((await split('--at', 'jinghu/G50')).cuts).toContainEqual(trainKey('jinghu', 'G50'));
+  });
+
+  it('takes a plain key as it is typed, and nothing about lines beside it', async () => {
+    expect((await split('--plain-key', 'user/50%')).cuts).toContainEqual(plainKey('user/50%'));
+    for (const args of [[''], ['k'.repeat(257)], ['m', '--train', 'G5']])
+      expect(await split('--plain-key', ...args)).toMatchObject({ code: EXIT.usage, cuts: [] });
   });
 
   it('takes dates as every command does', async () => {

@@ -1,6 +1,7 @@
 /** What `railkv group list|show|locate` print. */
 import type { Route } from '../../../client/index.js';
 import { parseOrderReference } from '../../../client/index.js';
+import { plainBounds } from '../../../proto/boundary.js';
 import { compareKeys, inRange, lineKey, plainKey } from '../../../proto/keys.js';
 import { contentOf } from '../../group-content.js';
 import { unknownGroup } from '../../group-number.js';
@@ -15,6 +16,7 @@ import { leaderOf, nodesOf, votersOf } from './route-words.js';
 const routeJson = (route: Route) => ({
   group: route.group,
   holds: contentOf(route.group, route.range),
+  plainKeys: plainBounds(route.range) ?? null,
   epoch: { ...route.epoch },
   leader: leaderOf(route) ?? null,
   voters: votersOf(route),
@@ -79,6 +81,7 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
     json: {
       group,
       holds: view.holds,
+      plainKeys: (shown && plainBounds(shown.status.range)) ?? null,
       leader: view.leader?.nodeId ?? null,
       ...votes,
       survives: { ...survivalOf(votes) },

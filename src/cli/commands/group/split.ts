@@ -1,4 +1,4 @@
-/** `railkv group split`: where a group is to be cut, from what an operator names: a line, a train, a date. */
+/** `railkv group split`: where a group is to be cut, from what an operator names: a line, a train, a date or a plain key. */
 import type { Command } from 'commander';
 import type { Route, RunSummary } from '../../../client/index.js';
 import {
@@ -6,9 +6,10 @@ import {
   boundaryKey,
   boundaryOf,
   describeBoundary,
+  lineBoundaryOf,
   parseBoundary,
 } from '../../../proto/boundary.js';
-import { compareKeys, lineKey, prefixEnd } from '../../../proto/keys.js';
+import { COMPONENT_BYTES_MAX, compareKeys, isPlainSpace, lineKey, prefixEnd } from '../../../proto/keys.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, dateIn, parseDate } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
@@ -24,25 +25,31 @@ interface SplitValues extends ChangeValues {
   readonly line?: string;
   readonly train?: string;
   readonly date?: string;
+  readonly plainKey?: string;
 }
 
 export function addSplit(parent: Command, cli: Cli): void {
   const command = parent
     .command('split')
     .description(
-      'Cut a group in two: the keys from a line, a train or a date on become a group of their own, on the same nodes. No data moves.',
+      'Cut a group in two: the keys from a line, a train, a date or a plain key on become a group of their own, on the same nodes. No data moves.',
     )
     .argument('<group>', 'number of the group (railkv group list)')
     .option('--at <key>', 'LINE, LINE/TRAIN or LINE/TRAIN/DATE, as in an order reference')
     .option('--line <line>', 'cut before this line')
     .option('--train <train>', 'cut before this train, by its published name')
-    .option('--date <date>', 'cut before this date of origin of --train');
+    .option('--date <date>', 'cut before this date of origin of --train')
+    .option('--plain-key <key>', 'cut before this plain key (railkv kv), which need not exist');
   clusterOptions(changeOptions(command))
     .addHelpText(
       'after',
       examples(
-        ['railkv group split 2 --train G5', 'railkv group split 2 --train G5 --date 2026-12-01'],
-        'Safe to repeat: where a group begins already, nothing is done. There is no way back: groups are never merged.',
+        [
+          'railkv group split 2 --train G5',
+          'railkv group split 2 --train G5 --date 2026-12-01',
+          'railkv group split 1 --plain-key railkv/orders/m',
+        ],
+        'Safe to repeat: where a group begins already, nothing is done. There is no way back: groups are never merged.\nEvery caller can read where a group begins, so give --plain-key a short prefix and never a whole buyer name.',
       ),
     )
     .action((group: string, values: SplitValues) =>
@@ -57,7 +64,15 @@ export function addSplit(parent: Command, cli: Cli): void {
 
 /** @throws UsageError @throws CommandFailed NO_SUCH_GROUP, RUN_NOT_FOUND */
 async function boundaryFor(invocation: Invocation, group: number, values: SplitValues): Promise<Boundary> {
-  const { at, line, train, date } = values;
+  const { at, line, train, date, plainKey } = values;
+  if (plainKey !== undefined) {
+    if ((at ?? line ?? train ?? date) !== undefined)
+      throw new UsageError(
+        'a group holds either plain keys or lines',
+        'with --plain-key, leave --at, --line, --train and --date out',
+      );
+    return plainBoundary(plainKey);
+  }
   if (at !== undefined) {
     if (line !== undefined || train !== undefined || date !== undefined)
       throw new UsageError('--at names the whole place already', 'leave --line, --train and --date out');
@@ -69,7 +84,7 @@ async function boundaryFor(invocation: Invocation, group: number, values: SplitV
   if (line === undefined && train === undefined)
     throw new UsageError(
       'it is not said where to cut',
-      'add --train TRAIN, --train TRAIN --date DATE, or --line LINE',
+      'add --train TRAIN, --train TRAIN --date DATE, --line LINE, or --plain-key KEY',
     );
   if (date !== undefined && train === undefined)
     throw new UsageError(
@@ -81,6 +96,16 @@ async function boundaryFor(invocation: Invocation, group: number, values: SplitV
   const run = train === undefined ? undefined : await requireTrain(invocation, named, train);
   const day = date === undefined ? undefined : parseDate(date, todayOf(run, invocation));
   return { line: named, ...(train !== undefined && { train }), ...(day !== undefined && { date: day }) };
+}
+
+/** @throws UsageError */
+function plainBoundary(key: string): Boundary {
+  const boundary = boundaryOf(boundaryKey({ key }));
+  if (boundary !== undefined) return boundary;
+  throw new UsageError(
+    `a group cannot begin at the plain key ${JSON.stringify(key)}`,
+    `give 1 to ${COMPONENT_BYTES_MAX} bytes of text that do not begin with a byte order mark`,
+  );
 }
 
 /** Makes sure that the train exists: a mistyped one would leave a group that holds nothing, and groups are never merged. */
@@ -104,6 +129,11 @@ async function lineOf(invocation: Invocation, group: number): Promise<string> {
   const client = await invocation.client();
   const [route] = await client.cluster.routes({ groups: [group] }, invocation.call);
   if (route === undefined) throw unknownGroup(group);
+  if (isPlainSpace(route.range.start))
+    throw new UsageError(
+      `group ${group} holds plain keys and no trains`,
+      'say where to cut: --plain-key KEY',
+    );
   const line = onlyLine(route);
   if (line === undefined)
     throw new UsageError(`group ${group} does not hold one line alone`, 'say which is meant: --line LINE');
@@ -111,7 +141,7 @@ async function lineOf(invocation: Invocation, group: number): Promise<string> {
 }
 
 function onlyLine({ range }: Route): string | undefined {
-  const line = boundaryOf(range.start)?.line;
+  const line = lineBoundaryOf(range.start)?.line;
   if (line === undefined || range.end.length === 0) return undefined;
   return compareKeys(range.end, prefixEnd(lineKey(line))) <= 0 ? line : undefined;
 }

@@ -76,7 +76,7 @@ function wrongKey(key: Uint8Array): string | undefined {
   if (boundary === undefined)
     return 'a group is split between two lines, two trains of a line or two dates of a train: name one of these';
   // No run is ever published on such a day, and groups are never merged again.
-  if (boundary.date !== undefined && !isDate(boundary.date))
+  if ('date' in boundary && boundary.date !== undefined && !isDate(boundary.date))
     return `${boundary.date} is no date: write it as 2026-12-01`;
   return undefined;
 }
