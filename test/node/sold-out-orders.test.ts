@@ -117,6 +117,12 @@ describe('a sold-out answer', () => {
     expect(calls).toEqual(['run', 'run']);
   });
 
+  it('costs an open key one read and one command', async () => {
+    await sellOut();
+    expect(await outcome(place(shop, 'alice', OPEN))).toBe('SOLD_OUT');
+    expect(calls).toEqual(['get', 'hold']);
+  });
+
   it('is not given once a seat was freed, however short a time ago', async () => {
     await sellOut();
     await cancel('last');

@@ -60,7 +60,7 @@ export class Placing {
     const newest = (): Promise<Page> => this.parts.listed.newest(buyer, call);
     const checked = async (): Promise<Page> => this.#checkLimits(await newest(), wish, buyer, tariff, call);
     let page: Page;
-    let order: Order;
+    let order: Order | undefined;
     try {
       const fares = faresOf(wish, tariff);
       const terms = { ...fares, holdMs: holdMs(wish, tariff, this.parts.clock.wallMs()) };
@@ -73,6 +73,7 @@ export class Placing {
       if (known.state === 'held') await this.#list(buyer, known, undefined, newest, call);
       return known;
     }
+    if (order === undefined) throw soldOut(wish);
     await this.#list(buyer, order, page, checked, call);
     return order;
   }
@@ -154,13 +155,14 @@ export class Placing {
     return await checkLimits(page, rules, this.parts.clock.wallMs(), (each) => this.look(each, buyer, soon));
   }
 
-  /** @throws RailkvError as `tickets.buy`; REQUEST_ID_REUSED if the key has an order, even the same one */
+  /** @returns undefined: sold out, which the nodes answer only for a key without an order
+   *  @throws RailkvError as `tickets.buy`; REQUEST_ID_REUSED if the key has an order, even the same one */
   async #hold(
     wish: Wish,
     buyer: string,
     terms: { readonly fares: readonly number[]; readonly currency: string; readonly holdMs: number },
     call: CallOptions,
-  ): Promise<Order> {
+  ): Promise<Order | undefined> {
     const { plan, from, to, key, passengers } = wish;
     try {
       const order = await this.parts.railkv.ledger.hold({
@@ -181,9 +183,9 @@ export class Placing {
       const { fares, currency } = terms;
       return { ...order, money: { fares, currency, state: 'due', paid: 0, debts: [] } };
     } catch (error) {
-      if (error instanceof RailkvError && error.reason === 'SOLD_OUT')
-        this.parts.soldOut.remember(journeyOf(wish));
-      throw error;
+      if (!(error instanceof RailkvError) || error.reason !== 'SOLD_OUT') throw error;
+      this.parts.soldOut.remember(journeyOf(wish));
+      return undefined;
     }
   }
 
