@@ -59,6 +59,34 @@ function world() {
 
 const REFERENCE = 'jinghu/G105/2026-12-22/o1';
 
+describe('deliveries under load', () => {
+  async function sellSteadily(count: number) {
+    const { clock, ledger, webhook, teller, sold } = world();
+    const recordedAtMs = new Set<number>();
+    ledger.beforeTold = async () => void recordedAtMs.add(clock.monotonicMs());
+    const running = teller();
+    running.start();
+    for (let n = 1; n <= count; n += 1) {
+      ledger.sell('alice', orderOf(`o${n}`, [sold()]));
+      await clock.advance(10);
+      expect(webhook.tries, 'no message waits for a batch').toHaveLength(n);
+    }
+    return { clock, ledger, running, recordedAtMs };
+  }
+
+  it('are recorded in a few batches', async () => {
+    const { clock, ledger, recordedAtMs } = await sellSteadily(90);
+    await clock.advance(SECOND);
+    expect([ledger.said.length, recordedAtMs.size]).toEqual([90, 3]);
+  });
+
+  it('are all recorded when the service stops', async () => {
+    const { ledger, running } = await sellSteadily(10);
+    await running.stop();
+    expect(ledger.said).toHaveLength(10);
+  });
+});
+
 describe('a buyer', () => {
   it('is told once of each change that concerns him, in order, under the id of order and revision', async () => {
     const { clock, ledger, webhook, teller, sold } = world();

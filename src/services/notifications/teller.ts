@@ -2,12 +2,13 @@
  *  the order says that he does; so nothing is kept here but what saves a second try.
  *
  *  The messages of an order go out in its order, on each way by itself: a dead webhook holds up no mail. */
-import type { Following, LedgerApi, OwedOrder } from '../../client/ledger-api.js';
+import type { Following, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
 import type { Env } from '../../env/env.js';
 import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
 import { type Contact, type Contacts, UnreadableContact } from '../contacts.js';
 import type { Figure, HasFigures, Worker } from '../services.js';
 import { Attempts } from './attempts.js';
+import { BatchGate } from './batch-gate.js';
 import type { Delivery } from './delivery.js';
 import { type Message, messagesOf } from './message.js';
 import type { Way } from './way.js';
@@ -16,6 +17,9 @@ import type { Way } from './way.js';
 const ORDERS_AT_ONCE = 10_000;
 /** No try begins later, counted from when the order came: after a minute the node gives it to somebody else. */
 const TRIES_MS_MAX = 20_000;
+/** Under load, deliveries are recorded in one batch in each interval, because a log entry costs as much as dozens of commands and no
+ *  buyer waits for the record. The price is that a crash repeats the messages of the last interval. */
+const TOLD_INTERVAL_MS = 500;
 
 export interface TellerParts {
   readonly ledger: Pick<LedgerApi, 'follow' | 'told'>;
@@ -28,6 +32,7 @@ export interface TellerParts {
 
 export class Teller implements Worker, HasFigures {
   readonly #attempts: Attempts;
+  readonly #toldGate: BatchGate;
   #following: Following | undefined;
   #stopping = false;
   readonly #pausing = new Set<() => void>();
@@ -38,6 +43,7 @@ export class Teller implements Worker, HasFigures {
   constructor(private readonly parts: TellerParts) {
     const { clock, random } = parts.env;
     this.#attempts = new Attempts(clock, random, parts.pauseMsMax);
+    this.#toldGate = new BatchGate(clock, TOLD_INTERVAL_MS);
   }
 
   start(): void {
@@ -56,6 +62,7 @@ export class Teller implements Worker, HasFigures {
   async stop(): Promise<void> {
     this.#stopping = true;
     this.parts.delivery.close();
+    this.#toldGate.open();
     for (const goOn of [...this.#pausing]) goOn();
     await this.#following?.stop();
   }
@@ -78,7 +85,7 @@ export class Teller implements Worker, HasFigures {
     }
     const ways = this.parts.delivery.waysTo(contact);
     if (ways.length === 0) {
-      await this.parts.ledger.told(order.reference, { revision, failure: NOBODY_TO_TELL }, { buyer });
+      await this.#record(order.reference, buyer, { revision, failure: NOBODY_TO_TELL });
       this.#nobody += 1;
       return;
     }
@@ -126,9 +133,14 @@ export class Teller implements Worker, HasFigures {
       }
       const { order, buyer, revision } = message;
       if (failures.length > 0) await this.#giveUp(order.reference, buyer, revision, failures.join('; '));
-      else await this.parts.ledger.told(order.reference, { revision }, { buyer });
+      else await this.#record(order.reference, buyer, { revision });
       for (const way of ways) this.#attempts.forget(keyOf(way, contact, message));
     }
+  }
+
+  async #record(reference: string, buyer: string, result: ToldResult): Promise<void> {
+    await this.#toldGate.pass();
+    await this.parts.ledger.told(reference, result, { buyer });
   }
 
   async #giveUp(reference: string, buyer: string, revision: number, failure: string): Promise<void> {
