@@ -44,7 +44,7 @@ export class OrderServices {
       store: railkv,
       provider: bank.provider,
       clusters: { own: 'sim', formerly: [] },
-      env,
+      env: { ...env, random: cluster.random.fork() },
     });
     this.orders = new Orders({
       ...env,

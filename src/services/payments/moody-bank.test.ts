@@ -9,6 +9,7 @@ import type { ProviderPayment } from './provider.js';
 import { moodOf } from './sandbox/mood.js';
 import { BankInMemory } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
+import { keysInMemory } from './testing/keys-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 
 const MINUTE_MS = 60_000;
@@ -52,11 +53,12 @@ it.each([1, 2])(
     const service = new ProviderPayments({
       store: {
         tickets: orders.tickets,
+        kv: keysInMemory(),
         ledger: { ...orders.ledger, follow: () => ({ stop: async () => {} }) },
       },
       provider: bank.provider,
       clusters: { own: 'main', formerly: [] },
-      env: { clock, log: silentLogger },
+      env: { clock, random: seededRandom(seed), log: silentLogger },
     });
 
     const travel = async ({ reference }: Order, at: number): Promise<void> => {

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
+import { seededRandom } from '../../env/testing/seeded-random.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
@@ -11,6 +12,7 @@ import { KEY_LIFE_MS } from './sandbox/bank.js';
 import { signedWebhook } from './sandbox/signature.js';
 import { BankInMemory, SECRET } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
+import { keysInMemory } from './testing/keys-in-memory.js';
 import { CLOSING_MS, OrdersInMemory, PAY_MS } from './testing/orders-in-memory.js';
 
 const ALICE: Caller = { id: 'alice', role: 'buyer' };
@@ -33,12 +35,12 @@ beforeEach(() => {
 
 function serviceOf(own: string, formerly: readonly string[] = []): ProviderPayments {
   const follow = () => ({ stop: () => Promise.resolve() });
-  const store = { tickets: orders.tickets, ledger: { ...orders.ledger, follow } };
+  const store = { tickets: orders.tickets, ledger: { ...orders.ledger, follow }, kv: keysInMemory() };
   return new ProviderPayments({
     store,
     provider: bank.provider,
     clusters: { own, formerly },
-    env: { clock, log: silentLogger },
+    env: { clock, random: seededRandom(1), log: silentLogger },
   });
 }
 

@@ -2,30 +2,26 @@
 import type { Following, FollowOptions, LedgerApi, OwedOrder } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
-import type { Env, Timer } from '../../env/env.js';
+import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { placedOrder } from '../order-message.js';
 import type { Figure, HasFigures, PaymentsService, TakesWebhooks, Webhook, Worker } from '../services.js';
 import { type PaymentClusters, type PaymentStore, Payments } from './payments.js';
+import { PeriodicReconciliation } from './periodic-reconciliation.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
 import { Reconciliation } from './reconciliation.js';
+import { ReconciliationShares, type SharesStore } from './reconciliation-shares.js';
 
 /** Orders whose money is looked after at a time. */
 const AT_ONCE = 16;
-/** How often the provider is asked for what no webhook told, and how far each look reaches beyond the last. */
-const RECONCILE_SOON_MS = 60_000;
-const RECONCILE_EVERY_MS = 600_000;
-const RECONCILE_OVERLAP_MS = 600_000;
-/** The first look reaches so far: as long as no service may have run. */
-const RECONCILE_FIRST_MS = 24 * 3_600_000;
 
 export interface PaymentParts {
-  readonly store: PaymentStore & { readonly ledger: Pick<LedgerApi, 'follow'> };
+  readonly store: PaymentStore & { readonly ledger: Pick<LedgerApi, 'follow'>; readonly kv: SharesStore };
   readonly provider: PaymentProvider;
   readonly clusters: PaymentClusters;
-  readonly env: Pick<Env, 'clock' | 'log'>;
+  readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
 type Counted = 'settled' | 'failed' | 'webhooks' | 'differences';
@@ -40,17 +36,16 @@ const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> 
 export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker, HasFigures {
   readonly payments: Payments;
   readonly #reconciliation: Reconciliation;
-  readonly #counts: Record<Counted, number> = { settled: 0, failed: 0, webhooks: 0, differences: 0 };
+  readonly #periodic: PeriodicReconciliation;
+  readonly #counts = { settled: 0, failed: 0, webhooks: 0 };
   #following: Following | undefined;
-  #timer: Timer | undefined;
-  #reconciling: Promise<void> = Promise.resolve();
-  #lastMs: number;
 
   constructor(private readonly parts: PaymentParts) {
     const { store, provider, clusters, env } = parts;
     this.payments = new Payments(store, provider, clusters);
     this.#reconciliation = new Reconciliation(this.payments, env.clock);
-    this.#lastMs = env.clock.wallMs() - RECONCILE_FIRST_MS;
+    const shares = new ReconciliationShares(store.kv, provider.name, clusters, env);
+    this.#periodic = new PeriodicReconciliation(this.#reconciliation, shares, env);
   }
 
   async begin(
@@ -112,20 +107,18 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
         env.log.warn({ peer, reason, message }, 'a node is not followed'),
     };
     this.#following = store.ledger.follow(options, (owed) => this.#settle(owed));
-    this.#reconcileLater(RECONCILE_SOON_MS);
+    this.#periodic.start();
   }
 
   async stop(): Promise<void> {
-    this.#timer?.cancel();
-    this.#timer = undefined;
-    await this.#following?.stop();
-    await this.#reconciling;
+    await Promise.all([this.#periodic.stop(), this.#following?.stop()]);
   }
 
   figures(): readonly Figure[] {
+    const counts = { ...this.#counts, differences: this.#periodic.differences };
     return (Object.keys(FIGURES) as Counted[]).map((counted) => {
       const [name, help] = FIGURES[counted];
-      return { name, help, value: this.#counts[counted] };
+      return { name, help, value: counts[counted] };
     });
   }
 
@@ -142,36 +135,6 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
         log.warn(facts, 'the money of an order waits for a person');
       else log.info(facts, 'the money of an order has to wait');
       throw error;
-    }
-  }
-
-  #reconcileLater(delayMs: number): void {
-    this.#timer = this.parts.env.clock.after(delayMs, () => {
-      this.#reconciling = this.#reconcileByItself().then(() => {
-        if (this.#timer !== undefined) this.#reconcileLater(RECONCILE_EVERY_MS);
-      });
-    });
-  }
-
-  async #reconcileByItself(): Promise<void> {
-    const { clock, log } = this.parts.env;
-    const begunMs = clock.wallMs();
-    const sinceMs = this.#lastMs - RECONCILE_OVERLAP_MS;
-    let allRead = true;
-    try {
-      for await (const { differences, unread } of this.#reconciliation.run({ sinceMs, mends: 'orders' })) {
-        allRead &&= unread === 0;
-        this.#counts.differences += differences.length;
-        for (const difference of differences)
-          if (!difference.mended) log.warn({ ...difference }, 'money that a person has to look at');
-        if (this.#timer === undefined) return; // stopping
-      }
-      if (allRead) this.#lastMs = begunMs;
-    } catch (error) {
-      log.info(
-        { error: describe(error) },
-        'payments could not be compared with the provider; it is tried again',
-      );
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Compares the provider's payments with the orders they were for: finds what no webhook told, what a bank did by mistake, and what a
  *  disaster took from the store. */
-import type { Order } from '../../client/index.js';
+import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import { type News, newsFor, oddities } from './differences.js';
@@ -22,11 +22,13 @@ export interface ReconcileOptions {
   readonly sinceMs: number;
   /** `all`: also pays back what no order is known for. */
   readonly mends: 'nothing' | 'orders' | 'all';
+  /** Selects payments by their id. Absent: all are compared. */
+  readonly only?: (payment: string) => boolean;
 }
 
 export interface Compared {
   readonly payments: number;
-  /** Of them those about which one side did not answer. */
+  /** How many of them could not be compared, and may be at another time. */
   readonly unread: number;
   readonly differences: readonly Difference[];
 }
@@ -35,6 +37,8 @@ export interface Compared {
 const AT_ONCE = 32;
 /** An order that has ended can be looked up for as long, whatever came in for it: docs/orders.md. */
 const ENDED_KEPT_MS = 24 * 3_600_000;
+/** Refusals of one payment that no retry changes. They are reported, and do not hold back the checkpoint of periodic reconciliation. */
+const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
 
 export class Reconciliation {
   constructor(
@@ -43,10 +47,10 @@ export class Reconciliation {
   ) {}
 
   /** @returns what was found, batch by batch */
-  async *run({ sinceMs, mends }: ReconcileOptions): AsyncGenerator<Compared> {
+  async *run({ sinceMs, mends, only }: ReconcileOptions): AsyncGenerator<Compared> {
     let batch: ProviderPayment[] = [];
     for await (const payment of this.payments.provider.list(sinceMs)) {
-      if (!this.payments.isOurs(payment)) continue;
+      if (!this.payments.isOurs(payment) || only?.(payment.id) === false) continue;
       batch.push(payment);
       if (batch.length < AT_ONCE) continue;
       yield await this.#compareAll(batch, mends);
@@ -61,7 +65,7 @@ export class Reconciliation {
     const found = await Promise.all(
       batch.map((payment) =>
         this.compare(payment, mends).catch((error: unknown): readonly Difference[] => {
-          unread += 1;
+          if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) unread += 1;
           const { reference } = payment.order;
           const what = `could not be compared: ${describe(error)}`;
           return [{ reference, payment: payment.id, what, mended: false }];

@@ -1,0 +1,123 @@
+/** Divides periodic reconciliation among the payment service processes of a cluster, through one plain key.
+ *
+ *  Payments fall into slices by a hash of their id. The key lists the processes that have sent a heartbeat lately, and they take the
+ *  slices in turn, by name. It also holds a checkpoint for each slice, the time up to which the slice is reconciled. A slice's next
+ *  owner starts from that checkpoint, so no payment is skipped when a process dies or joins. Ownership is no lock: two processes may
+ *  reconcile a slice at the same time, which is harmless because reconciliation is idempotent. */
+import { crc32c } from '@node-rs/crc32';
+import { z } from 'zod';
+import type { KvApi } from '../../client/api.js';
+import { makeAskingId } from '../../client/request-id.js';
+import type { Env } from '../../env/env.js';
+import { RailkvError } from '../../proto/errors.js';
+import { SERVICE_KEYS } from '../../proto/keys.js';
+import type { PaymentClusters } from './payments.js';
+
+/** Also the largest number of processes that get a share. */
+const SLICES = 64;
+/** A process without a heartbeat for this long loses its slices. */
+const HEARTBEAT_TIMEOUT_MS = 120_000;
+/** How far back a slice without a usable checkpoint is reconciled. */
+const FIRST_REACH_MS = 24 * 3_600_000;
+/** How far the clocks of processes and provider may differ. A pass starts this long before its checkpoint. */
+const CLOCK_SKEW_MS_MAX = 600_000;
+const WRITE_TRIES = 8;
+
+const stateSchema = z.object({
+  /** The time of each process's last heartbeat, by its name. */
+  heartbeatsMs: z.record(z.string(), z.number()),
+  /** By slice. */
+  checkpointsMs: z.array(z.number()).length(SLICES),
+});
+type State = z.output<typeof stateSchema>;
+
+export type SharesStore = Pick<KvApi, 'get' | 'compareAndSet'>;
+
+export interface Share {
+  readonly slices: ReadonlySet<number>;
+  /** The oldest checkpoint of these slices; infinite if there are no slices. */
+  readonly checkpointMs: number;
+  /** The time from which the provider's payments have to be listed. */
+  readonly sinceMs: number;
+}
+
+export const sliceOf = (payment: string): number => crc32c(payment) % SLICES;
+
+export class ReconciliationShares {
+  readonly #key: string;
+  readonly #name: string;
+
+  /** A checkpoint holds only for the payments that counted as this cluster's, so the key names the provider and the clusters. */
+  constructor(
+    private readonly kv: SharesStore,
+    provider: string,
+    { own, formerly }: PaymentClusters,
+    private readonly env: Pick<Env, 'clock' | 'random'>,
+  ) {
+    const former = formerly.length === 0 ? '' : `/${crc32c(formerly.toSorted().join(' ')).toString(16)}`;
+    this.#key = `${SERVICE_KEYS.from}reconciliation/${provider}/${own}${former}`;
+    this.#name = makeAskingId(env.random);
+  }
+
+  /** @param claims false: this process takes no slices from the others, and gets the share that it would have had
+   *  @returns this process's share */
+  async heartbeat(claims: boolean): Promise<Share> {
+    const { heartbeatsMs, checkpointsMs } = await this.#update((state, nowMs) => {
+      if (claims) state.heartbeatsMs[this.#name] = nowMs;
+      else delete state.heartbeatsMs[this.#name];
+    });
+    const names = [...new Set([...Object.keys(heartbeatsMs), this.#name])].sort();
+    const slices = new Set([...checkpointsMs.keys()].filter((at) => names[at % names.length] === this.#name));
+    const checkpointMs = Math.min(...checkpointsMs.filter((_, slice) => slices.has(slice)));
+    return { slices, checkpointMs, sinceMs: checkpointMs - CLOCK_SKEW_MS_MAX };
+  }
+
+  /** Records that a pass over a share, begun at `begunMs`, has compared every payment. */
+  async advance({ slices }: Share, begunMs: number): Promise<void> {
+    await this.#update((state) => {
+      state.checkpointsMs = state.checkpointsMs.map((ms, slice) =>
+        slices.has(slice) ? Math.max(ms, begunMs) : ms,
+      );
+    });
+  }
+
+  /** @throws RailkvError SERVER_BUSY if other processes keep changing the key */
+  async #update(change: (state: State, nowMs: number) => void): Promise<State> {
+    let stored = (await this.kv.get(this.#key, { read: 'linearizable' }))?.value;
+    for (let tries = 0; tries < WRITE_TRIES; tries += 1) {
+      const nowMs = this.env.clock.wallMs();
+      const state = currentState(stored, nowMs);
+      change(state, nowMs);
+      const written = await this.kv.compareAndSet(this.#key, {
+        expected: stored ?? null,
+        value: JSON.stringify(state),
+      });
+      if (written.swapped) return state;
+      stored = written.value;
+    }
+    throw new RailkvError('SERVER_BUSY', `other processes keep changing the key ${this.#key}: try again`);
+  }
+}
+
+/** Drops expired heartbeats. A checkpoint in the future came from a wrong clock and would skip payments, so it counts as missing. */
+function currentState(stored: Uint8Array | undefined, nowMs: number): State {
+  const { heartbeatsMs = {}, checkpointsMs = [] } = (stored && parsed(stored)) ?? {};
+  return {
+    heartbeatsMs: Object.fromEntries(
+      Object.entries(heartbeatsMs).filter(([, ms]) => Math.abs(nowMs - ms) < HEARTBEAT_TIMEOUT_MS),
+    ),
+    checkpointsMs: Array.from({ length: SLICES }, (_, slice) => {
+      const ms = checkpointsMs[slice];
+      return ms === undefined || ms > nowMs + CLOCK_SKEW_MS_MAX ? nowMs - FIRST_REACH_MS : ms;
+    }),
+  };
+}
+
+/** @returns undefined if the key holds something else, which is then replaced */
+function parsed(stored: Uint8Array): State | undefined {
+  try {
+    return stateSchema.parse(JSON.parse(new TextDecoder().decode(stored)));
+  } catch {
+    return undefined;
+  }
+}
