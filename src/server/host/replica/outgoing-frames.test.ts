@@ -70,3 +70,11 @@ it('tells the core whom a frame did not reach', () => {
   frames.sendAll();
   expect(sender.raft.reportUnreachable).toHaveBeenCalledExactlyOnceWith(2);
 });
+
+it('keeps it for as long as the host asks', () => {
+  const after = vi.fn(() => ({ cancel() {} }));
+  const frames = new OutgoingFrames({ send: () => true }, { after }, 1_024);
+  frames.add(sending().sender, 'n2', COMMIT);
+  frames.send(25);
+  expect(after).toHaveBeenCalledExactlyOnceWith(25, expect.any(Function));
+});

@@ -9,8 +9,8 @@ import type { PeerTransport } from '../../peer-transport.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { encodeMessage, messageBytes } from './raft-codec.js';
 
-/** By so much a follower may learn later of a commit. */
-const KEPT_MS = 5;
+/** How much later a follower may learn of a commit, unless the node is between two rounds (proposal-rounds.ts). */
+export const KEPT_MS = 5;
 
 type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
   readonly raft: Pick<HostedReplica['raft'], 'reportUnreachable' | 'commit' | 'appliedIndex'>;
@@ -47,20 +47,21 @@ export class OutgoingFrames {
       frame.kept.delete(sender);
       if (!isAppend || kept.to !== message.to) this.#put(frame, sender, kept);
     }
-    if (isAppend && message.entries.length === 0) {
-      frame.kept.set(sender, message);
-      this.#timer ??= this.clock.after(KEPT_MS, () => this.sendAll());
-    } else this.#put(frame, sender, message);
+    if (isAppend && message.entries.length === 0) frame.kept.set(sender, message);
+    else this.#put(frame, sender, message);
   }
 
-  /** At the end of a turn: all but what is kept back. */
-  send(): void {
+  /** At the end of a turn: sends all messages except the empty appends, which follow within `keptMs`. */
+  send(keptMs = KEPT_MS): void {
     let keeps = false;
     for (const frame of this.#frames.values()) {
       this.#send(frame);
       keeps ||= frame.kept.size > 0;
     }
-    if (keeps) return;
+    if (keeps) {
+      this.#timer ??= this.clock.after(keptMs, () => this.sendAll());
+      return;
+    }
     this.#timer?.cancel();
     this.#timer = undefined;
   }

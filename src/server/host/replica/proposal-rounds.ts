@@ -1,0 +1,113 @@
+/** Group commit across the Raft groups of a node: groups that have only a few commands waiting propose together, in rounds.
+ *
+ *  An entry costs as much as dozens of commands, and a synced write or a frame costs as much as several entries. Without rounds, a node
+ *  that leads many busy groups spends most of its time on these fixed costs. With rounds, commands queue before they are proposed, where
+ *  they can still share an entry, instead of queueing for the processor afterwards.
+ *
+ *  A round is one turn of the group host, so its entries share one write and one frame to each peer. It ends when the first of them is
+ *  applied, so that a group that is stuck does not delay the others. The next round starts after a pause of up to the time that this one
+ *  took. A round of one group has no pause: a lone buyer and a single hot train never wait. */
+import type { Clock, Timer } from '../../../env/env.js';
+import type { LogIndex } from '../../../raft/ids.js';
+import type { HostedReplica } from './hosted-replica.js';
+
+export type Proposer = Pick<HostedReplica, 'applied' | 'inFlight'>;
+
+/** The pause grows with the number of groups in a round, and equals the round's duration from this number on. Few groups gain little
+ *  from sharing, and are a sign that the node has time to spare. */
+const GROUPS_FOR_FULL_PAUSE = 8;
+export const PAUSE_MS_MAX = 20;
+/** Timers cannot wait for less. */
+const PAUSE_MS_MIN = 1;
+
+/** `open`: groups join in the current turn, or in the next one. `replicating`: no entry of the round is applied yet. */
+type Phase = 'idle' | 'open' | 'replicating';
+
+export class ProposalRounds<Replica extends Proposer> {
+  #phase: Phase = 'idle';
+  /** The groups of the current round, each with the index that it had applied when it joined. */
+  readonly #members = new Map<Replica, LogIndex>();
+  /** The groups that wait for the next round. */
+  readonly #waiting = new Set<Replica>();
+  #startedMs = 0;
+  /** The earliest start of the next round, monotonic. */
+  #nextMs = Number.NEGATIVE_INFINITY;
+  #timer: Timer | undefined;
+
+  /** @param intervalMsMax The longest time from the start of one round to the start of the next. 0 turns rounds off.
+   *  @param wake Has the replica pumped in the host's next turn. */
+  constructor(
+    private readonly clock: Pick<Clock, 'monotonicMs' | 'after'>,
+    private readonly intervalMsMax: number,
+    private readonly wake: (replica: Replica) => void,
+  ) {}
+
+  /** True between two rounds of a busy node. */
+  get isPausing(): boolean {
+    return this.#phase === 'idle' && this.clock.monotonicMs() < this.#nextMs;
+  }
+
+  /** Called during a turn by a group that has commands waiting and no entry in flight.
+   *  @returns Whether it may propose now. If not, it is woken when the next round starts. */
+  join(replica: Replica): boolean {
+    if (this.#phase !== 'open') {
+      if (this.#waiting.size > 0 || this.clock.monotonicMs() < this.#nextMs) {
+        this.#waiting.add(replica);
+        return false;
+      }
+      this.#open();
+    }
+    this.#members.set(replica, replica.applied.index);
+    return true;
+  }
+
+  /** Called at the end of each turn of the host. @returns Whether a round was proposed in this turn. */
+  endTurn(): boolean {
+    const isProposed = this.#phase === 'open';
+    if (isProposed) {
+      this.#phase = 'replicating';
+      this.#startedMs = this.clock.monotonicMs();
+      this.#nextMs = this.#startedMs + this.intervalMsMax;
+    }
+    if (this.#phase === 'replicating' && this.#hasEnded()) this.#pause();
+    if (this.#waiting.size > 0 && this.#timer === undefined) {
+      const waitMs = this.#nextMs - this.clock.monotonicMs();
+      if (waitMs < PAUSE_MS_MIN) this.#open();
+      else this.#timer = this.clock.after(waitMs, () => this.#open());
+    }
+    return isProposed;
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  #open(): void {
+    this.#phase = 'open';
+    this.#timer = undefined;
+    this.#members.clear();
+    for (const replica of this.#waiting) this.wake(replica);
+    this.#waiting.clear();
+  }
+
+  /** A round also ends if nothing of it is in flight, because its proposals were refused or its leaders stepped down. */
+  #hasEnded(): boolean {
+    let isInFlight = false;
+    for (const [{ applied, inFlight }, index] of this.#members) {
+      if (applied.index > index) return true;
+      isInFlight ||= inFlight.unapplied > 0;
+    }
+    return !isInFlight;
+  }
+
+  #pause(): void {
+    const nowMs = this.clock.monotonicMs();
+    const share = Math.min(1, (this.#members.size - 1) / (GROUPS_FOR_FULL_PAUSE - 1));
+    const pauseMs = share * Math.min(PAUSE_MS_MAX, nowMs - this.#startedMs);
+    this.#nextMs = Math.min(this.#nextMs, pauseMs < PAUSE_MS_MIN ? nowMs : nowMs + pauseMs);
+    this.#phase = 'idle';
+    this.#members.clear();
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+}

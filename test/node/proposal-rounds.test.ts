@@ -1,0 +1,56 @@
+/** Rounds of proposals in whole nodes, in virtual time: they change how many commands share an entry, and nothing that is sold. */
+import { expect, it, onTestFinished } from 'vitest';
+import { pb } from '../../src/proto/index.js';
+import { Cluster } from '../sim/cluster.js';
+import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
+
+const LINES = 24;
+const BUYERS = 96;
+const PURCHASES = 960;
+
+/** Each buyer goes from line to line, and buys again as soon as it is answered. */
+async function sale(roundMsMax: number) {
+  const cluster = await Cluster.start({ seed: 1, limits: { roundMsMax } });
+  onTestFinished(() => cluster.shutDown());
+  const runs = Array.from({ length: LINES }, (_, at) => ({ ...RUN, line: `line-${at}` }));
+  const groups = await cluster.registerLines(runs.map(({ line }) => lineEntry(line)));
+  for (const [at, group] of groups.entries())
+    await cluster.execute(group, publish(cluster.time.nowMs, runs[at], 10));
+  const leaders = groups.map((group) => cluster.leaderOf(group)!);
+  const entries = (): number =>
+    groups.reduce((sum, group, at) => sum + leaders[at]!.replica(group)!.applied.index, 0);
+  const entriesBefore = entries();
+  const seats = new Set<string>();
+  let asked = 0;
+  let answered = 0;
+  const buy = (): void => {
+    if (asked === PURCHASES) return;
+    const at = asked % LINES;
+    asked += 1;
+    const command = pb.Command.encode(purchase(cluster.time.nowMs, `order-${asked}`, { run: runs[at]! }));
+    const commands = [{ sequence: 1, routed: { group: groups[at]! }, command: command.finish() }];
+    const { services, clock } = leaders[at]!;
+    const caller = { id: 'ann', role: 'operator' } as const;
+    services.tickets.executeBatch(caller, { commands }, clock.wallMs() + 10_000, ([outcome]) => {
+      const seat = outcome?.answer?.order?.tickets?.[0]?.seat;
+      if (seat) seats.add(`${at}/${seat}`);
+      answered += 1;
+      buy();
+    });
+  };
+  for (let buyer = 0; buyer < BUYERS; buyer += 1) buy();
+  await cluster.until(() => answered === PURCHASES, 'all purchases are answered');
+  await cluster.run(40);
+  const behind = groups.filter(
+    (group) => new Set(cluster.live().map((node) => node.replica(group)!.raft.commit)).size > 1,
+  );
+  return { seats, entries: entries() - entriesBefore, behind };
+}
+
+it('sells the same seats in fewer entries, and followers learn of the last commit', async () => {
+  const [without, withRounds] = [await sale(0), await sale(100)];
+  expect(withRounds.seats.size).toBe(PURCHASES);
+  expect(withRounds.seats).toEqual(without.seats);
+  expect(withRounds.entries).toBeLessThan(0.8 * without.entries);
+  expect(withRounds.behind).toEqual([]);
+});
