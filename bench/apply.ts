@@ -6,10 +6,13 @@
  *  `told`: orders note what happens to them; `priced`: they do, and are holds that wait for their price. */
 import { pb } from '../src/proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../src/proto/versions.js';
-import type { BucketId, BucketStore, RowKey, Rows } from '../src/store/bucket.js';
-import { LoadedBucket } from '../src/store/loaded-bucket.js';
+import { ZERO_DIGEST } from '../src/store/digest.js';
+import { GroupState } from '../src/store/group-state.js';
+import { STORE_LIMITS } from '../src/store/limits.js';
+import { MemoryDisk } from '../src/store/memory/memory-disk.js';
+import { metaOf, testEnv } from '../src/store/testing/world.js';
 import { CommandEntry } from '../src/store/tickets/command-entry.js';
-import { TicketMachine } from '../src/store/tickets/ticket-machine.js';
+import { newMachine, WHOLE_RANGE } from '../src/store/tickets/testing/replica.js';
 
 const perEntry = Number(process.argv[2] ?? 500);
 const purchases = Number(process.argv[3] ?? 100_000);
@@ -17,32 +20,12 @@ const kind = process.argv[4] ?? 'plain';
 const STOPS = 33;
 const NOW_MS = Date.parse('2026-12-01T00:00:00Z');
 
-/** The overlay of a real group state, on nothing. */
-class Overlay implements BucketStore {
-  private readonly loaded = new Map<BucketId, LoadedBucket>();
-  load(bucket: BucketId): Promise<Rows> {
-    this.loaded.set(bucket, new LoadedBucket(bucket));
-    return Promise.resolve(new Map());
-  }
-  isLoaded(bucket: BucketId): boolean {
-    return this.loaded.has(bucket);
-  }
-  put(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): void {
-    let into = this.loaded.get(bucket);
-    if (into === undefined) {
-      into = new LoadedBucket(bucket);
-      this.loaded.set(bucket, into);
-    }
-    into.put(row, value);
-  }
-  isDirty(): boolean {
-    return true;
-  }
-  forget(): void {}
-}
-
-const whole = { start: new Uint8Array(), end: new Uint8Array(), confVersion: 1, rangeVersion: 1 };
-const machine = new TicketMachine({ group: 2, store: new Overlay(), range: whole });
+const env = testEnv();
+const engine = await new MemoryDisk().openEngine('state', { create: true });
+const range = { start: new Uint8Array(), end: new Uint8Array() };
+const parts = { engine, env, limits: STORE_LIMITS, chainAt: async () => 0, onCheckpoint: () => undefined };
+const store = new GroupState(parts, { ...metaOf(2, 'jinghu', { range }), chain: 0, digest: ZERO_DIGEST });
+const machine = newMachine(2, store, WHOLE_RANGE);
 const run = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
 let index = 1;
 
@@ -55,9 +38,9 @@ function entryOf(commands: readonly pb.Command.$Properties[]): Uint8Array {
   return entry.encode({ timeMs: NOW_MS, latestMs: 0, nameDigest: false, notes: kind !== 'plain' });
 }
 
-function apply(data: Uint8Array): readonly pb.Answer.$Properties[] {
+async function apply(data: Uint8Array): Promise<readonly pb.Answer.$Properties[]> {
   for (let missing = machine.missing(data); missing.length > 0; missing = machine.missing(data))
-    for (const bucket of missing) Array.from(machine.adopt(bucket, new Map()));
+    for (const bucket of missing) Array.from(machine.adopt(bucket, await store.load(bucket)));
   index += 1;
   return machine.apply({ group: 2, index, term: 1 }, data);
 }
@@ -77,7 +60,7 @@ const coaches = Array.from({ length: 16 }, (_, i) => ({
   aisles: 'CD',
 }));
 const notAfterMs = NOW_MS + 60_000;
-const [published] = apply(
+const [published] = await apply(
   entryOf([
     {
       requestId: 'publish',
@@ -119,7 +102,7 @@ let sold = 0;
 let answerBytes = 0;
 let encodeUs = 0;
 for (const data of entries) {
-  const answers = apply(data);
+  const answers = await apply(data);
   for (const answer of answers) if (answer.order) sold += 1;
   const start = process.cpuUsage();
   const outcomes = answers.map((answer, sequence) => ({ sequence, answer }));

@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '../src/env/env.js';
 import { pb } from '../src/proto/index.js';
+import { ENTRY_FORMAT_MAX } from '../src/proto/versions.js';
 import { realEnv } from '../src/server/main/real-env.js';
 import { LevelDisk } from '../src/store/level/level-disk.js';
 import { NodeStore } from '../src/store/node-store.js';
 import { metaOf, newGroup } from '../src/store/testing/world.js';
-import { TicketMachine } from '../src/store/tickets/ticket-machine.js';
+import { newMachine } from '../src/store/tickets/testing/replica.js';
 
 const COMMANDS = Number(process.argv[2] ?? 200_000);
 const PER_ENTRY = 500;
@@ -32,7 +33,7 @@ const identity = { cluster: 'bench', node: 'n1' };
 await NodeStore.create(disk, identity, { reserveBytes: 0 });
 const store = await NodeStore.open(disk, { ...identity, env });
 const state = await newGroup(store, metaOf(GROUP, 'jinghu', { range, epoch }));
-const machine = new TicketMachine({ group: GROUP, store: state, range: { ...range, ...epoch } });
+const machine = newMachine(GROUP, state, { ...range, ...epoch });
 
 let index = 1;
 const nowMs = Date.now();
@@ -46,7 +47,7 @@ for (let at = 0; at < COMMANDS; at += PER_ENTRY) {
       kvPut: { key: `k-${(at + i) % KEYS}`, value: Buffer.from('value') },
     }).finish(),
   }));
-  const data = pb.CommandEntry.encode({ format: 1, timeMs: nowMs, commands }).finish();
+  const data = pb.CommandEntry.encode({ format: ENTRY_FORMAT_MAX, timeMs: nowMs, commands }).finish();
   for (let missing = machine.missing(data); missing.length > 0; missing = machine.missing(data))
     for (const bucket of missing) Array.from(machine.adopt(bucket, await state.load(bucket)));
   index += 1;

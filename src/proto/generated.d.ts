@@ -12304,6 +12304,9 @@ export namespace railkv {
             /** CommandEntry notes. */
             notes: boolean;
 
+            /** CommandEntry migrateKeys. */
+            migrateKeys: boolean;
+
             /** CommandEntry split. */
             split?: (railkv.v1.SplitOrder.$Properties|null);
 
@@ -12359,6 +12362,9 @@ export namespace railkv {
 
                 /** CommandEntry notes */
                 notes?: (boolean|null);
+
+                /** CommandEntry migrateKeys */
+                migrateKeys?: (boolean|null);
 
                 /** CommandEntry split */
                 split?: (railkv.v1.SplitOrder.$Properties|null);
@@ -20375,6 +20381,71 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a GroupKeysRow.
+         * @deprecated Use railkv.v1.GroupKeysRow.$Properties instead.
+         */
+        interface IGroupKeysRow extends railkv.v1.GroupKeysRow.$Properties {
+        }
+
+        /** Represents a GroupKeysRow. */
+        class GroupKeysRow {
+
+            /**
+             * Constructs a new GroupKeysRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupKeysRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupKeysRow nextBucket. */
+            nextBucket: number;
+
+            /**
+             * Creates a new GroupKeysRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupKeysRow instance
+             */
+            static create(properties: railkv.v1.GroupKeysRow.$Shape): railkv.v1.GroupKeysRow & railkv.v1.GroupKeysRow.$Shape;
+            static create(properties?: railkv.v1.GroupKeysRow.$Properties): railkv.v1.GroupKeysRow;
+
+            /**
+             * Encodes the specified GroupKeysRow message. Does not implicitly {@link railkv.v1.GroupKeysRow.verify|verify} messages.
+             * @param message GroupKeysRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupKeysRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupKeysRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupKeysRow & railkv.v1.GroupKeysRow.$Shape} GroupKeysRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupKeysRow & railkv.v1.GroupKeysRow.$Shape;
+        }
+
+        namespace GroupKeysRow {
+
+            /** Properties of a GroupKeysRow. */
+            interface $Properties {
+
+                /** GroupKeysRow nextBucket */
+                nextBucket?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupKeysRow. */
+            type $Shape = railkv.v1.GroupKeysRow.$Properties;
+        }
+
+        /**
          * Properties of a TrainRow.
          * @deprecated Use railkv.v1.TrainRow.$Properties instead.
          */
@@ -21649,6 +21720,528 @@ export namespace railkv {
 
             /** Shape of a PlainRow. */
             type $Shape = railkv.v1.PlainRow.$Properties;
+        }
+
+        /**
+         * Properties of a KeyNodeRow.
+         * @deprecated Use railkv.v1.KeyNodeRow.$Properties instead.
+         */
+        interface IKeyNodeRow extends railkv.v1.KeyNodeRow.$Properties {
+        }
+
+        /** Represents a KeyNodeRow. */
+        class KeyNodeRow {
+
+            /**
+             * Constructs a new KeyNodeRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.KeyNodeRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeyNodeRow level. */
+            level: number;
+
+            /** KeyNodeRow lengths. */
+            lengths: number[];
+
+            /** KeyNodeRow text. */
+            text: Uint8Array;
+
+            /** KeyNodeRow sweepMs. */
+            sweepMs: number[];
+
+            /**
+             * Creates a new KeyNodeRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeyNodeRow instance
+             */
+            static create(properties: railkv.v1.KeyNodeRow.$Shape): railkv.v1.KeyNodeRow & railkv.v1.KeyNodeRow.$Shape;
+            static create(properties?: railkv.v1.KeyNodeRow.$Properties): railkv.v1.KeyNodeRow;
+
+            /**
+             * Encodes the specified KeyNodeRow message. Does not implicitly {@link railkv.v1.KeyNodeRow.verify|verify} messages.
+             * @param message KeyNodeRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.KeyNodeRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyNodeRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.KeyNodeRow & railkv.v1.KeyNodeRow.$Shape} KeyNodeRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.KeyNodeRow & railkv.v1.KeyNodeRow.$Shape;
+        }
+
+        namespace KeyNodeRow {
+
+            /** Properties of a KeyNodeRow. */
+            interface $Properties {
+
+                /** KeyNodeRow level */
+                level?: (number|null);
+
+                /** KeyNodeRow lengths */
+                lengths?: (number[]|null);
+
+                /** KeyNodeRow text */
+                text?: (Uint8Array|null);
+
+                /** KeyNodeRow sweepMs */
+                sweepMs?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeyNodeRow. */
+            type $Shape = railkv.v1.KeyNodeRow.$Properties;
+        }
+
+        /**
+         * Properties of a RunIndexHead.
+         * @deprecated Use railkv.v1.RunIndexHead.$Properties instead.
+         */
+        interface IRunIndexHead extends railkv.v1.RunIndexHead.$Properties {
+        }
+
+        /** Represents a RunIndexHead. */
+        class RunIndexHead {
+
+            /**
+             * Constructs a new RunIndexHead.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RunIndexHead.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunIndexHead format. */
+            format: number;
+
+            /** RunIndexHead bucketDigest. */
+            bucketDigest: Uint8Array;
+
+            /** RunIndexHead seatsDigest. */
+            seatsDigest: Uint8Array;
+
+            /** RunIndexHead held. */
+            held: number[];
+
+            /** RunIndexHead lastHeldMs. */
+            lastHeldMs: number;
+
+            /** RunIndexHead seed. */
+            seed: number;
+
+            /** RunIndexHead pages. */
+            pages: number[];
+
+            /** RunIndexHead pagesDigest. */
+            pagesDigest: Uint8Array;
+
+            /** RunIndexHead orderRows. */
+            orderRows: number;
+
+            /** RunIndexHead lastPage. */
+            lastPage: number;
+
+            /**
+             * Creates a new RunIndexHead instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunIndexHead instance
+             */
+            static create(properties: railkv.v1.RunIndexHead.$Shape): railkv.v1.RunIndexHead & railkv.v1.RunIndexHead.$Shape;
+            static create(properties?: railkv.v1.RunIndexHead.$Properties): railkv.v1.RunIndexHead;
+
+            /**
+             * Encodes the specified RunIndexHead message. Does not implicitly {@link railkv.v1.RunIndexHead.verify|verify} messages.
+             * @param message RunIndexHead message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RunIndexHead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunIndexHead message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexHead & railkv.v1.RunIndexHead.$Shape} RunIndexHead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RunIndexHead & railkv.v1.RunIndexHead.$Shape;
+        }
+
+        namespace RunIndexHead {
+
+            /** Properties of a RunIndexHead. */
+            interface $Properties {
+
+                /** RunIndexHead format */
+                format?: (number|null);
+
+                /** RunIndexHead bucketDigest */
+                bucketDigest?: (Uint8Array|null);
+
+                /** RunIndexHead seatsDigest */
+                seatsDigest?: (Uint8Array|null);
+
+                /** RunIndexHead held */
+                held?: (number[]|null);
+
+                /** RunIndexHead lastHeldMs */
+                lastHeldMs?: (number|null);
+
+                /** RunIndexHead seed */
+                seed?: (number|null);
+
+                /** RunIndexHead pages */
+                pages?: (number[]|null);
+
+                /** RunIndexHead pagesDigest */
+                pagesDigest?: (Uint8Array|null);
+
+                /** RunIndexHead orderRows */
+                orderRows?: (number|null);
+
+                /** RunIndexHead lastPage */
+                lastPage?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunIndexHead. */
+            type $Shape = railkv.v1.RunIndexHead.$Properties;
+        }
+
+        /**
+         * Properties of a RunIndexSummary.
+         * @deprecated Use railkv.v1.RunIndexSummary.$Properties instead.
+         */
+        interface IRunIndexSummary extends railkv.v1.RunIndexSummary.$Properties {
+        }
+
+        /** Represents a RunIndexSummary. */
+        class RunIndexSummary {
+
+            /**
+             * Constructs a new RunIndexSummary.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RunIndexSummary.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunIndexSummary sweepMs. */
+            sweepMs: number;
+
+            /** RunIndexSummary holdMs. */
+            holdMs: number;
+
+            /** RunIndexSummary owes. */
+            owes: number[];
+
+            /** RunIndexSummary owedSinceMs. */
+            owedSinceMs: number[];
+
+            /**
+             * Creates a new RunIndexSummary instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunIndexSummary instance
+             */
+            static create(properties: railkv.v1.RunIndexSummary.$Shape): railkv.v1.RunIndexSummary & railkv.v1.RunIndexSummary.$Shape;
+            static create(properties?: railkv.v1.RunIndexSummary.$Properties): railkv.v1.RunIndexSummary;
+
+            /**
+             * Encodes the specified RunIndexSummary message. Does not implicitly {@link railkv.v1.RunIndexSummary.verify|verify} messages.
+             * @param message RunIndexSummary message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RunIndexSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunIndexSummary message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexSummary & railkv.v1.RunIndexSummary.$Shape} RunIndexSummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RunIndexSummary & railkv.v1.RunIndexSummary.$Shape;
+        }
+
+        namespace RunIndexSummary {
+
+            /** Properties of a RunIndexSummary. */
+            interface $Properties {
+
+                /** RunIndexSummary sweepMs */
+                sweepMs?: (number|null);
+
+                /** RunIndexSummary holdMs */
+                holdMs?: (number|null);
+
+                /** RunIndexSummary owes */
+                owes?: (number[]|null);
+
+                /** RunIndexSummary owedSinceMs */
+                owedSinceMs?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunIndexSummary. */
+            type $Shape = railkv.v1.RunIndexSummary.$Properties;
+        }
+
+        /**
+         * Properties of a RunIndexPage.
+         * @deprecated Use railkv.v1.RunIndexPage.$Properties instead.
+         */
+        interface IRunIndexPage extends railkv.v1.RunIndexPage.$Properties {
+        }
+
+        /** Represents a RunIndexPage. */
+        class RunIndexPage {
+
+            /**
+             * Constructs a new RunIndexPage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RunIndexPage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunIndexPage terms. */
+            terms: Uint8Array;
+
+            /** RunIndexPage summary. */
+            summary?: (railkv.v1.RunIndexSummary.$Properties|null);
+
+            /** RunIndexPage rowCount. */
+            rowCount: number;
+
+            /** RunIndexPage rows. */
+            rows: Uint8Array;
+
+            /**
+             * Creates a new RunIndexPage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunIndexPage instance
+             */
+            static create(properties: railkv.v1.RunIndexPage.$Shape): railkv.v1.RunIndexPage & railkv.v1.RunIndexPage.$Shape;
+            static create(properties?: railkv.v1.RunIndexPage.$Properties): railkv.v1.RunIndexPage;
+
+            /**
+             * Encodes the specified RunIndexPage message. Does not implicitly {@link railkv.v1.RunIndexPage.verify|verify} messages.
+             * @param message RunIndexPage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RunIndexPage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunIndexPage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexPage & railkv.v1.RunIndexPage.$Shape} RunIndexPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RunIndexPage & railkv.v1.RunIndexPage.$Shape;
+        }
+
+        namespace RunIndexPage {
+
+            /** Properties of a RunIndexPage. */
+            interface $Properties {
+
+                /** RunIndexPage terms */
+                terms?: (Uint8Array|null);
+
+                /** RunIndexPage summary */
+                summary?: (railkv.v1.RunIndexSummary.$Properties|null);
+
+                /** RunIndexPage rowCount */
+                rowCount?: (number|null);
+
+                /** RunIndexPage rows */
+                rows?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunIndexPage. */
+            type $Shape = railkv.v1.RunIndexPage.$Properties;
+        }
+
+        /**
+         * Properties of a RunIndexRows.
+         * @deprecated Use railkv.v1.RunIndexRows.$Properties instead.
+         */
+        interface IRunIndexRows extends railkv.v1.RunIndexRows.$Properties {
+        }
+
+        /** Represents a RunIndexRows. */
+        class RunIndexRows {
+
+            /**
+             * Constructs a new RunIndexRows.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RunIndexRows.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunIndexRows rows. */
+            rows: railkv.v1.RunIndexRows.Row.$Properties[];
+
+            /**
+             * Creates a new RunIndexRows instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunIndexRows instance
+             */
+            static create(properties: railkv.v1.RunIndexRows.$Shape): railkv.v1.RunIndexRows & railkv.v1.RunIndexRows.$Shape;
+            static create(properties?: railkv.v1.RunIndexRows.$Properties): railkv.v1.RunIndexRows;
+
+            /**
+             * Encodes the specified RunIndexRows message. Does not implicitly {@link railkv.v1.RunIndexRows.verify|verify} messages.
+             * @param message RunIndexRows message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RunIndexRows.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunIndexRows message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexRows & railkv.v1.RunIndexRows.$Shape} RunIndexRows
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RunIndexRows & railkv.v1.RunIndexRows.$Shape;
+        }
+
+        namespace RunIndexRows {
+
+            /** Properties of a RunIndexRows. */
+            interface $Properties {
+
+                /** RunIndexRows rows */
+                rows?: (railkv.v1.RunIndexRows.Row.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunIndexRows. */
+            type $Shape = railkv.v1.RunIndexRows.$Properties;
+
+            /**
+             * Properties of a Row.
+             * @deprecated Use railkv.v1.RunIndexRows.Row.$Properties instead.
+             */
+            interface IRow extends railkv.v1.RunIndexRows.Row.$Properties {
+            }
+
+            /** Represents a Row. */
+            class Row {
+
+                /**
+                 * Constructs a new Row.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.RunIndexRows.Row.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Row key. */
+                key: Uint8Array;
+
+                /** Row hashHigh. */
+                hashHigh: number;
+
+                /** Row hashLow. */
+                hashLow: number;
+
+                /** Row termCount. */
+                termCount: number;
+
+                /** Row summary. */
+                summary?: (railkv.v1.RunIndexSummary.$Properties|null);
+
+                /**
+                 * Creates a new Row instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Row instance
+                 */
+                static create(properties: railkv.v1.RunIndexRows.Row.$Shape): railkv.v1.RunIndexRows.Row & railkv.v1.RunIndexRows.Row.$Shape;
+                static create(properties?: railkv.v1.RunIndexRows.Row.$Properties): railkv.v1.RunIndexRows.Row;
+
+                /**
+                 * Encodes the specified Row message. Does not implicitly {@link railkv.v1.RunIndexRows.Row.verify|verify} messages.
+                 * @param message Row message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.RunIndexRows.Row.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Row message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.RunIndexRows.Row & railkv.v1.RunIndexRows.Row.$Shape} Row
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RunIndexRows.Row & railkv.v1.RunIndexRows.Row.$Shape;
+            }
+
+            namespace Row {
+
+                /** Properties of a Row. */
+                interface $Properties {
+
+                    /** Row key */
+                    key?: (Uint8Array|null);
+
+                    /** Row hashHigh */
+                    hashHigh?: (number|null);
+
+                    /** Row hashLow */
+                    hashLow?: (number|null);
+
+                    /** Row termCount */
+                    termCount?: (number|null);
+
+                    /** Row summary */
+                    summary?: (railkv.v1.RunIndexSummary.$Properties|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Row. */
+                type $Shape = railkv.v1.RunIndexRows.Row.$Properties;
+            }
         }
 
         /**

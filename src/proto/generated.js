@@ -31168,6 +31168,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [latestMs] CommandEntry latestMs
              * @property {railkv.v1.Purchases.$Properties|null} [purchases] CommandEntry purchases
              * @property {boolean|null} [notes] CommandEntry notes
+             * @property {boolean|null} [migrateKeys] CommandEntry migrateKeys
              * @property {railkv.v1.SplitOrder.$Properties|null} [split] CommandEntry split
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -31258,6 +31259,14 @@ export const railkv = $root.railkv = (() => {
             CommandEntry.prototype.notes = false;
 
             /**
+             * CommandEntry migrateKeys.
+             * @member {boolean} migrateKeys
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.migrateKeys = false;
+
+            /**
              * CommandEntry split.
              * @member {railkv.v1.SplitOrder.$Properties|null|undefined} split
              * @memberof railkv.v1.CommandEntry
@@ -31312,6 +31321,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Purchases.encode(message.purchases, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.notes != null && message.notes !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.notes);
+                if (message.migrateKeys != null && message.migrateKeys !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.migrateKeys);
                 if (message.split != null)
                     $root.railkv.v1.SplitOrder.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -31415,6 +31426,15 @@ export const railkv = $root.railkv = (() => {
                                 message.notes = value;
                             else
                                 delete message.notes;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.migrateKeys = value;
+                            else
+                                delete message.migrateKeys;
                             continue;
                         }
                     case 20: {
@@ -51787,6 +51807,158 @@ export const railkv = $root.railkv = (() => {
             return GroupLedgerRow;
         })();
 
+        v1.GroupKeysRow = (function() {
+
+            /**
+             * Properties of a GroupKeysRow.
+             * @typedef {Object} railkv.v1.GroupKeysRow.$Properties
+             * @property {number|null} [nextBucket] GroupKeysRow nextBucket
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a GroupKeysRow.
+             * @memberof railkv.v1
+             * @interface IGroupKeysRow
+             * @augments railkv.v1.GroupKeysRow.$Properties
+             * @deprecated Use railkv.v1.GroupKeysRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a GroupKeysRow.
+             * @typedef {railkv.v1.GroupKeysRow.$Properties} railkv.v1.GroupKeysRow.$Shape
+             */
+
+            /**
+             * Constructs a new GroupKeysRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a GroupKeysRow.
+             * @constructor
+             * @param {railkv.v1.GroupKeysRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const GroupKeysRow = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * GroupKeysRow nextBucket.
+             * @member {number} nextBucket
+             * @memberof railkv.v1.GroupKeysRow
+             * @instance
+             */
+            GroupKeysRow.prototype.nextBucket = 0;
+
+            /**
+             * Creates a new GroupKeysRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.GroupKeysRow
+             * @static
+             * @param {railkv.v1.GroupKeysRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.GroupKeysRow} GroupKeysRow instance
+             * @type {{
+             *   (properties: railkv.v1.GroupKeysRow.$Shape): railkv.v1.GroupKeysRow & railkv.v1.GroupKeysRow.$Shape;
+             *   (properties?: railkv.v1.GroupKeysRow.$Properties): railkv.v1.GroupKeysRow;
+             * }}
+             */
+            GroupKeysRow.create = function(properties) {
+                return new GroupKeysRow(properties);
+            };
+
+            /**
+             * Encodes the specified GroupKeysRow message. Does not implicitly {@link railkv.v1.GroupKeysRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.GroupKeysRow
+             * @static
+             * @param {railkv.v1.GroupKeysRow.$Properties} message GroupKeysRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GroupKeysRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nextBucket != null && message.nextBucket !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.nextBucket);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a GroupKeysRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.GroupKeysRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupKeysRow & railkv.v1.GroupKeysRow.$Shape} GroupKeysRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GroupKeysRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.GroupKeysRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.nextBucket = value;
+                            else
+                                delete message.nextBucket;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GroupKeysRow;
+        })();
+
         v1.TrainRow = (function() {
 
             /**
@@ -55124,6 +55296,1389 @@ export const railkv = $root.railkv = (() => {
             };
 
             return PlainRow;
+        })();
+
+        v1.KeyNodeRow = (function() {
+
+            /**
+             * Properties of a KeyNodeRow.
+             * @typedef {Object} railkv.v1.KeyNodeRow.$Properties
+             * @property {number|null} [level] KeyNodeRow level
+             * @property {Array.<number>|null} [lengths] KeyNodeRow lengths
+             * @property {Uint8Array|null} [text] KeyNodeRow text
+             * @property {Array.<number>|null} [sweepMs] KeyNodeRow sweepMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a KeyNodeRow.
+             * @memberof railkv.v1
+             * @interface IKeyNodeRow
+             * @augments railkv.v1.KeyNodeRow.$Properties
+             * @deprecated Use railkv.v1.KeyNodeRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a KeyNodeRow.
+             * @typedef {railkv.v1.KeyNodeRow.$Properties} railkv.v1.KeyNodeRow.$Shape
+             */
+
+            /**
+             * Constructs a new KeyNodeRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a KeyNodeRow.
+             * @constructor
+             * @param {railkv.v1.KeyNodeRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const KeyNodeRow = function (properties) {
+                this.lengths = [];
+                this.sweepMs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * KeyNodeRow level.
+             * @member {number} level
+             * @memberof railkv.v1.KeyNodeRow
+             * @instance
+             */
+            KeyNodeRow.prototype.level = 0;
+
+            /**
+             * KeyNodeRow lengths.
+             * @member {Array.<number>} lengths
+             * @memberof railkv.v1.KeyNodeRow
+             * @instance
+             */
+            KeyNodeRow.prototype.lengths = $util.emptyArray;
+
+            /**
+             * KeyNodeRow text.
+             * @member {Uint8Array} text
+             * @memberof railkv.v1.KeyNodeRow
+             * @instance
+             */
+            KeyNodeRow.prototype.text = $util.newBuffer([]);
+
+            /**
+             * KeyNodeRow sweepMs.
+             * @member {Array.<number>} sweepMs
+             * @memberof railkv.v1.KeyNodeRow
+             * @instance
+             */
+            KeyNodeRow.prototype.sweepMs = $util.emptyArray;
+
+            /**
+             * Creates a new KeyNodeRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.KeyNodeRow
+             * @static
+             * @param {railkv.v1.KeyNodeRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.KeyNodeRow} KeyNodeRow instance
+             * @type {{
+             *   (properties: railkv.v1.KeyNodeRow.$Shape): railkv.v1.KeyNodeRow & railkv.v1.KeyNodeRow.$Shape;
+             *   (properties?: railkv.v1.KeyNodeRow.$Properties): railkv.v1.KeyNodeRow;
+             * }}
+             */
+            KeyNodeRow.create = function(properties) {
+                return new KeyNodeRow(properties);
+            };
+
+            /**
+             * Encodes the specified KeyNodeRow message. Does not implicitly {@link railkv.v1.KeyNodeRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.KeyNodeRow
+             * @static
+             * @param {railkv.v1.KeyNodeRow.$Properties} message KeyNodeRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeyNodeRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.level != null && message.level !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.level);
+                if (message.lengths != null && message.lengths.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).uint32s(message.lengths);
+                if (message.text != null && message.text.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.text);
+                if (message.sweepMs != null && message.sweepMs.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint64s(message.sweepMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a KeyNodeRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.KeyNodeRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.KeyNodeRow & railkv.v1.KeyNodeRow.$Shape} KeyNodeRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeyNodeRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.KeyNodeRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.level = value;
+                            else
+                                delete message.level;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.lengths && message.lengths.length))
+                                    message.lengths = [];
+                                reader.uint32s(message.lengths);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.lengths && message.lengths.length))
+                                message.lengths = [];
+                            message.lengths.push(reader.uint32());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.text = value;
+                            else
+                                delete message.text;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.sweepMs && message.sweepMs.length))
+                                    message.sweepMs = [];
+                                reader.uint64s(message.sweepMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.sweepMs && message.sweepMs.length))
+                                message.sweepMs = [];
+                            message.sweepMs.push(reader.uint64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeyNodeRow;
+        })();
+
+        v1.RunIndexHead = (function() {
+
+            /**
+             * Properties of a RunIndexHead.
+             * @typedef {Object} railkv.v1.RunIndexHead.$Properties
+             * @property {number|null} [format] RunIndexHead format
+             * @property {Uint8Array|null} [bucketDigest] RunIndexHead bucketDigest
+             * @property {Uint8Array|null} [seatsDigest] RunIndexHead seatsDigest
+             * @property {Array.<number>|null} [held] RunIndexHead held
+             * @property {number|null} [lastHeldMs] RunIndexHead lastHeldMs
+             * @property {number|null} [seed] RunIndexHead seed
+             * @property {Array.<number>|null} [pages] RunIndexHead pages
+             * @property {Uint8Array|null} [pagesDigest] RunIndexHead pagesDigest
+             * @property {number|null} [orderRows] RunIndexHead orderRows
+             * @property {number|null} [lastPage] RunIndexHead lastPage
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RunIndexHead.
+             * @memberof railkv.v1
+             * @interface IRunIndexHead
+             * @augments railkv.v1.RunIndexHead.$Properties
+             * @deprecated Use railkv.v1.RunIndexHead.$Properties instead.
+             */
+
+            /**
+             * Shape of a RunIndexHead.
+             * @typedef {railkv.v1.RunIndexHead.$Properties} railkv.v1.RunIndexHead.$Shape
+             */
+
+            /**
+             * Constructs a new RunIndexHead.
+             * @memberof railkv.v1
+             * @classdesc Represents a RunIndexHead.
+             * @constructor
+             * @param {railkv.v1.RunIndexHead.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RunIndexHead = function (properties) {
+                this.held = [];
+                this.pages = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RunIndexHead format.
+             * @member {number} format
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.format = 0;
+
+            /**
+             * RunIndexHead bucketDigest.
+             * @member {Uint8Array} bucketDigest
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.bucketDigest = $util.newBuffer([]);
+
+            /**
+             * RunIndexHead seatsDigest.
+             * @member {Uint8Array} seatsDigest
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.seatsDigest = $util.newBuffer([]);
+
+            /**
+             * RunIndexHead held.
+             * @member {Array.<number>} held
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.held = $util.emptyArray;
+
+            /**
+             * RunIndexHead lastHeldMs.
+             * @member {number} lastHeldMs
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.lastHeldMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RunIndexHead seed.
+             * @member {number} seed
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.seed = 0;
+
+            /**
+             * RunIndexHead pages.
+             * @member {Array.<number>} pages
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.pages = $util.emptyArray;
+
+            /**
+             * RunIndexHead pagesDigest.
+             * @member {Uint8Array} pagesDigest
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.pagesDigest = $util.newBuffer([]);
+
+            /**
+             * RunIndexHead orderRows.
+             * @member {number} orderRows
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.orderRows = 0;
+
+            /**
+             * RunIndexHead lastPage.
+             * @member {number} lastPage
+             * @memberof railkv.v1.RunIndexHead
+             * @instance
+             */
+            RunIndexHead.prototype.lastPage = 0;
+
+            /**
+             * Creates a new RunIndexHead instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RunIndexHead
+             * @static
+             * @param {railkv.v1.RunIndexHead.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RunIndexHead} RunIndexHead instance
+             * @type {{
+             *   (properties: railkv.v1.RunIndexHead.$Shape): railkv.v1.RunIndexHead & railkv.v1.RunIndexHead.$Shape;
+             *   (properties?: railkv.v1.RunIndexHead.$Properties): railkv.v1.RunIndexHead;
+             * }}
+             */
+            RunIndexHead.create = function(properties) {
+                return new RunIndexHead(properties);
+            };
+
+            /**
+             * Encodes the specified RunIndexHead message. Does not implicitly {@link railkv.v1.RunIndexHead.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RunIndexHead
+             * @static
+             * @param {railkv.v1.RunIndexHead.$Properties} message RunIndexHead message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RunIndexHead.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.format != null && message.format !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
+                if (message.bucketDigest != null && message.bucketDigest.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.bucketDigest);
+                if (message.seatsDigest != null && message.seatsDigest.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.seatsDigest);
+                if (message.held != null && message.held.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.held);
+                if (message.lastHeldMs != null && (typeof message.lastHeldMs === "object" ? message.lastHeldMs.low || message.lastHeldMs.high : message.lastHeldMs !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.lastHeldMs);
+                if (message.seed != null && message.seed !== 0)
+                    writer.uint32(/* id 6, wireType 5 =*/53).sfixed32(message.seed);
+                if (message.pages != null && message.pages.length)
+                    writer.uint32(/* id 7, wireType 2 =*/58).uint32s(message.pages);
+                if (message.pagesDigest != null && message.pagesDigest.length)
+                    writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.pagesDigest);
+                if (message.orderRows != null && message.orderRows !== 0)
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.orderRows);
+                if (message.lastPage != null && message.lastPage !== 0)
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.lastPage);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RunIndexHead message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RunIndexHead
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexHead & railkv.v1.RunIndexHead.$Shape} RunIndexHead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RunIndexHead.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RunIndexHead();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.format = value;
+                            else
+                                delete message.format;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.bucketDigest = value;
+                            else
+                                delete message.bucketDigest;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.seatsDigest = value;
+                            else
+                                delete message.seatsDigest;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.held && message.held.length))
+                                    message.held = [];
+                                reader.uint32s(message.held);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.held && message.held.length))
+                                message.held = [];
+                            message.held.push(reader.uint32());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lastHeldMs = value;
+                            else
+                                delete message.lastHeldMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 5)
+                                break;
+                            if (value = reader.sfixed32())
+                                message.seed = value;
+                            else
+                                delete message.seed;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType === 2) {
+                                if (!(message.pages && message.pages.length))
+                                    message.pages = [];
+                                reader.uint32s(message.pages);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.pages && message.pages.length))
+                                message.pages = [];
+                            message.pages.push(reader.uint32());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.pagesDigest = value;
+                            else
+                                delete message.pagesDigest;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.orderRows = value;
+                            else
+                                delete message.orderRows;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.lastPage = value;
+                            else
+                                delete message.lastPage;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RunIndexHead;
+        })();
+
+        v1.RunIndexSummary = (function() {
+
+            /**
+             * Properties of a RunIndexSummary.
+             * @typedef {Object} railkv.v1.RunIndexSummary.$Properties
+             * @property {number|null} [sweepMs] RunIndexSummary sweepMs
+             * @property {number|null} [holdMs] RunIndexSummary holdMs
+             * @property {Array.<number>|null} [owes] RunIndexSummary owes
+             * @property {Array.<number>|null} [owedSinceMs] RunIndexSummary owedSinceMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RunIndexSummary.
+             * @memberof railkv.v1
+             * @interface IRunIndexSummary
+             * @augments railkv.v1.RunIndexSummary.$Properties
+             * @deprecated Use railkv.v1.RunIndexSummary.$Properties instead.
+             */
+
+            /**
+             * Shape of a RunIndexSummary.
+             * @typedef {railkv.v1.RunIndexSummary.$Properties} railkv.v1.RunIndexSummary.$Shape
+             */
+
+            /**
+             * Constructs a new RunIndexSummary.
+             * @memberof railkv.v1
+             * @classdesc Represents a RunIndexSummary.
+             * @constructor
+             * @param {railkv.v1.RunIndexSummary.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RunIndexSummary = function (properties) {
+                this.owes = [];
+                this.owedSinceMs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RunIndexSummary sweepMs.
+             * @member {number} sweepMs
+             * @memberof railkv.v1.RunIndexSummary
+             * @instance
+             */
+            RunIndexSummary.prototype.sweepMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RunIndexSummary holdMs.
+             * @member {number} holdMs
+             * @memberof railkv.v1.RunIndexSummary
+             * @instance
+             */
+            RunIndexSummary.prototype.holdMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RunIndexSummary owes.
+             * @member {Array.<number>} owes
+             * @memberof railkv.v1.RunIndexSummary
+             * @instance
+             */
+            RunIndexSummary.prototype.owes = $util.emptyArray;
+
+            /**
+             * RunIndexSummary owedSinceMs.
+             * @member {Array.<number>} owedSinceMs
+             * @memberof railkv.v1.RunIndexSummary
+             * @instance
+             */
+            RunIndexSummary.prototype.owedSinceMs = $util.emptyArray;
+
+            /**
+             * Creates a new RunIndexSummary instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RunIndexSummary
+             * @static
+             * @param {railkv.v1.RunIndexSummary.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RunIndexSummary} RunIndexSummary instance
+             * @type {{
+             *   (properties: railkv.v1.RunIndexSummary.$Shape): railkv.v1.RunIndexSummary & railkv.v1.RunIndexSummary.$Shape;
+             *   (properties?: railkv.v1.RunIndexSummary.$Properties): railkv.v1.RunIndexSummary;
+             * }}
+             */
+            RunIndexSummary.create = function(properties) {
+                return new RunIndexSummary(properties);
+            };
+
+            /**
+             * Encodes the specified RunIndexSummary message. Does not implicitly {@link railkv.v1.RunIndexSummary.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RunIndexSummary
+             * @static
+             * @param {railkv.v1.RunIndexSummary.$Properties} message RunIndexSummary message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RunIndexSummary.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.sweepMs != null && (typeof message.sweepMs === "object" ? message.sweepMs.low || message.sweepMs.high : message.sweepMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sweepMs);
+                if (message.holdMs != null && (typeof message.holdMs === "object" ? message.holdMs.low || message.holdMs.high : message.holdMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.holdMs);
+                if (message.owes != null && message.owes.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.owes);
+                if (message.owedSinceMs != null && message.owedSinceMs.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint64s(message.owedSinceMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RunIndexSummary message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RunIndexSummary
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexSummary & railkv.v1.RunIndexSummary.$Shape} RunIndexSummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RunIndexSummary.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RunIndexSummary();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sweepMs = value;
+                            else
+                                delete message.sweepMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.holdMs = value;
+                            else
+                                delete message.holdMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.owes && message.owes.length))
+                                    message.owes = [];
+                                reader.uint32s(message.owes);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.owes && message.owes.length))
+                                message.owes = [];
+                            message.owes.push(reader.uint32());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.owedSinceMs && message.owedSinceMs.length))
+                                    message.owedSinceMs = [];
+                                reader.uint64s(message.owedSinceMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.owedSinceMs && message.owedSinceMs.length))
+                                message.owedSinceMs = [];
+                            message.owedSinceMs.push(reader.uint64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RunIndexSummary;
+        })();
+
+        v1.RunIndexPage = (function() {
+
+            /**
+             * Properties of a RunIndexPage.
+             * @typedef {Object} railkv.v1.RunIndexPage.$Properties
+             * @property {Uint8Array|null} [terms] RunIndexPage terms
+             * @property {railkv.v1.RunIndexSummary.$Properties|null} [summary] RunIndexPage summary
+             * @property {number|null} [rowCount] RunIndexPage rowCount
+             * @property {Uint8Array|null} [rows] RunIndexPage rows
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RunIndexPage.
+             * @memberof railkv.v1
+             * @interface IRunIndexPage
+             * @augments railkv.v1.RunIndexPage.$Properties
+             * @deprecated Use railkv.v1.RunIndexPage.$Properties instead.
+             */
+
+            /**
+             * Shape of a RunIndexPage.
+             * @typedef {railkv.v1.RunIndexPage.$Properties} railkv.v1.RunIndexPage.$Shape
+             */
+
+            /**
+             * Constructs a new RunIndexPage.
+             * @memberof railkv.v1
+             * @classdesc Represents a RunIndexPage.
+             * @constructor
+             * @param {railkv.v1.RunIndexPage.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RunIndexPage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RunIndexPage terms.
+             * @member {Uint8Array} terms
+             * @memberof railkv.v1.RunIndexPage
+             * @instance
+             */
+            RunIndexPage.prototype.terms = $util.newBuffer([]);
+
+            /**
+             * RunIndexPage summary.
+             * @member {railkv.v1.RunIndexSummary.$Properties|null|undefined} summary
+             * @memberof railkv.v1.RunIndexPage
+             * @instance
+             */
+            RunIndexPage.prototype.summary = null;
+
+            /**
+             * RunIndexPage rowCount.
+             * @member {number} rowCount
+             * @memberof railkv.v1.RunIndexPage
+             * @instance
+             */
+            RunIndexPage.prototype.rowCount = 0;
+
+            /**
+             * RunIndexPage rows.
+             * @member {Uint8Array} rows
+             * @memberof railkv.v1.RunIndexPage
+             * @instance
+             */
+            RunIndexPage.prototype.rows = $util.newBuffer([]);
+
+            /**
+             * Creates a new RunIndexPage instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RunIndexPage
+             * @static
+             * @param {railkv.v1.RunIndexPage.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RunIndexPage} RunIndexPage instance
+             * @type {{
+             *   (properties: railkv.v1.RunIndexPage.$Shape): railkv.v1.RunIndexPage & railkv.v1.RunIndexPage.$Shape;
+             *   (properties?: railkv.v1.RunIndexPage.$Properties): railkv.v1.RunIndexPage;
+             * }}
+             */
+            RunIndexPage.create = function(properties) {
+                return new RunIndexPage(properties);
+            };
+
+            /**
+             * Encodes the specified RunIndexPage message. Does not implicitly {@link railkv.v1.RunIndexPage.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RunIndexPage
+             * @static
+             * @param {railkv.v1.RunIndexPage.$Properties} message RunIndexPage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RunIndexPage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.terms != null && message.terms.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.terms);
+                if (message.summary != null)
+                    $root.railkv.v1.RunIndexSummary.encode(message.summary, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.rowCount != null && message.rowCount !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.rowCount);
+                if (message.rows != null && message.rows.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.rows);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RunIndexPage message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RunIndexPage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexPage & railkv.v1.RunIndexPage.$Shape} RunIndexPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RunIndexPage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RunIndexPage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.terms = value;
+                            else
+                                delete message.terms;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.summary = $root.railkv.v1.RunIndexSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.summary);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.rowCount = value;
+                            else
+                                delete message.rowCount;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.rows = value;
+                            else
+                                delete message.rows;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RunIndexPage;
+        })();
+
+        v1.RunIndexRows = (function() {
+
+            /**
+             * Properties of a RunIndexRows.
+             * @typedef {Object} railkv.v1.RunIndexRows.$Properties
+             * @property {Array.<railkv.v1.RunIndexRows.Row.$Properties>|null} [rows] RunIndexRows rows
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RunIndexRows.
+             * @memberof railkv.v1
+             * @interface IRunIndexRows
+             * @augments railkv.v1.RunIndexRows.$Properties
+             * @deprecated Use railkv.v1.RunIndexRows.$Properties instead.
+             */
+
+            /**
+             * Shape of a RunIndexRows.
+             * @typedef {railkv.v1.RunIndexRows.$Properties} railkv.v1.RunIndexRows.$Shape
+             */
+
+            /**
+             * Constructs a new RunIndexRows.
+             * @memberof railkv.v1
+             * @classdesc Represents a RunIndexRows.
+             * @constructor
+             * @param {railkv.v1.RunIndexRows.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RunIndexRows = function (properties) {
+                this.rows = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RunIndexRows rows.
+             * @member {Array.<railkv.v1.RunIndexRows.Row.$Properties>} rows
+             * @memberof railkv.v1.RunIndexRows
+             * @instance
+             */
+            RunIndexRows.prototype.rows = $util.emptyArray;
+
+            /**
+             * Creates a new RunIndexRows instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RunIndexRows
+             * @static
+             * @param {railkv.v1.RunIndexRows.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RunIndexRows} RunIndexRows instance
+             * @type {{
+             *   (properties: railkv.v1.RunIndexRows.$Shape): railkv.v1.RunIndexRows & railkv.v1.RunIndexRows.$Shape;
+             *   (properties?: railkv.v1.RunIndexRows.$Properties): railkv.v1.RunIndexRows;
+             * }}
+             */
+            RunIndexRows.create = function(properties) {
+                return new RunIndexRows(properties);
+            };
+
+            /**
+             * Encodes the specified RunIndexRows message. Does not implicitly {@link railkv.v1.RunIndexRows.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RunIndexRows
+             * @static
+             * @param {railkv.v1.RunIndexRows.$Properties} message RunIndexRows message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RunIndexRows.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rows != null && message.rows.length)
+                    for (let i = 0; i < message.rows.length; ++i)
+                        $root.railkv.v1.RunIndexRows.Row.encode(message.rows[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RunIndexRows message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RunIndexRows
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RunIndexRows & railkv.v1.RunIndexRows.$Shape} RunIndexRows
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RunIndexRows.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RunIndexRows();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rows && message.rows.length))
+                                message.rows = [];
+                            message.rows.push($root.railkv.v1.RunIndexRows.Row.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            RunIndexRows.Row = (function() {
+
+                /**
+                 * Properties of a Row.
+                 * @typedef {Object} railkv.v1.RunIndexRows.Row.$Properties
+                 * @property {Uint8Array|null} [key] Row key
+                 * @property {number|null} [hashHigh] Row hashHigh
+                 * @property {number|null} [hashLow] Row hashLow
+                 * @property {number|null} [termCount] Row termCount
+                 * @property {railkv.v1.RunIndexSummary.$Properties|null} [summary] Row summary
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Row.
+                 * @memberof railkv.v1.RunIndexRows
+                 * @interface IRow
+                 * @augments railkv.v1.RunIndexRows.Row.$Properties
+                 * @deprecated Use railkv.v1.RunIndexRows.Row.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Row.
+                 * @typedef {railkv.v1.RunIndexRows.Row.$Properties} railkv.v1.RunIndexRows.Row.$Shape
+                 */
+
+                /**
+                 * Constructs a new Row.
+                 * @memberof railkv.v1.RunIndexRows
+                 * @classdesc Represents a Row.
+                 * @constructor
+                 * @param {railkv.v1.RunIndexRows.Row.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Row = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Row key.
+                 * @member {Uint8Array} key
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @instance
+                 */
+                Row.prototype.key = $util.newBuffer([]);
+
+                /**
+                 * Row hashHigh.
+                 * @member {number} hashHigh
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @instance
+                 */
+                Row.prototype.hashHigh = 0;
+
+                /**
+                 * Row hashLow.
+                 * @member {number} hashLow
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @instance
+                 */
+                Row.prototype.hashLow = 0;
+
+                /**
+                 * Row termCount.
+                 * @member {number} termCount
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @instance
+                 */
+                Row.prototype.termCount = 0;
+
+                /**
+                 * Row summary.
+                 * @member {railkv.v1.RunIndexSummary.$Properties|null|undefined} summary
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @instance
+                 */
+                Row.prototype.summary = null;
+
+                /**
+                 * Creates a new Row instance using the specified properties.
+                 * @function create
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @static
+                 * @param {railkv.v1.RunIndexRows.Row.$Properties=} [properties] Properties to set
+                 * @returns {railkv.v1.RunIndexRows.Row} Row instance
+                 * @type {{
+                 *   (properties: railkv.v1.RunIndexRows.Row.$Shape): railkv.v1.RunIndexRows.Row & railkv.v1.RunIndexRows.Row.$Shape;
+                 *   (properties?: railkv.v1.RunIndexRows.Row.$Properties): railkv.v1.RunIndexRows.Row;
+                 * }}
+                 */
+                Row.create = function(properties) {
+                    return new Row(properties);
+                };
+
+                /**
+                 * Encodes the specified Row message. Does not implicitly {@link railkv.v1.RunIndexRows.Row.verify|verify} messages.
+                 * @function encode
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @static
+                 * @param {railkv.v1.RunIndexRows.Row.$Properties} message Row message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Row.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.key != null && message.key.length)
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                    if (message.hashHigh != null && message.hashHigh !== 0)
+                        writer.uint32(/* id 2, wireType 5 =*/21).fixed32(message.hashHigh);
+                    if (message.hashLow != null && message.hashLow !== 0)
+                        writer.uint32(/* id 3, wireType 5 =*/29).fixed32(message.hashLow);
+                    if (message.termCount != null && message.termCount !== 0)
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.termCount);
+                    if (message.summary != null)
+                        $root.railkv.v1.RunIndexSummary.encode(message.summary, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Row message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof railkv.v1.RunIndexRows.Row
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {railkv.v1.RunIndexRows.Row & railkv.v1.RunIndexRows.Row.$Shape} Row
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Row.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.railkv.v1.RunIndexRows.Row();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.key = value;
+                                else
+                                    delete message.key;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 5)
+                                    break;
+                                if (value = reader.fixed32())
+                                    message.hashHigh = value;
+                                else
+                                    delete message.hashHigh;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 5)
+                                    break;
+                                if (value = reader.fixed32())
+                                    message.hashLow = value;
+                                else
+                                    delete message.hashLow;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.termCount = value;
+                                else
+                                    delete message.termCount;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                message.summary = $root.railkv.v1.RunIndexSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.summary);
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Row;
+            })();
+
+            return RunIndexRows;
         })();
 
         v1.EventRow = (function() {

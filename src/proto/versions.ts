@@ -33,7 +33,7 @@ export const COLUMNS_ENTRY_FORMAT = 8;
 export const LEDGER_ENTRY_FORMAT = 9;
 export const KEY_RANGES_ENTRY_FORMAT = 10;
 /** Newest that this program applies. */
-export const ENTRY_FORMAT_MAX = 9;
+export const ENTRY_FORMAT_MAX = 10;
 
 /** Of group 0 (PlacementEntry.format).
  *  1: bootstrap, lines, reports of groups.
@@ -55,18 +55,23 @@ export const STATE_FORMAT = 1;
  *  1: the first.
  *  2: records of a recovery from lost quorum.
  *  3: rows that orders share.
- *  4: orders with a price, and with what their buyers are to be told. */
+ *  4: orders with a price, and with what their buyers are to be told.
+ *  5: plain keys in a key tree. */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
 export const SHARED_ROWS_DIRECTORY_FORMAT = 3;
 export const LEDGER_DIRECTORY_FORMAT = 4;
-export const DIRECTORY_FORMAT = 4;
+export const KEY_TREE_DIRECTORY_FORMAT = 5;
+export const DIRECTORY_FORMAT = 5;
+/** Of the index that a node keeps of each run. A node rebuilds an index of any other format, so no level depends on it. 1: the first. */
+export const RUN_INDEX_FORMAT = 1;
 /** Of the manifest in the folder of a cluster's snapshot.
  *  1: the first.
  *  2: rows may say who boards and alights where, which older programs would restore without.
  *  3: orders may share rows, which older programs would take for none.
- *  4: orders may have a price and owe money, which older programs would forget. */
-export const MANIFEST_FORMAT = 4;
+ *  4: orders may have a price and owe money, which older programs would forget.
+ *  5: plain keys may be in key trees, and in several groups. */
+export const MANIFEST_FORMAT = 5;
 /** Of the file with a plan of recovery. 1: the first. */
 export const RECOVERY_PLAN_FORMAT = 1;
 
@@ -91,6 +96,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 8, placement: 4 },
   { entry: 9, placement: 4 },
   { entry: 9, placement: 5 },
+  { entry: 10, placement: 5 },
 ];
 
 /** What came with which level. */

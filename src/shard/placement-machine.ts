@@ -118,15 +118,6 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     this.#state.flush(this.#store);
   }
 
-  get cachedBytes(): number {
-    return 0;
-  }
-
-  /** Group 0's state is small and always needed: it stays. */
-  trim(_bytesMax: number): number {
-    return 0; // all of it is needed, always
-  }
-
   /** Each command has its own. */
   readonly timeMs = 0;
 

@@ -7,6 +7,12 @@ export interface BucketDigest {
   readonly rows: number;
 }
 
+/** The two parts of a bucket that a split cuts. */
+export interface CutDigests {
+  readonly stays: BucketDigest;
+  readonly moves: BucketDigest;
+}
+
 export const EMPTY_BUCKET: BucketDigest = { digest: ZERO_DIGEST, rows: 0 };
 
 export const plusRow = ({ digest, rows }: BucketDigest, hash: Digest): BucketDigest => ({

@@ -1,22 +1,34 @@
 /** Reads that the system does not let through (no file handle left, rights taken away, a file gone) say nothing of the bytes: no
  *  replica is called damaged for it. The process ends, and the next start says what is in the way. */
 
-import { die } from '../env/end-process.js';
+import { die, endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
 import type { Engine } from './engine.js';
 import { StoreError } from './store-error.js';
+
+const UNREADABLE = 'a database of this node can no longer be read';
+
+const isUnusable = (error: unknown): boolean => error instanceof StoreError && error.code === 'UNUSABLE';
 
 export function endingReads(engine: Engine, env: Env): Engine {
   const read = async <T>(reading: Promise<T>): Promise<T> => {
     try {
       return await reading;
     } catch (error) {
-      if (!(error instanceof StoreError) || error.code !== 'UNUSABLE') throw error;
-      return await die(env, 'a database of this node can no longer be read', error);
+      if (!isUnusable(error)) throw error;
+      return await die(env, UNREADABLE, error);
     }
   };
   return {
     write: (ops, options) => engine.write(ops, options),
+    getSync: (key) => {
+      try {
+        return engine.getSync(key);
+      } catch (error) {
+        if (isUnusable(error)) endProcess(env, UNREADABLE, error);
+        throw error;
+      }
+    },
     getMany: (keys) => read(engine.getMany(keys)),
     scan: (range, limit, bytesMax) => read(engine.scan(range, limit, bytesMax)),
     clear: (range) => read(engine.clear(range)),

@@ -44,6 +44,7 @@ describe.each(kinds)('the $name engine', ({ make }) => {
     await engine.write([put('a', '1'), put('b', ''), put('\xff\x00', '3')], sync);
     const found = await engine.getMany(['a', 'b', 'c', '\xff\x00'].map(bytes));
     expect(found.map(text)).toEqual(['1', '', undefined, '3']);
+    expect(['a', 'b', 'c'].map((key) => text(engine.getSync(bytes(key))))).toEqual(['1', '', undefined]);
   });
 
   test('a snapshot gives names and values of its moment, whatever is written later', async () => {

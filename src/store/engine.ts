@@ -33,6 +33,8 @@ export interface Engine {
   /** All of the operations or none, in order. `sync: true` returns only once they are durable. Spelled out at each call:
    *  an unsynced write may leave a hole after a power cut. */
   write(ops: readonly Op[], options: { readonly sync: boolean }): Promise<void>;
+  /** Reads one value and blocks the thread meanwhile. State transitions use it, because they cannot wait for a promise. */
+  getSync(key: Uint8Array): Uint8Array | undefined;
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]>;
   /** Deletes a whole range. Not atomic with anything else; safe to repeat. */

@@ -5,7 +5,14 @@ import { fail } from '../env/invariant.js';
 import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import type { BucketId, RowKey } from './bucket.js';
-import { type BucketDigest, decodeBucketDigest, EMPTY_BUCKET, minusRow, plusRow } from './bucket-digest.js';
+import {
+  type BucketDigest,
+  type CutDigests,
+  decodeBucketDigest,
+  EMPTY_BUCKET,
+  minusRow,
+  plusRow,
+} from './bucket-digest.js';
 import { addDigest, type Digest, rowHash, sameDigest, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
 import type { GroupMeta, GroupSeed } from './group-meta.js';
@@ -13,9 +20,9 @@ import type { GroupState, Position } from './group-state.js';
 import { toLatin1 } from './latin1.js';
 import { digestOp } from './loaded-bucket.js';
 import {
+  bucketCutAt,
   decodeDigestKey,
   digestKey,
-  lineIndexAt,
   ownedSpans,
   owns,
   rowKey,
@@ -39,6 +46,8 @@ export interface SplitRequest {
   readonly child: GroupSeed;
   /** The child's own first rows (of its group bucket). */
   readonly rows: readonly FirstRow[];
+  /** If the split cuts the key tree: the digests of its two parts, which the state machine has already written. */
+  readonly keys?: CutDigests | undefined;
 }
 
 /** @param chain of the child's log at its start; undefined: the child may not live here, its keys are cleared */
@@ -51,14 +60,14 @@ export async function split(
   const { child, applied } = request;
   const old = parent.meta.range;
   assertCut(old, request.parent.range, child.range);
-  const cut = lineIndexAt(child.range.start);
+  const cut = bucketCutAt(child.range.start);
   const elsewhere = await digestsOf(state, parent, child.group, child.range, cut);
-  while (cut !== undefined && !parent.isLoaded(cut)) await parent.load(cut); // from here on nothing leaves memory
+  while (cut !== undefined && request.keys === undefined && !parent.isLoaded(cut)) await parent.load(cut); // from here on nothing leaves memory
   const ops: Op[] = [];
   const meta = parent.beginCheckpoint(applied, request.parent, ops);
   let moved = elsewhere;
   if (cut !== undefined) {
-    const part = partOf(parent, cut, child.group, child.range);
+    const part = request.keys ?? partOf(parent, cut, child.group, child.range);
     moved = addDigest(moved, part.moves.digest);
     ops.push(digestOp(digestKey(cut, old), part.stays));
     if (chain !== undefined) ops.push(digestOp(digestKey(cut, child.range), part.moves));
@@ -69,7 +78,7 @@ export async function split(
     born = { ...child, applied, chain, digest: addDigest(moved, first) };
     ops.push(metaOp(born));
   }
-  await parent.write({ ...meta, digest: subtractDigest(meta.digest, moved) }, ops);
+  await parent.finishCheckpoint({ ...meta, digest: subtractDigest(meta.digest, moved) }, ops);
   parent.narrow();
   state.adopt(parent.meta);
   if (born !== undefined) {
@@ -128,12 +137,7 @@ async function digestsOf(
 }
 
 /** The rows of a line's index on both sides of the cut. */
-function partOf(
-  parent: GroupState,
-  bucket: BucketId,
-  child: GroupId,
-  range: KeyRange,
-): { stays: BucketDigest; moves: BucketDigest } {
+function partOf(parent: GroupState, bucket: BucketId, child: GroupId, range: KeyRange): CutDigests {
   const spans = ownedSpans(child, range);
   const loaded = parent.bucket(bucket);
   if (loaded === undefined) fail('a bucket that is cut is loaded');

@@ -1,14 +1,16 @@
-/** One group's rows: changes in a memory overlay, on disk only as atomic checkpoints. A bucket is loaded whole and verified
- *  before first use; digests follow every change, so that nothing is ever scanned for them. */
+/**
+ * One group's rows. Changes are kept in an overlay in memory and reach the disk only as atomic checkpoints. Digests follow every
+ * change, so that nothing is ever scanned to compute them.
+ */
 
 import { die } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import type { GroupId, LogIndex, Term } from '../raft/ids.js';
-import type { BucketId, BucketStore, RowKey, Rows } from './bucket.js';
-import { decodeBucketDigest, EMPTY_BUCKET, plusRow, sameBucketDigest } from './bucket-digest.js';
-import { addDigest, type Digest, rowHash, subtractDigest } from './digest.js';
+import type { BucketId, PagedStore, RowKey, Rows } from './bucket.js';
+import type { BucketDigest } from './bucket-digest.js';
+import { addDigest, type Digest, subtractDigest } from './digest.js';
 import type { Engine, Op } from './engine.js';
 import { encodeGroupMeta, type GroupMeta } from './group-meta.js';
 import type { StoreLimits } from './limits.js';
@@ -16,18 +18,17 @@ import { LoadedBucket } from './loaded-bucket.js';
 import {
   assertBucket,
   bucketSpan,
-  decodeRowKey,
   digestKey,
-  isAppendOnly,
+  isPaged,
+  isUndigested,
   metaKey,
   ownedSpans,
+  rowKey,
   type Span,
-  TABLE_ROWS,
-  tableRange,
 } from './physical-key.js';
+import { readBucket, storedDigest, storedValue } from './read-bucket.js';
 import { type BucketChanges, RowsView } from './rows-view.js';
-import { scanAll } from './scan-all.js';
-import { seal, unseal } from './sealed.js';
+import { seal } from './sealed.js';
 import { costOf, inSlices, WRITE_SLICE } from './slices.js';
 import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
 import { StoreError } from './store-error.js';
@@ -57,7 +58,7 @@ export interface GroupStateParts {
 /** Bookkeeping of a row in the overlay. */
 const ROW_BYTES = 64;
 
-export class GroupState implements BucketStore {
+export class GroupState implements PagedStore {
   readonly #loaded = new Map<BucketId, LoadedBucket>();
   readonly #loading = new Map<BucketId, Promise<Rows>>();
   #current: GroupMeta;
@@ -95,84 +96,68 @@ export class GroupState implements BucketStore {
   // --- BucketStore ---
 
   /** Not of a loaded bucket: it would be older than what the machine holds. */
-  load(bucket: BucketId): Promise<Rows> {
+  load(bucket: BucketId, keeps = true): Promise<Rows> {
     assertBucket(bucket);
-    if (isAppendOnly(bucket)) fail('an append-only bucket is never loaded');
+    if (isUndigested(bucket)) fail('an append-only bucket is never loaded');
     const running = this.#loading.get(bucket);
     if (running !== undefined) return running;
-    if (this.#loaded.has(bucket)) fail('a bucket is loaded once');
-    const loading = this.#read(bucket).finally(() => this.#loading.delete(bucket));
+    if (keeps && this.#loaded.has(bucket)) fail('a bucket is loaded once');
+    const loading = this.#read(bucket, keeps).finally(() => this.#loading.delete(bucket));
     this.#loading.set(bucket, loading);
     return loading;
   }
 
-  async #read(bucket: BucketId): Promise<Rows> {
+  async #read(bucket: BucketId, keeps: boolean): Promise<Rows> {
     const generation = this.#generation;
-    const loaded = new LoadedBucket(bucket);
-    const rows = new Map<RowKey, Uint8Array>();
     const span = bucketSpan(bucket, this.#owned);
-    // What stands there is another group's: its digest says nothing of what this one has.
+    // Those rows belong to another group, and their digest says nothing about this one.
     if (span === undefined)
       throw new StoreError('CLOSED', `group ${this.group} does not hold the bucket, or no longer`);
-    const snapshot = this.parts.engine.snapshot();
-    try {
-      const wrong = (what: string) =>
-        new StoreError(
-          'DAMAGED',
-          `group ${this.group}, bucket ${Buffer.from(bucket, 'latin1').toString('hex')}: ${what}`,
-        );
-      let found = EMPTY_BUCKET;
-      for await (const pairs of scanAll(
-        snapshot,
-        tableRange(TABLE_ROWS, span),
-        this.parts.limits.chunkBytes,
-      )) {
-        for (const { key, value: sealed } of pairs) {
-          const at = decodeRowKey(key);
-          const value = unseal(key, sealed);
-          if (at === undefined || value === undefined)
-            throw wrong(`the value at ${Buffer.from(key).toString('hex')} is not what was written`);
-          const hash = rowHash(key, value);
-          found = plusRow(found, hash);
-          loaded.adopt(at.row, hash);
-          rows.set(at.row, value);
-        }
-      }
-      const row = digestKey(bucket, this.#current.range);
-      const after = new Uint8Array([...row, 0]);
-      const [pair] = await snapshot.scan({ gte: row, lt: after }, 1, this.parts.limits.chunkBytes);
-      const value = pair === undefined ? undefined : unseal(row, pair.value);
-      const expected = value === undefined ? EMPTY_BUCKET : decodeBucketDigest(value);
-      if ((pair !== undefined && value === undefined) || expected === undefined)
-        throw wrong('its digest is not what was written');
-      if (!sameBucketDigest(found, expected))
-        throw wrong(`${found.rows} rows do not give the digest of ${expected.rows}`);
-    } finally {
-      await snapshot.close();
-    }
-    if (this.#closed || generation !== this.#generation)
-      throw new StoreError('CLOSED', `group ${this.group} is not here any more`);
-    this.#loaded.set(bucket, loaded);
+    const { engine, limits } = this.parts;
+    const { loaded, rows } = await readBucket(engine, limits.chunkBytes, {
+      group: this.group,
+      bucket,
+      span,
+      digestKey: digestKey(bucket, this.#current.range),
+      changed: this.#loaded.get(bucket),
+    });
+    if (generation !== this.#generation) this.#throwClosed();
+    this.#refuseClosed();
+    if (keeps) this.#loaded.set(bucket, loaded);
     return rows;
   }
 
+  #refuseClosed(): void {
+    if (this.#closed) this.#throwClosed();
+  }
+
+  #throwClosed(): never {
+    throw new StoreError('CLOSED', `group ${this.group} is not here any more`);
+  }
+
   isLoaded(bucket: BucketId): boolean {
-    return this.#loaded.has(bucket);
+    return this.#loaded.get(bucket)?.isWhole === true;
   }
 
   put(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): void {
-    if (this.#closed) fail(`group ${this.group} is closed`);
-    let into = this.#loaded.get(bucket);
-    if (into === undefined) {
-      if (!isAppendOnly(bucket)) fail('a bucket is loaded before it is changed');
-      assertBucket(bucket);
-      into = new LoadedBucket(bucket);
-      this.#loaded.set(bucket, into);
-    }
+    if (!this.isLoaded(bucket) && !isUndigested(bucket)) fail('a bucket is loaded before it is changed');
+    const into = this.#overlayOf(bucket, row, value);
     const before = into.summary.digest;
     into.put(row, value);
     this.#sum = addDigest(subtractDigest(this.#sum, before), into.summary.digest);
+  }
+
+  /** The bucket's overlay, which is about to take this change. */
+  #overlayOf(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): LoadedBucket {
+    if (this.#closed) fail(`group ${this.group} is closed`);
     this.#dirty += ROW_BYTES + bucket.length + row.length + (value?.length ?? 0);
+    let overlay = this.#loaded.get(bucket);
+    if (overlay === undefined) {
+      assertBucket(bucket);
+      overlay = new LoadedBucket(bucket, false);
+      this.#loaded.set(bucket, overlay);
+    }
+    return overlay;
   }
 
   isDirty(bucket: BucketId): boolean {
@@ -183,6 +168,37 @@ export class GroupState implements BucketStore {
     const loaded = this.#loaded.get(bucket);
     if (loaded === undefined || loaded.isDirty) fail('only a clean, loaded bucket is forgotten');
     this.#loaded.delete(bucket);
+  }
+
+  // --- PagedStore ---
+
+  digestOf(bucket: BucketId): BucketDigest {
+    this.#refuseClosed();
+    const overlay = this.#loaded.get(bucket);
+    if (overlay !== undefined) return overlay.summary;
+    const key = digestKey(bucket, this.#current.range);
+    return storedDigest(this.group, bucket, key, this.parts.engine.getSync(key));
+  }
+
+  read(bucket: BucketId, row: RowKey): Uint8Array | undefined {
+    this.#refuseClosed();
+    const changes = this.#loaded.get(bucket)?.changesOf(row);
+    if (changes !== undefined) return changes.rows.get(row);
+    const key = rowKey(bucket, row);
+    const sealed = this.parts.engine.getSync(key);
+    return sealed && storedValue(this.group, bucket, key, sealed);
+  }
+
+  write(
+    bucket: BucketId,
+    row: RowKey,
+    value: Uint8Array | undefined,
+    before: BucketDigest,
+    after: BucketDigest,
+  ): void {
+    if (!isPaged(bucket)) fail('only a paged bucket is written without being loaded');
+    this.#overlayOf(bucket, row, value).write(row, value, after);
+    this.#sum = addDigest(subtractDigest(this.#sum, before.digest), after.digest);
   }
 
   // --- what the host uses ---
@@ -221,7 +237,7 @@ export class GroupState implements BucketStore {
   checkpoint(applied: Position, change: MetaChange): Promise<void> {
     const ops: Op[] = [];
     const meta = this.beginCheckpoint(applied, change, ops);
-    return this.write(meta, ops);
+    return this.finishCheckpoint(meta, ops);
   }
 
   /** As of the last finished checkpoint, without stopping writes. */
@@ -279,7 +295,7 @@ export class GroupState implements BucketStore {
     return { ...this.#current, ...change, applied, digest: this.#sum };
   }
 
-  write(unchained: GroupMeta, ops: Op[]): Promise<void> {
+  finishCheckpoint(unchained: GroupMeta, ops: Op[]): Promise<void> {
     const writing = this.#writeOut(unchained, ops);
     this.#written = writing.catch(() => undefined); // whoever asked for it is told
     return writing;
@@ -301,10 +317,11 @@ export class GroupState implements BucketStore {
     } catch (error) {
       return die(this.parts.env, `the checkpoint of group ${this.group} could not be written`, error);
     }
-    for (const bucket of this.#begun) bucket.endCheckpoint();
+    for (const bucket of this.#begun) {
+      bucket.endCheckpoint();
+      if (!bucket.isDirty && !bucket.isWhole) this.#loaded.delete(bucket.id);
+    }
     this.#begun = [];
-    for (const bucket of [...this.#loaded.values()])
-      if (isAppendOnly(bucket.id) && !bucket.isDirty) this.#loaded.delete(bucket.id);
     this.#writing = 0;
     this.#checkpointing = false;
     this.#current = meta;

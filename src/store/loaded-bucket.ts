@@ -1,4 +1,4 @@
-/** A bucket in use: the hash of each of its rows, its digest, and the changes that no finished checkpoint holds. */
+/** A bucket in use: its digest, the changes that no finished checkpoint holds and, if it was loaded whole, the hash of each row. */
 
 import { fail } from '../env/invariant.js';
 import type { BucketId, RowKey } from './bucket.js';
@@ -6,7 +6,7 @@ import { type BucketDigest, EMPTY_BUCKET, encodeBucketDigest, minusRow, plusRow 
 import { ChangedRows } from './changed-rows.js';
 import { type Digest, rowHash } from './digest.js';
 import type { Op } from './engine.js';
-import { isAppendOnly, rowKey } from './physical-key.js';
+import { isUndigested, rowKey } from './physical-key.js';
 import { seal } from './sealed.js';
 
 export class LoadedBucket {
@@ -15,10 +15,11 @@ export class LoadedBucket {
   #dirty = new ChangedRows();
   /** What the running checkpoint writes. */
   #writing: ChangedRows | undefined;
-  readonly #appendOnly: boolean;
+  readonly #isUndigested: boolean;
 
-  constructor(readonly id: BucketId) {
-    this.#appendOnly = isAppendOnly(id);
+  /** @param isWhole all its rows were loaded. Otherwise it only collects changes, and is dropped when a checkpoint has them. */
+  constructor(readonly id: BucketId, readonly isWhole = true) {
+    this.#isUndigested = isUndigested(id);
   }
 
   get isDirty(): boolean {
@@ -38,7 +39,7 @@ export class LoadedBucket {
 
   put(row: RowKey, value: Uint8Array | undefined): void {
     this.#dirty.set(row, value);
-    if (this.#appendOnly) return;
+    if (this.#isUndigested) return;
     const old = this.#hashes.get(row);
     if (old !== undefined) this.summary = minusRow(this.summary, old);
     if (value === undefined) {
@@ -48,6 +49,18 @@ export class LoadedBucket {
     const hash = rowHash(rowKey(this.id, row), value);
     this.#hashes.set(row, hash);
     this.summary = plusRow(this.summary, hash);
+  }
+
+  /** Changes a row of a paged bucket, whose user keeps track of the hashes. */
+  write(row: RowKey, value: Uint8Array | undefined, summary: BucketDigest): void {
+    this.#dirty.set(row, value);
+    this.summary = summary;
+  }
+
+  /** The changes that have the newest version of the row; undefined if that version is on disk. */
+  changesOf(row: RowKey): ChangedRows | undefined {
+    if (this.#dirty.rows.has(row)) return this.#dirty;
+    return this.#writing?.rows.has(row) ? this.#writing : undefined;
   }
 
   /** Changes of a row that no finished checkpoint holds: in order, later ones over earlier ones. */
@@ -66,7 +79,7 @@ export class LoadedBucket {
     if (this.#writing !== undefined) fail('one checkpoint at a time');
     this.#writing = this.#dirty;
     this.#dirty = new ChangedRows();
-    if (!this.#appendOnly) ops.push(digestOp(digestRow, this.summary));
+    if (!this.#isUndigested) ops.push(digestOp(digestRow, this.summary));
   }
 
   /** The operations of what `beginCheckpoint` handed over. */

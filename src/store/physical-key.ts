@@ -4,6 +4,7 @@
  *      02 bucket             digests   of a bucket's rows
  *      03 bucket row         rows
  *      04 group key          staged   what a snapshot will put at `key`: a copy of one of the above
+ *      05 bucket page        indexes  of runs: local to this node, outside digests and snapshots, and rebuilt when missing
  *
  *  A bucket's first byte is its space. Rows of a line's index stand under their train (the row's kind, its first byte, goes to
  *  the end), so that a split between two trains of a line cuts them where it cuts the runs. */
@@ -22,6 +23,7 @@ const TABLE_META = 1;
 export const TABLE_DIGESTS = 2;
 export const TABLE_ROWS = 3;
 const TABLE_STAGED = 4;
+export const TABLE_INDEXES = 5;
 
 /** Spaces of buckets. Those of a group rather than a key are listed here and nowhere else. */
 const SPACE_GROUP = 0x01;
@@ -29,6 +31,7 @@ const SPACE_PLACEMENT = 0x02;
 const SPACE_RUNS = SPACE_LINES;
 const SPACE_LINE_INDEX = 0x11;
 const SPACE_PLAIN_HASH = 0x21;
+const SPACE_KEY_TREE = 0x22;
 const SPACE_EVENTS = 0x31;
 
 const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
@@ -40,8 +43,23 @@ const PLACEMENT_GROUP: GroupId = 0;
 /** Events: written without ever being loaded, deleted from the front, and outside the digest. */
 export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_EVENTS;
 
+/** The one bucket of a group's key tree. Its rows are stored under the plain keys that they cover, so a split cuts it in two. */
+export const KEY_TREE_BUCKET: BucketId = byteOf(SPACE_KEY_TREE);
+
+/** The bucket of a run's index. Its first byte selects the table, and the run's bucket follows, so the run's owner owns it too. */
+export const indexBucketOf = (run: BucketId): BucketId => byteOf(TABLE_INDEXES) + run;
+
+const isIndex = (bucket: BucketId): boolean => bucket.charCodeAt(0) === TABLE_INDEXES;
+
+/** Whether the rows of the bucket are outside the digest. Such a bucket can be written without being loaded. */
+export const isUndigested = (bucket: BucketId): boolean => isAppendOnly(bucket) || isIndex(bucket);
+
+/** Whether the rows of the bucket are read and written one at a time. See `PagedStore`. */
+export const isPaged = (bucket: BucketId): boolean =>
+  bucket.charCodeAt(0) === SPACE_RUNS || bucket === KEY_TREE_BUCKET;
+
 /** End of the tuple component that begins at `at`. */
-function componentEnd(key: string, at: number): number {
+export function componentEnd(key: string, at: number): number {
   for (let end = key.indexOf('\0', at); end >= 0; end = key.indexOf('\0', end + 2))
     if (key[end + 1] === '\0') return end + 2;
   return -1;
@@ -60,6 +78,7 @@ function bucketLength(key: string): number {
     case SPACE_EVENTS:
       return key.length < 9 ? -1 : 9;
     case SPACE_PLACEMENT:
+    case SPACE_KEY_TREE:
       return 1;
     case SPACE_RUNS:
       return componentsEnd(key, 3);
@@ -75,7 +94,8 @@ function bucketLength(key: string): number {
 const isLineIndex = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_LINE_INDEX;
 
 export function assertBucket(bucket: BucketId): void {
-  if (bucketLength(bucket) !== bucket.length)
+  if (isIndex(bucket)) assertBucket(bucket.slice(1));
+  else if (bucketLength(bucket) !== bucket.length)
     fail(`${Buffer.from(bucket, 'latin1').toString('hex')} is no bucket`);
 }
 
@@ -137,7 +157,7 @@ const placeOf = (bucket: BucketId, row: RowKey): string =>
 
 /** Not to be kept for long: see `smallBytes`. */
 export function rowKey(bucket: BucketId, row: RowKey): Uint8Array {
-  const key = byteOf(TABLE_ROWS) + bucket + placeOf(bucket, row);
+  const key = isIndex(bucket) ? bucket + row : byteOf(TABLE_ROWS) + bucket + placeOf(bucket, row);
   return fromLatin1(key, smallBytes(key.length));
 }
 
@@ -168,22 +188,26 @@ export function isOrdersRow(key: Uint8Array): boolean {
   return false;
 }
 
-/** Of a group in which orders have a price, or buyers who are to be told. */
-const ROW_LEDGER = 0x6d;
-
-/** Whether it is that row of a group, or waits there to be put in place. */
-export function isLedgerRow(key: Uint8Array): boolean {
+/** Whether the key is that of a group's row of the given kind, in place or staged. */
+function isGroupRow(key: Uint8Array, kind: number): boolean {
   const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
   if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_GROUP) return false;
-  return key.length === table + 11 && key[table + 10] === ROW_LEDGER;
+  return key.length === table + 11 && key[table + 10] === kind;
 }
 
-/** Where a bucket's digest stands. Of the rows of a line's index that lie in a range beginning within the line: at the
- *  beginning of the range, so that the two groups' digests stand apart. */
+/** The row of a group whose orders have a price or notifications. */
+export const isLedgerRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6d);
+
+/** The row of a group that keeps its plain keys in a key tree. */
+export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
+
+/**
+ * The key of a bucket's digest. A split can cut a line's index or a key tree in two. The digest of the second part is stored at the
+ * start of its range, so that each group owns the digest of its own part.
+ */
 export function digestKey(bucket: BucketId, range: KeyRange): Uint8Array {
-  const start = lineIndexStart(range);
-  const straddles = isLineIndex(bucket) && start.length > bucket.length && start.startsWith(bucket);
-  return fromLatin1(byteOf(TABLE_DIGESTS) + (straddles ? start : bucket));
+  const start = isLineIndex(bucket) || bucket === KEY_TREE_BUCKET ? cutAt(range.start) : '';
+  return fromLatin1(byteOf(TABLE_DIGESTS) + (start.startsWith(bucket) ? start : bucket));
 }
 
 /** The bucket of a digest row. */
@@ -202,15 +226,16 @@ export interface Span {
   readonly to: string;
 }
 
-/** Where the range's rows of line indexes begin. */
-function lineIndexStart(range: KeyRange): string {
-  const start = toLatin1(range.start);
-  return start.charCodeAt(0) === SPACE_LINES ? byteOf(SPACE_LINE_INDEX) + start.slice(1) : '';
+/** Where a range that begins at this routed key begins among the rows of line indexes, or of key trees. */
+function cutAt(start: Uint8Array): string {
+  const rest = toLatin1(start).slice(1);
+  if (start[0] === SPACE_LINES) return byteOf(SPACE_LINE_INDEX) + rest;
+  return start[0] === SPACE_PLAIN ? KEY_TREE_BUCKET + rest : '';
 }
 
-/** The index of the line that a range beginning here cuts in two; undefined when it begins between lines. */
-export function lineIndexAt(start: Uint8Array): BucketId | undefined {
-  const key = lineIndexStart({ start, end: start });
+/** The line index or key tree that a range beginning here cuts in two; undefined if the range begins between buckets. */
+export function bucketCutAt(start: Uint8Array): BucketId | undefined {
+  const key = cutAt(start);
   const length = key === '' ? -1 : bucketLength(key);
   return length < 0 || length === key.length ? undefined : key.slice(0, length);
 }
@@ -227,10 +252,10 @@ const prefixSpan = (prefix: string): Span => ({
   to: toLatin1(prefixEnd(fromLatin1(prefix))),
 });
 
-/** The part of the range within the lines' space, as rows of `space`. */
-function linesSpan(range: KeyRange, space: number): Span | undefined {
-  const low = byteOf(SPACE_LINES);
-  const high = byteOf(SPACE_LINES + 1);
+/** The part of the range that lies within one space of routed keys, as rows of `space`. */
+function spanOf(range: KeyRange, routedSpace: number, space: number): Span | undefined {
+  const low = byteOf(routedSpace);
+  const high = byteOf(routedSpace + 1);
   const start = toLatin1(range.start);
   const end = range.end.length === 0 ? high : toLatin1(range.end);
   const [, from = ''] = [start, low].sort(byBytes);
@@ -240,19 +265,21 @@ function linesSpan(range: KeyRange, space: number): Span | undefined {
   return { from: moved(from), to: moved(to) };
 }
 
-/** Everything a group owns, in key order. Plain keys are hashed over all of their space, so they go with its beginning. */
+/** Everything a group owns, in key order. Hash buckets cover all plain keys, so they belong to the group that has the first one. */
 export function ownedSpans(group: GroupId, range: KeyRange): readonly Span[] {
   const spans = [prefixSpan(groupBytes(SPACE_GROUP, group))];
   if (group === PLACEMENT_GROUP) spans.push(prefixSpan(byteOf(SPACE_PLACEMENT)));
   else {
     for (const space of [SPACE_RUNS, SPACE_LINE_INDEX]) {
-      const span = linesSpan(range, space);
+      const span = spanOf(range, SPACE_LINES, space);
       if (span !== undefined) spans.push(span);
     }
     const plain = byteOf(SPACE_PLAIN);
     const end = toLatin1(range.end);
     if (toLatin1(range.start) <= plain && (end === '' || plain < end))
       spans.push(prefixSpan(byteOf(SPACE_PLAIN_HASH)));
+    const keys = spanOf(range, SPACE_PLAIN, SPACE_KEY_TREE);
+    if (keys !== undefined) spans.push(keys);
   }
   spans.push(prefixSpan(groupBytes(SPACE_EVENTS, group)));
   return spans;

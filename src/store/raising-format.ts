@@ -1,12 +1,17 @@
 /** The `state` database of a directory that gets its newer format before the first row that needs it. An older program does not see
  *  orders that stand together, and would call their run damaged for good; and it would write an order again without its money. */
-import { LEDGER_DIRECTORY_FORMAT, SHARED_ROWS_DIRECTORY_FORMAT } from '../proto/versions.js';
+import {
+  KEY_TREE_DIRECTORY_FORMAT,
+  LEDGER_DIRECTORY_FORMAT,
+  SHARED_ROWS_DIRECTORY_FORMAT,
+} from '../proto/versions.js';
 import type { Engine } from './engine.js';
 import type { OpenIdentity } from './identity.js';
-import { isLedgerRow, isOrdersRow } from './physical-key.js';
+import { isKeysRow, isLedgerRow, isOrdersRow } from './physical-key.js';
 
 /** Newest first: each has all that those behind it have. */
 const NEEDS = [
+  { format: KEY_TREE_DIRECTORY_FORMAT, isRow: isKeysRow },
   { format: LEDGER_DIRECTORY_FORMAT, isRow: isLedgerRow },
   { format: SHARED_ROWS_DIRECTORY_FORMAT, isRow: isOrdersRow },
 ];
@@ -20,6 +25,7 @@ export function raisingFormat(engine: Engine, identity: OpenIdentity): Engine {
       if (needed === undefined) return engine.write(ops, options);
       return identity.raiseFormat(needed.format).then(() => engine.write(ops, options));
     },
+    getSync: (key) => engine.getSync(key),
     getMany: (keys) => engine.getMany(keys),
     scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
     clear: (range) => engine.clear(range),

@@ -29,7 +29,8 @@ export interface StateMachine<Answer> {
    *  @returns the steps, each the bytes that it decoded */
   adopt(bucket: BucketId, rows: Rows): Iterable<number>;
 
-  /** Buckets that have to be adopted before this entry can be applied; empty when it can. Asked again after loading. */
+  /** Buckets that have to be adopted before this entry can be applied; empty when it can. Asked again after loading.
+   *  @throws StoreError DAMAGED, as `apply` may too, because both read single rows */
   missing(data: Uint8Array): readonly BucketId[];
 
   /** Applies one normal entry, synchronously. `data` may be empty (a term's first entry).
@@ -50,12 +51,8 @@ export interface StateMachine<Answer> {
    *  digest is taken, so that a hot row is encoded once a checkpoint and not once an entry. */
   flush(): void;
 
-  /** About what the decoded buckets weigh that `trim` may forget. */
-  readonly cachedBytes: number;
-
-  /** Forgets decoded buckets, oldest first, until about `bytesMax` are held; dirty ones stay.
-   *  @returns about what is held then */
-  trim(bytesMax: number): number;
+  /** Takes what the machine has decoded out of the node's cache. The machine is not used afterwards. */
+  close?(): void;
 
   /** When the leader should propose an entry even without commands (a hold falls due), in entry time; undefined: never. */
   nextDeadlineMs(): number | undefined;

@@ -17,6 +17,7 @@ import {
   type Span,
   subtract,
   TABLE_DIGESTS,
+  TABLE_INDEXES,
   TABLE_ROWS,
   tableRange,
 } from './physical-key.js';
@@ -143,7 +144,7 @@ export class StateStore {
     const spans = subtract(own, others);
     try {
       for (const span of spans)
-        for (const table of [TABLE_DIGESTS, TABLE_ROWS])
+        for (const table of [TABLE_DIGESTS, TABLE_ROWS, TABLE_INDEXES])
           await this.parts.engine.clear(tableRange(table, span));
     } catch (error) {
       return die(this.parts.env, `the rows of group ${group} could not be cleared`, error);

@@ -230,6 +230,7 @@ export class SimDisk {
 }
 
 const readsOf = (engine: Engine): Omit<Engine, 'write' | 'clear'> => ({
+  getSync: (key) => engine.getSync(key),
   getMany: (keys) => engine.getMany(keys),
   scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
   snapshot: () => engine.snapshot(),

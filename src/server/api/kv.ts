@@ -1,6 +1,6 @@
 /** Reads of plain keys. */
 import type { pb } from '../../proto/index.js';
-import { kvScan, missingKvScan, PLAIN_BUCKET_IDS } from '../../store/tickets/plain-scan.js';
+import { kvScan, missingKvScan } from '../../store/tickets/keys/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { KvService } from '../node-api.js';
@@ -23,7 +23,7 @@ export class NodeKvService implements KvService {
   ): Promise<pb.KvScanResponse.$Properties> {
     return readResponse(this.node.core, request, deadlineMs, ({ machine, state }) => ({
       missing: () => missingKvScan(machine, request),
-      read: () => kvScan(machine, () => state.view(PLAIN_BUCKET_IDS), request, withServiceKeys),
+      read: () => kvScan(machine, (buckets) => state.view(buckets), request, withServiceKeys),
     }));
   }
 }

@@ -2,10 +2,11 @@
 import type { pb } from '../../proto/index.js';
 import type { BucketId } from '../../store/bucket.js';
 import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/owed-orders.js';
-import { type OwedOrder, owedOfRun, runsThatOwe } from '../../store/tickets/owed-reads.js';
+import { type OwedTask, owedOfRun, runsThatOwe } from '../../store/tickets/owed-reads.js';
 import { limitOf } from '../../store/tickets/reads.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
+import { haltIfUnreadable } from '../host/replica/unreadable.js';
 import type { OwedService, OwedStream } from '../node-api.js';
 
 /** By the kind of the wire: what waits for a service, and what for a person. */
@@ -64,16 +65,34 @@ export class NodeOwedService implements OwedService {
 
   /** Runs that are not in memory are loaded one after the other: nobody else shall wait for them. */
   async #oldest(parts: Part[], max: number, untilMs: number): Promise<pb.OwedOrder.$Properties[]> {
-    let found: (pb.OwedOrder.$Properties & OwedOrder)[] = [];
+    let found: (pb.OwedOrder.$Properties & OwedTask)[] = [];
     parts.sort((a, b) => a.sinceMs - b.sinceMs);
     for (const { replica, run, kind, wire, sinceMs } of parts) {
       if (found.length >= max && sinceMs >= (found.at(-1)?.sinceMs ?? 0)) break;
       if (this.node.core.env.clock.wallMs() > untilMs) break;
-      if (!replica.machine.state.isKnown(run)) await replica.load([run]).catch(() => undefined); // it has said why
-      if (!replica.isCurrentLeader || !replica.machine.state.isKnown(run)) continue;
-      const orders = owedOfRun(replica.machine, kind, run, max).map((order) => ({ ...order, kind: wire }));
+      const orders = (await tasksOf(replica, run, kind, max)).map((task) => ({ ...task, kind: wire }));
       found = [...found, ...orders].sort((a, b) => a.sinceMs - b.sinceMs).slice(0, max);
     }
     return found.map(({ kind, buyer, order, sinceMs }) => ({ kind: kind ?? 0, buyer, order, sinceMs }));
+  }
+}
+
+/** Empty if the replica has lost the run or the leadership meanwhile, or has halted. */
+async function tasksOf(
+  replica: TicketReplica,
+  bucket: BucketId,
+  kind: OwedKind,
+  max: number,
+): Promise<readonly OwedTask[]> {
+  const { state } = replica.machine;
+  try {
+    if (!replica.isCurrentLeader) return [];
+    await replica.load(state.missingRuns([bucket], 'orders'));
+    const run =
+      replica.isCurrentLeader && state === replica.machine.state && state.runs.open(bucket, 'orders');
+    return run ? owedOfRun(run, kind, max) : [];
+  } catch (error) {
+    haltIfUnreadable(replica, error);
+    return [];
   }
 }

@@ -58,11 +58,14 @@ export class SharedAnswers {
         const line = state.line(question.line);
         if (prepared === undefined || timetable !== line.timetable) prepared = question.prepare(line);
         timetable = line.timetable;
-        return state.missingRuns(prepared.runs);
+        return state.missingRuns(prepared.runs, 'seats');
       },
       read: () => {
         if (prepared === undefined || timetable === undefined) throw new Error('read before it was loaded');
-        const answer = new EncodedAnswer(index, prepared.encode(state.runs(prepared.runs)));
+        const answer = new EncodedAnswer(
+          index,
+          prepared.encode(prepared.runs.map((run) => state.runs.get(run))),
+        );
         this.#keep(machine, question.name, { timetable, prepared, answer });
         return answer;
       },

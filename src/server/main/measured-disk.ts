@@ -24,6 +24,7 @@ function measuredEngine(engine: Engine, name: string, nowMs: () => number, measu
       await engine.write(ops, options);
       if (options.sync) measured(name, ops.length, nowMs() - startedMs);
     },
+    getSync: (key) => engine.getSync(key),
     getMany: (keys) => engine.getMany(keys),
     scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
     clear: (range) => engine.clear(range),

@@ -74,16 +74,18 @@ function damaged(location: string, words: string, cause: unknown): StoreError {
   );
 }
 
-/** A read that fails on the database's own files. What the disk itself cannot give back is broken, all else may pass. */
+/** Classifies a failed read. Corruption and EIO mean that the data is broken. Any other I/O error may be temporary. */
+function readError(location: string, error: unknown): unknown {
+  if (!(error instanceof Error && 'code' in error)) return error;
+  if (error.code === 'LEVEL_CORRUPTION') return damaged(location, error.message, error);
+  return error.code === 'LEVEL_IO_ERROR' && !isCausedBy(error, 'EIO') ? unusable(location, error) : error;
+}
+
 async function reading<T>(location: string, read: Promise<T>): Promise<T> {
   try {
     return await read;
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'LEVEL_CORRUPTION')
-      throw damaged(location, error.message, error);
-    if (error instanceof Error && 'code' in error && error.code === 'LEVEL_IO_ERROR')
-      throw isCausedBy(error, 'EIO') ? error : unusable(location, error);
-    throw error;
+    throw readError(location, error);
   }
 }
 
@@ -131,6 +133,14 @@ export class LevelEngine implements Engine {
       await new Promise((resolve) => setImmediate(resolve));
     }
     await batch.write({ sync: options.sync });
+  }
+
+  getSync(key: Uint8Array): Uint8Array | undefined {
+    try {
+      return this.database.getSync(key);
+    } catch (error) {
+      throw readError(this.database.location, error);
+    }
   }
 
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {

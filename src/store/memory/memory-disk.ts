@@ -62,7 +62,11 @@ export class MemoryDisk implements Disk {
           }
         });
       });
-    return { perform, isAlive };
+    const check = (operation: DiskOperation): void => {
+      const error = isAlive() ? this.hooks.fail?.(operation) : undefined;
+      if (error !== undefined) throw error;
+    };
+    return { perform, check, isAlive };
   }
 
   #outOfSpace(operation: DiskOperation): Error | undefined {

@@ -138,6 +138,8 @@ const equal = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) ==
 export interface Perform {
   /** Starts an operation: `effect` runs at its completion and gives the answer. Never settles once the process is gone. */
   readonly perform: <T>(operation: DiskOperation, effect: () => T) => Promise<T>;
+  /** Throws the error, if any, with which a blocking operation fails. */
+  readonly check: (operation: DiskOperation) => void;
   /** Whether the process that opened this still lives. */
   readonly isAlive: () => boolean;
 }
@@ -185,13 +187,20 @@ export class MemoryEngine implements Engine {
     if (at >= 0) this.data.underWay.splice(at, 1);
   }
 
+  #get(key: Uint8Array): Uint8Array | undefined {
+    const name = toLatin1(key);
+    const stale = this.data.stale(name);
+    return (stale === undefined ? this.data.table.get(name) : stale.value)?.slice();
+  }
+
+  getSync(key: Uint8Array): Uint8Array | undefined {
+    this.life.check(this.#operation('read', 0, false));
+    return this.#get(key);
+  }
+
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    const wanted = keys.map(toLatin1);
-    // Of the moment it was asked.
-    const found = wanted.map((key) => {
-      const stale = this.data.stale(key);
-      return (stale === undefined ? this.data.table.get(key) : stale.value)?.slice();
-    });
+    // The values are those of the moment of the call.
+    const found = keys.map((key) => this.#get(key));
     return this.life.perform(this.#operation('read', 0, false), () => found);
   }
 

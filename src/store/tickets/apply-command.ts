@@ -6,22 +6,22 @@ import type { Applying, ApplyingCommand } from './applying.js';
 import { plainRequestRow, plainRouteKey, requestRow } from './buckets.js';
 import { commandPlainKey } from './command.js';
 import type { DecodedCommand } from './command-entry.js';
+import type { KeyStore } from './keys/key-store.js';
+import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './keys/plain-commands.js';
 import { report } from './ledger-commands.js';
-import { COMMAND_SWEEPS_MAX, NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
+import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { publish, setSale } from './operator-commands.js';
 import { endHold, refund } from './order-commands.js';
 import { getOutcome, recordAnswer, recordedAnswer } from './outcomes.js';
-import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
-import type { PlainBucket } from './plain-keys.js';
 import { purchase } from './purchase.js';
 import { type Result, refuse, refuseForgotten, refuseUnrecorded } from './refusals.js';
-import type { RequestRecord } from './request-record.js';
+import { keepUntil, type RequestRecord } from './request-record.js';
 import type { Run } from './run.js';
 
 /** Where a command's request id is recorded, and its row key there for any id. */
 type Home =
   | { readonly kind: 'run'; readonly run: Run; readonly row: (id: string) => string }
-  | { readonly kind: 'plain'; readonly bucket: PlainBucket; readonly row: (id: string) => string };
+  | { readonly kind: 'plain'; readonly keys: KeyStore; readonly row: (id: string) => string };
 
 export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$Properties {
   const { command } = decoded;
@@ -30,9 +30,10 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const requestId = command.requestId ?? '';
   const home = findHome(at, decoded, command);
   if (home === undefined) return { requestId, position, ...refuseUnrecorded('EPOCH_STALE') };
-  const table = home.kind === 'run' ? home.run.requests : home.bucket.requests;
-  at.state.touch(home.kind === 'run' ? home.run : home.bucket);
-  at.state.forget(table.sweep(at.nowMs, COMMAND_SWEEPS_MAX));
+  const table = home.kind === 'run' ? home.run.requests : home.keys;
+  const rowKey = home.row(requestId);
+  if (home.kind === 'run') at.state.runs.touch(home.run);
+  at.state.forget(table.sweep(at.nowMs, rowKey));
 
   if (requestId === '') {
     if (home.kind !== 'run') fail('something is said of an order that has no run');
@@ -40,14 +41,13 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   }
 
   const { hash } = decoded;
-  const rowKey = home.row(requestId);
   const notAfterMs = command.notAfterMs ?? 0;
   const tooFar = notAfterMs > at.nowMs + NOT_AFTER_AHEAD_MS_MAX;
   const known = command.getOutcome ? undefined : table.get(rowKey);
   if (known !== undefined) {
     if (!isSame(known, hash)) return { requestId, position, ...refuse('REQUEST_ID_REUSED') };
     if (tooFar) return { requestId, position, ...refuseUnrecorded('NOT_AFTER_TOO_FAR') };
-    table.keepUntil(known, notAfterMs, at.state.countsForgotten);
+    keepUntil(table, known, notAfterMs, at.state.countsForgotten);
     return { ...recordedAnswer(known, home.kind === 'run' ? home.run : undefined), repeated: true };
   }
   if (at.nowMs > notAfterMs) {
@@ -91,10 +91,14 @@ function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Pr
   if (bucket === undefined) {
     const plain = commandPlainKey(command) ?? '';
     if (!state.owns(plainRouteKey(plain))) return undefined;
-    return { kind: 'plain', bucket: state.plain(plain), row: (id) => plainRequestRow(plain, caller, id) };
+    return {
+      kind: 'plain',
+      keys: state.keys.storeOf(plain),
+      row: (id) => plainRequestRow(plain, caller, id),
+    };
   }
   if (!state.owns(bucket)) return undefined;
-  return { kind: 'run', run: state.run(bucket), row: (id) => requestRow(caller, id) };
+  return { kind: 'run', run: state.runs.get(bucket), row: (id) => requestRow(caller, id) };
 }
 
 /** Whether the command may have been done, and its answer swept while the group's time was ahead: it is a copy, or was sent
@@ -119,11 +123,11 @@ function isSame(known: RequestRecord, hash: { low: number; high: number }): bool
 function execute(at: ApplyingCommand, home: Home, command: pb.Command.$Properties): Result {
   if (command.getOutcome) {
     const rowKey = home.row(command.getOutcome.askedRequestId ?? '');
-    const table = home.kind === 'run' ? home.run.requests : home.bucket.requests;
+    const table = home.kind === 'run' ? home.run.requests : home.keys;
     return getOutcome(at, table, home.kind === 'run' ? home.run : undefined, command.getOutcome, rowKey);
   }
   if (home.kind === 'run') return executeOnRun(at, home.run, command);
-  return executeOnPlain(at, home.bucket, command);
+  return executeOnPlain(at, home.keys, command);
 }
 
 function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Properties): Result {
@@ -136,10 +140,10 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   return setSale(at, run, command.setSale);
 }
 
-function executeOnPlain(at: ApplyingCommand, bucket: PlainBucket, command: pb.Command.$Properties): Result {
-  if (command.kvPut) return kvPut(at, bucket, command.kvPut);
-  if (command.kvDelete) return kvDelete(at, bucket, command.kvDelete);
-  if (command.kvCompareAndSet) return kvCompareAndSet(at, bucket, command.kvCompareAndSet);
+function executeOnPlain(at: ApplyingCommand, keys: KeyStore, command: pb.Command.$Properties): Result {
+  if (command.kvPut) return kvPut(at, keys, command.kvPut);
+  if (command.kvDelete) return kvDelete(at, keys, command.kvDelete);
+  if (command.kvCompareAndSet) return kvCompareAndSet(at, keys, command.kvCompareAndSet);
   if (!command.kvDecrement) fail('a command on a plain key that nothing executes');
-  return kvDecrement(at, bucket, command.kvDecrement);
+  return kvDecrement(at, keys, command.kvDecrement);
 }

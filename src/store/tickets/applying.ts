@@ -9,7 +9,8 @@ export interface Applying {
   readonly nowMs: number;
   readonly group: number;
   readonly index: number;
-  readonly events: EntryEvents;
+  /** Undefined from format 10 on. */
+  readonly events: EntryEvents | undefined;
   /** Whether GetOutcome keeps the row that it tells of: entries of the formats before do not. */
   readonly keepsOutcomes: boolean;
   /** Whether new orders of a run share rows: those of the formats before have one each. */

@@ -81,17 +81,20 @@ export const plainBucketOf = (number: number): BucketId =>
   byteOf(BUCKET_PLAIN) + byteOf(number >>> 8) + byteOf(number & 0xff);
 
 /** FNV-1a over the key's bytes. Part of the format. */
-export function plainBucket(key: string): BucketId {
+export function plainBucketNumber(key: string): number {
   const bytes = component(key);
   let hash = 0x811c9dc5;
   for (let at = 0; at < bytes.length; at += 1) hash = Math.imul(hash ^ bytes.charCodeAt(at), 0x01000193);
-  return plainBucketOf((hash >>> 0) % PLAIN_BUCKETS);
+  return (hash >>> 0) % PLAIN_BUCKETS;
 }
+
+export const plainBucket = (key: string): BucketId => plainBucketOf(plainBucketNumber(key));
 
 // --- rows ---
 
 export const ROW_CLOCK: RowKey = 'c';
 export const ROW_LEDGER: RowKey = 'm';
+export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 
 /** @param from as the rest of a key: empty, or where the range begins among the train's dates when it also ends there */
@@ -109,6 +112,13 @@ export const requestRow = (caller: string, requestId: string): RowKey =>
 /** In a run's bucket: rows of orders, by number. */
 export const ordersRow = (number: number): RowKey => `o${fourBytes(number)}`;
 export const ordersRowNumber = (key: RowKey): number => Buffer.from(key, 'latin1').readUInt32BE(1);
+export const isOrdersRow = (key: RowKey): boolean => key.startsWith('o');
+/** Whether a row of a run holds request records, rather than the plan or an inventory. */
+export const isRecordRow = (key: RowKey): boolean => isOrdersRow(key) || key.startsWith('r');
+
+/** In the index of a run. */
+export const ROW_INDEX_HEAD: RowKey = 'h';
+export const indexPageRow = (number: number): RowKey => `p${fourBytes(number)}`;
 
 export const plainRow = (key: string): RowKey => `k${component(key)}`;
 /** In a hash bucket: of a command on this key. */

@@ -82,6 +82,7 @@ export interface DecodedEntry {
   readonly commands: readonly DecodedCommand[];
   readonly nameDigest: boolean;
   readonly notes: boolean;
+  readonly migrateKeys: boolean;
   readonly split: pb.SplitOrder.$Properties | undefined;
 }
 
@@ -101,7 +102,7 @@ export interface DecodedCommand {
 export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
   try {
     const entry = pb.CommandEntry.decode(data);
-    const { format, timeMs, latestMs, commands, nameDigest, notes, split, purchases } = entry;
+    const { format, timeMs, latestMs, commands, nameDigest, notes, migrateKeys, split, purchases } = entry;
     if (!Number.isSafeInteger(timeMs)) return undefined;
     const others = commands.map((each) => decodeOne(each, format));
     return {
@@ -111,6 +112,7 @@ export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
       commands: purchases ? inOrder(readPurchases(purchases, format), others, commands) : others,
       nameDigest,
       notes,
+      migrateKeys,
       split: split ?? undefined,
     };
   } catch {

@@ -1,6 +1,11 @@
-/** What one entry changed, gathered while it is applied and written as one row: a transactional outbox. The n-th event of the
- *  row has the id `recovery epoch:group:index:n`, the same on every replica and for ever. */
+/**
+ * Event rows: what one entry changed. Nothing reads them, and entries of format 10 and later write none. Older entries still do, because
+ * the group's clock row says which event rows exist, and that row has to be the same on replicas that run an older version.
+ */
 import { pb } from '../../proto/index.js';
+import type { BucketId, BucketStore } from '../bucket.js';
+import { eventRow } from './buckets.js';
+import { ENTRY_EVENT_DELETES_MAX, ENTRY_EVENT_DRAINS_MAX, EVENT_ENTRIES_KEPT } from './limits.js';
 
 export interface EventRun {
   readonly line: string;
@@ -36,5 +41,31 @@ export class EntryEvents {
 
   encode(timeMs: number): Uint8Array {
     return pb.EventRow.encode({ timeMs, runs: this.#runs, events: this.#events }).finish();
+  }
+}
+
+/** The event rows of a group. Their bucket is never loaded: rows are appended at its end and deleted from its front. */
+export class EventRows {
+  /** The lowest log index that may still have a row; 0 if there is none. */
+  from = 0;
+
+  constructor(
+    private readonly store: BucketStore,
+    private readonly bucket: BucketId,
+  ) {}
+
+  /** Writes the events of an entry and deletes a few old rows. @param events undefined from format 10 on, which deletes all rows */
+  entryApplied(index: number, timeMs: number, events: EntryEvents | undefined): void {
+    if (events?.isEmpty === false) {
+      this.store.put(this.bucket, eventRow(index), events.encode(timeMs));
+      this.from ||= index;
+    }
+    if (this.from === 0) return;
+    const end =
+      events === undefined
+        ? Math.min(this.from + ENTRY_EVENT_DRAINS_MAX, index)
+        : Math.min(this.from + ENTRY_EVENT_DELETES_MAX, index - EVENT_ENTRIES_KEPT + 1);
+    for (; this.from < end; this.from += 1) this.store.put(this.bucket, eventRow(this.from), undefined);
+    if (events === undefined && this.from >= index) this.from = 0;
   }
 }

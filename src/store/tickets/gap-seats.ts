@@ -15,7 +15,7 @@ export class GapSeats {
   /** What `around` found. */
   readonly #found: Int32Array;
 
-  /** All seats free. */
+  /** No seat has a gap yet. */
   constructor(
     readonly segments: number,
     seats: number,
@@ -26,12 +26,15 @@ export class GapSeats {
     this.#size = this.#found.length + 1;
     this.#sets = new Int32Array(2 * this.#size);
     this.#end = this.#size;
-    for (let seat = 0; seat < seats; seat += 1) this.add(seat, 0, segments);
   }
 
-  /** About what grows with the journeys that are sold. */
   get bytes(): number {
-    return 4 * this.#sets.length;
+    return this.#sets.byteLength + this.#places.byteLength + this.#found.byteLength;
+  }
+
+  /** How many seats have exactly this gap. */
+  count(start: number, end: number): number {
+    return this.#sets[this.#places[start * this.#width + end]!]!;
   }
 
   /** An empty gap is none. */

@@ -6,7 +6,8 @@ import { ENTRY_DUE_RUNS_MAX, ENTRY_EXPIRES_MAX } from './limits.js';
 import { HELD, heldUntilMs } from './order.js';
 import { whatFollows } from './order-states.js';
 import { take } from './order-steps.js';
-import type { OrderRecord, Run } from './run.js';
+import type { OrderRecord } from './request-record.js';
+import type { Run } from './run.js';
 
 /** Ends a hold whose time is over, or lets it wait for its payment to be closed; every command that names a hold asks here first.
  *  @returns whether it ended */
@@ -29,8 +30,8 @@ export function expireDue(at: Applying): void {
     if (due === undefined || due.atMs > at.nowMs) return;
     visited.add(due.key);
     if (visited.size > ENTRY_DUE_RUNS_MAX) return;
-    const run = state.run(due.key);
-    const hold = run.firstHold();
+    const run = state.runs.get(due.key);
+    const hold = run.requests.firstHold();
     if (hold === undefined) fail('a run without holds is due');
     if (!expireHold(at, run, hold)) state.noteDue(run); // the group's time was set back
   }

@@ -9,24 +9,65 @@ import { SegmentBits } from './segment-bits.js';
 
 export type Holding = 'held' | 'sold';
 
+/** What the objects of an inventory take in memory beyond the contents of their arrays. */
+const OBJECT_BYTES = 1_600;
+
 export class Inventory {
-  readonly taken: SegmentBits;
   readonly held: Int32Array;
   readonly sold: Int32Array;
   readonly gaps: GapSeats;
-  /** Seats free on all segments from..to-1, by from * (segments + 1) + to: how many are left is told without looking at a seat. */
+  /** Seats free on all segments from..to-1, by from * (segments + 1) + to, so that a query looks at no seat. */
   readonly #free: Int32Array;
 
-  /** All seats free. */
+  /**
+   * @param taken by default all seats are free
+   * @param held how many of the taken seats are held, by segment. The others are sold.
+   */
   constructor(
     readonly layout: SeatLayout,
     readonly segments: number,
+    readonly taken = new SegmentBits(layout.count, segments),
+    held: readonly number[] = [],
   ) {
-    this.taken = new SegmentBits(layout.count, segments);
     this.held = new Int32Array(segments);
+    this.held.set(held);
     this.sold = new Int32Array(segments);
     this.gaps = new GapSeats(segments, layout.count);
-    this.#free = new Int32Array((segments + 1) ** 2).fill(layout.count);
+    this.#free = new Int32Array((segments + 1) ** 2);
+    this.#findGaps();
+    this.#countGaps();
+    for (let segment = 0; segment < segments; segment += 1) {
+      this.sold[segment] = layout.count - this.remaining(segment, segment + 1) - this.held[segment]!;
+      this.#assertConserved(segment);
+    }
+  }
+
+  #findGaps(): void {
+    const { taken, segments, gaps, published } = this;
+    for (let seat = 0; seat < published; seat += 1)
+      for (let start = 0; start < segments; ) {
+        const end = taken.clearUntil(seat, start, segments);
+        gaps.add(seat, start, end);
+        start = end + 1;
+      }
+  }
+
+  /** A seat is free for a journey if one of its gaps starts no later and ends no earlier. */
+  #countGaps(): void {
+    const free = this.#free;
+    const width = this.segments + 1;
+    for (let from = 0; from < this.segments; from += 1) {
+      let startingHere = 0;
+      for (let to = this.segments; to > from; to -= 1) {
+        startingHere += this.gaps.count(from, to);
+        free[from * width + to] = startingHere + (from > 0 ? free[(from - 1) * width + to]! : 0);
+      }
+    }
+  }
+
+  /** The approximate size in memory, without the layout, which runs share. */
+  get bytes(): number {
+    return OBJECT_BYTES + this.taken.words.byteLength + this.#free.byteLength + this.gaps.bytes;
   }
 
   get published(): number {

@@ -13,7 +13,8 @@ import { CHANGES, tell } from './order-news.js';
 import { type Happening, whatFollows } from './order-states.js';
 import { changed, take } from './order-steps.js';
 import { type Result, refuse } from './refusals.js';
-import type { OrderRecord, Run } from './run.js';
+import type { OrderRecord } from './request-record.js';
+import type { Run } from './run.js';
 
 export function report(at: Applying, caller: string, run: Run, command: pb.Command.$Properties): Result {
   const record = findOrder(at, caller, run, reportOf(command)?.order);

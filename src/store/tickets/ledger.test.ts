@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { pb } from '../../proto/index.js';
 import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
 import { FAILURE_LENGTH_MAX } from './limits.js';
-import { owedOrders } from './owed-reads.js';
+import { owedOfRun } from './owed-reads.js';
 import { follow, MINUTE, publish, purchase, report, T0 } from './testing/commands.js';
 import { encodeEntry, Replica } from './testing/replica.js';
 import { closed, FARE, opened, PAY_BY, reasonOf, Sale } from './testing/sale.js';
@@ -223,7 +223,7 @@ describe('what a buyer was told', () => {
       sale.say(T0, { told: { revision: 2, failure } });
       sale.replica.restart();
       expect(sale.order?.untold).toEqual([{ revision: 2, failure }]);
-      return owedOrders(sale.replica.machine, 'untold', 0, 10).length;
+      return owedOfRun(sale.replica.run(), 'untold', 10).length;
     };
     expect([waiting('no such mailbox'), waiting(NOBODY_TO_TELL)]).toEqual([1, 0]);
   });

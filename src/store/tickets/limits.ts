@@ -46,6 +46,14 @@ export const COMMAND_SWEEPS_MAX = 4;
 export const EVENT_ENTRIES_KEPT = 4_096;
 /** Old event rows that one entry deletes at most. More than it adds. */
 export const ENTRY_EVENT_DELETES_MAX = 4;
+/** The same for an entry that writes no events, and so deletes all of them in the end. */
+export const ENTRY_EVENT_DRAINS_MAX = 64;
+/** Besides the leaves that its commands write, an entry sweeps one leaf of the key tree for every so many commands. */
+export const COMMANDS_A_LEAF_SWEEP = 8;
+/** One step of the migration to the key tree ends after this many rows, bytes of values or hash buckets. */
+export const MIGRATION_ROWS_MAX = 512;
+export const MIGRATION_BYTES_MAX = 1024 * 1024;
+export const MIGRATION_BUCKETS_MAX = 64;
 
 // --- reads ---
 export const LIST_LIMIT_MAX = 1_000;

@@ -14,9 +14,9 @@ export function publish(at: ApplyingCommand, run: Run, plan: pb.Publish.$Propert
   const index = at.state.line(run.line);
   index.addRun(run.train, run.date, (run.plan as Run['plan']) ?? fail('the run was just published'));
   at.state.addLine(run.line);
-  at.state.touch(run);
+  at.state.runs.touch(run);
   at.state.touch(index);
-  at.events.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
+  at.events?.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
   return {};
 }
 
@@ -25,8 +25,8 @@ export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale.$Prop
   const open = command.open ?? false;
   if (open !== run.closed) return {};
   run.setSale(open);
-  at.state.touch(run);
+  at.state.runs.touch(run);
   const kind = open ? pb.EventKind.EVENT_KIND_SALE_OPENED : pb.EventKind.EVENT_KIND_SALE_CLOSED;
-  at.events.add(kind, run, at.caller);
+  at.events?.add(kind, run, at.caller);
   return {};
 }

@@ -11,7 +11,8 @@ import { whatFollows } from './order-states.js';
 import { take } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 import { type Result, refuse } from './refusals.js';
-import { isOrder, type OrderRecord, type Run } from './run.js';
+import { isOrder, type OrderRecord } from './request-record.js';
+import type { Run } from './run.js';
 
 /** The caller's order, its overdue hold ended first; or why there is none. */
 export function findOrder(

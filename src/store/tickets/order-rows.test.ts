@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { LONG_RUNS_ENTRY_FORMAT, SHARED_ROWS_ENTRY_FORMAT } from '../../proto/versions.js';
-import { requestRow, runBucket } from './buckets.js';
-import { OrderRows } from './order-rows.js';
+import { ordersRow, requestRow, runBucket } from './buckets.js';
 import { getOrder, missingOrder } from './reads.js';
 import { follow, MINUTE, publish, purchase, RUN, T0 } from './testing/commands.js';
 import { encodeEntry, Replica } from './testing/replica.js';
@@ -56,9 +55,8 @@ describe('orders of a run', () => {
   it.each([{ given: 17 }, { given: 0, orders: [new Uint8Array(0)] }])(
     'are damaged where a row has more than fit in: $given given',
     (row) => {
-      expect(() => new OrderRows().adopt('o', pb.OrdersRow.encode(row).finish())).toThrow(
-        /more orders than fit/,
-      );
+      const rows = new Map([[ordersRow(0), pb.OrdersRow.encode(row).finish()]]);
+      expect(() => Array.from(new Replica().machine.adopt(BUCKET, rows))).toThrow(/more orders than fit/);
     },
   );
 
@@ -129,18 +127,6 @@ describe('orders of a run', () => {
     expect([ownRows(replica), rowsOf(replica).map(({ ids }) => ids)]).toEqual([1, [['new']]]);
     replica.restart();
     for (const id of ['old', 'new']) expect(orderOf(replica, id)?.state).toBe('sold');
-  });
-
-  it('weigh little in memory once they are written, except those that are held: they stay as they were made', () => {
-    const grows = (holdMs: number): number => {
-      const replica = onSale();
-      const { state } = replica.machine;
-      const before = state.bytes;
-      replica.one(T0, purchase({ holdMs }));
-      replica.checkpoint();
-      return state.bytes - before;
-    };
-    expect(grows(5 * MINUTE)).toBeGreaterThan(2 * grows(0));
   });
 
   it('are told apart where their ids have the same hash', () => {

@@ -7,7 +7,8 @@ import { CLOSING, type MoneyState, OPEN } from './money.js';
 import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
 import { type ChangeKind, newsOf, note } from './order-news.js';
 import type { Step } from './order-states.js';
-import type { OrderRecord, Run } from './run.js';
+import type { OrderRecord } from './request-record.js';
+import type { Run } from './run.js';
 
 interface Details {
   /** Positions; absent: all. */
@@ -35,7 +36,7 @@ export function take(at: Applying, run: Run, record: OrderRecord, step: Step, de
   if (wasHeld) at.state.noteDue(run);
   if (tickets === undefined) return;
   const passengers = details.tickets?.map((ticket) => order.passengers[ticket]!);
-  at.events.add(eventOf(tickets), run, record.caller, record.requestId, passengers);
+  at.events?.add(eventOf(tickets), run, record.caller, record.requestId, passengers);
 }
 
 function moveMoney({ money, states }: Order, to: MoneyState, nowMs: number): void {
@@ -58,7 +59,7 @@ export function changed(
   if (!addsUp(order)) fail('what was paid is not what tickets cost, what was kept and what goes back');
   if (change !== undefined) noteChange(at, order, change, amount, tickets);
   run.changed(record, at.nowMs);
-  at.state.touch(run);
+  at.state.runs.touch(run);
 }
 
 /** Where nobody is told (any more), nothing may wait for it. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { trainKey } from '../../proto/keys.js';
 import { ENTRY_FORMAT } from '../../proto/versions.js';
-import { requestRow, runBucket } from './buckets.js';
+import { requestRow } from './buckets.js';
 import { follow, getOutcome, MINUTE, plain, publish, purchase, RUN, T0 } from './testing/commands.js';
 import { cut } from './testing/cut.js';
 import { answerBytes, encodeEntry, Replica } from './testing/replica.js';
@@ -42,7 +42,7 @@ describe('the answer of a command on an order', () => {
     expect(first.order?.fromTimezone).toBe('Asia/Shanghai');
     replica.restart();
     expect(answerBytes(replica.one(T0, confirm))).toBe(answerBytes(first));
-    const run = replica.machine.state.run(runBucket(RUN.line, RUN.train, RUN.date));
+    const run = replica.run();
     const outcome = run.requests.get(requestRow('ann', 'confirm'))?.outcome;
     expect(outcome?.kind === 'answer' && pb.Answer.decode(outcome.bytes).order?.fromTimezone).toBe('');
   });

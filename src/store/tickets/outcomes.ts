@@ -6,8 +6,7 @@ import type { ApplyingCommand } from './applying.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { describeOrder, recordedPart, stopRulesOf } from './order.js';
 import { type Result, refusal } from './refusals.js';
-import type { RequestRecord } from './request-record.js';
-import type { RequestTable } from './request-table.js';
+import { keepUntil, type RequestLog, type RequestRecord } from './request-record.js';
 import type { Run } from './run.js';
 
 /** @param run of the record; undefined for plain keys */
@@ -37,9 +36,9 @@ export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.
   }
 }
 
-/** Records what a command came to, unless it is recorded already (an order) or may be tried again. */
-export function recordAnswer(at: ApplyingCommand, table: RequestTable, answer: pb.Answer.$Properties): void {
-  if (answer.unrecorded || table.get(at.rowKey) !== undefined) return;
+/** Records the answer to a request id that has no record yet, unless the command may be tried again. */
+export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.Answer.$Properties): void {
+  if (answer.unrecorded) return;
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
   const { order } = answer;
   const bytes = pb.Answer.encode(order ? { ...answer, order: recordedPart(order) } : answer).finish();
@@ -60,7 +59,7 @@ export function recordAnswer(at: ApplyingCommand, table: RequestTable, answer: p
  *  @param rowKey of the id asked after. Needs no record of its own: asking again finds the same. */
 export function getOutcome(
   at: ApplyingCommand,
-  table: RequestTable,
+  table: RequestLog,
   run: Run | undefined,
   asked: pb.GetOutcome.$Properties,
   rowKey: string,
@@ -73,7 +72,7 @@ export function getOutcome(
   // Whatever notAfter the id may come with, it is refused later than this.
   const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + NOT_AFTER_AHEAD_MS_MAX);
   if (found !== undefined) {
-    if (at.keepsOutcomes && !cannotCome) table.keepUntil(found, untilMs, at.state.countsForgotten);
+    if (at.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
     return { asked: recordedAnswer(found, run) };
   }
   // Later than its notAfter the id can never run, and if it did run, its row may have been swept: nothing to write.

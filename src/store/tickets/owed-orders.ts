@@ -1,11 +1,11 @@
-/** Which orders of a group owe something: money that a service has to look after, messages that one has to send. An order's row says
- *  so itself; this is how the leader finds them without looking through all. In memory only, but for a few numbers a run (`Tally`).
- *
- *  Whoever hands them out (`owed-reads.ts`) asks for those behind the last number that it saw. An order gets a new number with each
- *  change while it owes something, so it comes again then. */
+/**
+ * The outbox: which orders have pending tasks, such as a payment to close, a refund to issue or a notification to send. An order's own
+ * row says so, and the indexes of its run and its line count the tasks. `GroupOwes` queues the orders for the leader to dispatch.
+ */
 import { partitionPoint } from '../../env/sorted.js';
 import type { LogIndex } from '../../raft/ids.js';
 import type { BucketId, RowKey } from '../bucket.js';
+import type { CacheEntry, CacheOwner } from '../row-cache.js';
 import { FAILED, OWED } from './money.js';
 import type { Order } from './order.js';
 import { isGivenUp } from './order-news.js';
@@ -77,7 +77,7 @@ export function owesOf({ money, news }: Order): number {
 }
 
 /** Since when the oldest of a kind that the order owes is owed. */
-function since({ money, news }: Order, kind: OwedKind): number {
+export function owedSinceMs({ money, news }: Order, kind: OwedKind): number {
   const changeMs = (revision: number | undefined): number => news?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
   const debtMs = (state: number): number[] =>
     (money?.debts ?? []).filter((debt) => debt.state === state).map(({ atMs }) => atMs);
@@ -94,133 +94,140 @@ function since({ money, news }: Order, kind: OwedKind): number {
 }
 
 const KINDS = Object.keys(OWES) as readonly OwedKind[];
-const sinceOf = (order: Order, owes: number): number[] =>
-  KINDS.map((kind) => (owes & OWES[kind] ? since(order, kind) : 0));
 
-/** An order that owes something, as of its last change. */
+/** Returns `NOTHING_OWED` itself if no order has a pending task. */
+export function tallyOf(orders: readonly Order[]): Tally {
+  const tallies: Tally[] = [];
+  for (const order of orders) {
+    const owes = owesOf(order);
+    if (owes === 0) continue;
+    tallies.push({
+      counts: BITS.map((bit) => (owes & bit ? 1 : 0)),
+      sinceMs: KINDS.map((kind) => (owes & OWES[kind] ? owedSinceMs(order, kind) : 0)),
+    });
+  }
+  return tallies.length === 0 ? NOTHING_OWED : sumOf(tallies);
+}
+
+/** The kinds of task that go to services. The others wait for a person. */
+const DISPATCHED = OWES.money | OWES.messages;
+
+export const hasDispatched = (tally: Tally): boolean =>
+  countOf(tally, 'money') + countOf(tally, 'messages') > 0;
+
+/** What a queue and each of its entries take in memory. */
+const QUEUE_BYTES = 600;
+const OWING_BYTES = 250;
+
+/** An order with tasks for a service, as of its last change. */
 export interface Owing {
   readonly run: BucketId;
   readonly key: RowKey;
   readonly owes: number;
-  /** By kind, as in a `Tally`. */
-  readonly sinceMs: readonly number[];
   /** Rises over the group. */
-  number: number;
-  /** Position of its last change; 0: before this machine was made. */
-  index: LogIndex;
-  /** It owes nothing any more, or another entry tells of it. */
+  readonly number: number;
+  /** The order has not changed after this position of the log. */
+  readonly index: LogIndex;
+  /** True once the order has no such task any more, or a newer entry stands for it. */
   isOver: boolean;
 }
 
-/** Those of one run. */
-export class RunOwes {
-  readonly orders = new Map<RowKey, Owing>();
-  readonly #counts = BITS.map(() => 0);
-  #group: GroupOwes | undefined;
-
-  constructor(private readonly run: BucketId) {}
-
-  /** An order has changed. */
-  changed(key: RowKey, order: Order): void {
-    const owes = owesOf(order);
-    this.#set(key, owes, owes === 0 ? [] : sinceOf(order, owes));
-  }
-
-  /** An order is swept. */
-  forget(key: RowKey): void {
-    this.#set(key, 0, []);
-  }
-
-  #set(key: RowKey, owes: number, sinceMs: readonly number[]): void {
-    const known = this.orders.get(key);
-    if (known !== undefined) {
-      this.#count(known.owes, -1);
-      this.orders.delete(key);
-      known.isOver = true;
-      this.#group?.ended();
-    }
-    if (owes === 0) return;
-    const owing: Owing = { run: this.run, key, owes, sinceMs, number: 0, index: 0, isOver: false };
-    this.orders.set(key, owing);
-    this.#count(owes, 1);
-    this.#group?.add(owing);
-  }
-
-  #count(owes: number, by: number): void {
-    for (const [at, bit] of BITS.entries()) {
-      if (owes & bit) this.#counts[at] = (this.#counts[at] ?? 0) + by;
-    }
-  }
-
-  get tally(): Tally {
-    if (this.orders.size === 0) return NOTHING_OWED;
-    const sinceMs = BITS.map(() => 0);
-    for (const owing of this.orders.values()) keepOldest(sinceMs, owing.sinceMs);
-    return { counts: [...this.#counts], sinceMs };
-  }
-
-  /** The run is loaded whole. */
-  join(group: GroupOwes): void {
-    this.#group = group;
-    group.loaded.set(this.run, this);
-    for (const owing of this.orders.values()) group.add(owing);
-  }
-
-  /** The run is forgotten, and will be made anew from its rows. */
-  leave(): void {
-    for (const owing of this.orders.values()) {
-      owing.isOver = true;
-      this.#group?.ended();
-    }
-    this.#group?.loaded.delete(this.run);
-    this.#group = undefined;
-  }
+/** The queued orders of one run. A queue does not depend on whether its run is in memory. */
+export interface RunQueue {
+  readonly orders: Map<RowKey, Owing>;
+  readonly cached: CacheEntry;
+  /** False while the run may have orders from before the queue was made that it lacks. */
+  isComplete: boolean;
+  /** The last row whose orders were listed into the queue; empty before the first. */
+  listedTo: RowKey;
 }
 
-/** Those of the loaded runs of a group, by number; and which runs owe what, loaded or not. */
+/**
+ * An order gets a new number with each change, and the dispatcher asks for the orders after the last number that it has seen. After a
+ * restart or an eviction a queue is incomplete, and the dispatcher lists the run's older orders into it as it finds room for them.
+ */
 export class GroupOwes {
-  /** Of the entry that is applied, or was last. */
+  /** The position of the entry that is being applied, or was applied last. */
   index: LogIndex = 0;
-  /** As their lines' indexes have it, loaded or not. */
+  /** The tallies in the indexes of the lines. A run without a queue has no more dispatched tasks than its tally says. */
   readonly runs = new Map<BucketId, Tally>();
-  readonly loaded = new Map<BucketId, RunOwes>();
+  readonly queues = new Map<BucketId, RunQueue>();
   #orders: Owing[] = [];
   #over = 0;
   #last = 0;
 
-  /** @returns whether that is another than it was */
+  /** @param refresh brings the tally of a run in `runs` up to date */
+  constructor(
+    private readonly cache: CacheOwner,
+    private readonly refresh: (run: BucketId) => void,
+  ) {}
+
+  /** @returns whether the tally has changed */
   setRun(run: BucketId, tally: Tally): boolean {
+    if (!hasDispatched(tally)) this.drop(run);
     if (isSame(tally, this.runs.get(run) ?? NOTHING_OWED)) return false;
     if (owesAny(tally)) this.runs.set(run, tally);
     else this.runs.delete(run);
     return true;
   }
 
-  /** Of each run that owes something. */
-  *tallies(): Generator<readonly [BucketId, Tally]> {
-    for (const [run, { tally }] of this.loaded) if (owesAny(tally)) yield [run, tally];
-    for (const [run, tally] of this.runs) if (!this.loaded.has(run)) yield [run, tally];
-  }
-
-  get tally(): Tally {
-    return sumOf([...this.tallies()].map(([, tally]) => tally));
-  }
-
-  add(owing: Owing): void {
+  /** An order has changed. @param owes as `owesOf` returns it */
+  changed(run: BucketId, key: RowKey, owes: number): void {
+    const isQueued = (owes & DISPATCHED) !== 0;
+    if (!isQueued && !this.queues.has(run)) return;
+    const { orders } = this.queueOf(run);
+    const known = orders.get(key);
+    if (known !== undefined) this.#end(known);
+    orders.delete(key);
+    if (!isQueued) return;
     this.#last += 1;
-    owing.number = this.#last;
-    owing.index = this.index;
+    const owing: Owing = { run, key, owes, number: this.#last, index: this.index, isOver: false };
+    orders.set(key, owing);
     this.#orders.push(owing);
   }
 
-  ended(): void {
+  queueOf(run: BucketId): RunQueue {
+    let queue = this.queues.get(run);
+    if (queue === undefined) {
+      const orders = new Map<RowKey, Owing>();
+      const weigh = (): number => QUEUE_BYTES + OWING_BYTES * orders.size;
+      const cached = this.cache.add({ weigh, evict: () => this.#evict(run) }, 'outbox');
+      queue = {
+        orders,
+        cached,
+        isComplete: !hasDispatched(this.runs.get(run) ?? NOTHING_OWED),
+        listedTo: '',
+      };
+      this.queues.set(run, queue);
+    }
+    queue.cached.use();
+    return queue;
+  }
+
+  #evict(run: BucketId): boolean {
+    this.refresh(run);
+    this.drop(run);
+    return true;
+  }
+
+  /** Forgets the queue of a run whose tally is up to date. */
+  drop(run: BucketId): void {
+    const queue = this.queues.get(run);
+    if (queue === undefined) return;
+    for (const owing of queue.orders.values()) this.#end(owing);
+    queue.cached.remove();
+    this.queues.delete(run);
+  }
+
+  #end(owing: Owing): void {
+    owing.isOver = true;
     this.#over += 1;
     if (2 * this.#over <= this.#orders.length) return;
     this.#orders = this.#orders.filter(({ isOver }) => !isOver);
     this.#over = 0;
   }
 
-  /** Those of a kind behind a number, in order. */
+  /** The queued orders of a kind after a number, in order. */
   *after(number: number, kind: OwedKind): Generator<Owing> {
     const orders = this.#orders;
     for (let at = partitionPoint(orders, (each) => each.number <= number); at < orders.length; at += 1) {

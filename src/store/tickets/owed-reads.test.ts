@@ -4,8 +4,8 @@ import { trainKey } from '../../proto/keys.js';
 import { runBucket } from './buckets.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, SENT_BACK_KEPT_MS } from './limits.js';
 import { countOf, type OwedKind, sinceMsOf } from './owed-orders.js';
-import { owedOrder, owedOrders, owedTally, runsToLoad } from './owed-reads.js';
-import { follow, MINUTE, publish, purchase, RUN, report, T0 } from './testing/commands.js';
+import { listOwed, owedOfRun, owedOrder, owedOrders, owedTally, runsToList } from './owed-reads.js';
+import { follow, LARGE_TRAIN, MINUTE, publish, purchase, RUN, report, T0 } from './testing/commands.js';
 import { cut } from './testing/cut.js';
 import { Replica } from './testing/replica.js';
 import { closed, FARE, opened, PAY_BY, Sale } from './testing/sale.js';
@@ -15,10 +15,14 @@ const BUCKET = runBucket(RUN.line, RUN.train, RUN.date);
 const owed = ({ machine }: Replica, kind: OwedKind, after = 0): string[] =>
   owedOrders(machine, kind, after, 100).map(({ order }) => order.ref?.orderId ?? '');
 
-/** Loads whatever owes such. */
+const toList = ({ machine }: Replica, kind: OwedKind): string[] =>
+  Array.from(runsToList(machine, kind), ({ run }) => run);
+
+/** Queues every order that has a task of the kind. */
 function loadOwing(replica: Replica, kind: OwedKind): void {
   replica.load(() => replica.machine.missing(new Uint8Array()));
-  replica.load(() => runsToLoad(replica.machine, kind, 10));
+  for (let runs = toList(replica, kind); runs.length > 0; runs = toList(replica, kind))
+    for (const run of runs) listOwed(replica.machine, run);
 }
 
 function onSale(): Replica {
@@ -52,23 +56,50 @@ describe('messages that are owed', () => {
     expect(owedOrder(replica.machine, 'messages', first!)).toBeUndefined();
   });
 
-  it('are found after a start, and once their run was trimmed from memory', () => {
+  it('are found after a start, and once their queue was evicted', () => {
     const replica = onSale();
     replica.one(T0, purchase({}, { requestId: 'a' }));
     replica.restart();
     expect(owed(replica, 'messages')).toEqual([]);
-    expect(runsToLoad(replica.machine, 'messages', 10)).toEqual([BUCKET]);
-    expect(runsToLoad(replica.machine, 'money', 10)).toEqual([]);
+    expect(toList(replica, 'messages')).toEqual([BUCKET]);
+    expect(toList(replica, 'money')).toEqual([]);
     loadOwing(replica, 'messages');
     expect(owed(replica, 'messages')).toEqual(['a']);
-    replica.checkpoint();
-    replica.machine.trim(0);
+    replica.cache.trim(0);
     expect(owed(replica, 'messages')).toEqual([]);
     loadOwing(replica, 'messages');
     expect(owed(replica, 'messages')).toEqual(['a']);
     replica.one(T0, told('a', 1));
     replica.restart();
-    expect(runsToLoad(replica.machine, 'messages', 10)).toEqual([]);
+    expect(toList(replica, 'messages')).toEqual([]);
+  });
+
+  it('keep their place in the queue when only their run is evicted', () => {
+    const replica = onSale();
+    replica.one(T0, purchase({}, { requestId: 'a' }));
+    const [before] = owedOrders(replica.machine, 'messages', 0, 1);
+    replica.cache.pools.rows.trim(0);
+    expect(replica.machine.state.runs.peek(BUCKET)).toBeUndefined();
+    expect(owedOrders(replica.machine, 'messages', 0, 10)).toEqual([before]);
+  });
+
+  it('are queued a part at a time when a run has very many, each once', () => {
+    const replica = new Replica();
+    replica.notes = true;
+    replica.one(T0, publish({ coaches: LARGE_TRAIN }));
+    const ids = Array.from({ length: 2_500 }, (_, n) => `r${n}`);
+    replica.send(
+      T0,
+      ...ids.map((requestId) => ({ command: purchase({ passengers: [requestId] }, { requestId }) })),
+    );
+    replica.restart();
+    replica.one(T0, follow('refund', 'r2400'));
+    listOwed(replica.machine, BUCKET);
+    const queued = (): unknown[] =>
+      owedOrders(replica.machine, 'messages', 0, 5_000).map(({ order }) => order.ref?.orderId);
+    expect(queued().length).toBeLessThan(ids.length);
+    loadOwing(replica, 'messages');
+    expect(queued()).toEqual(['r2400', ...ids.filter((id) => id !== 'r2400')]);
   });
 
   it('are counted with the time of the oldest, whether their runs are loaded or not', () => {
@@ -81,7 +112,7 @@ describe('messages that are owed', () => {
     };
     expect(tally()).toEqual([2, T0 + 5, 0]);
     replica.restart();
-    expect(replica.machine.state.isKnown(BUCKET)).toBe(false);
+    expect(replica.machine.state.runs.peek(BUCKET)).toBeUndefined();
     expect(tally()).toEqual([2, T0 + 5, 0]);
     replica.one(T0 + 9, told('a', 1));
     expect(tally()).toEqual([1, T0 + 9, 0]);
@@ -133,7 +164,10 @@ describe('money that is owed', () => {
     sale.pay(T0, 'p1', FARE + 1);
     expect(owed(sale.replica, 'money')).toEqual(['o']);
     sale.say(T0, { moneyBack: { debt: 1, refund: 'r1', failure: 'account closed' } });
-    expect([owed(sale.replica, 'money'), owed(sale.replica, 'failedMoney')]).toEqual([[], ['o']]);
+    expect(owed(sale.replica, 'money')).toEqual([]);
+    expect(owedOfRun(sale.replica.run(), 'failedMoney', 10).map(({ order }) => order.ref?.orderId)).toEqual([
+      'o',
+    ]);
   });
 });
 
@@ -142,9 +176,7 @@ describe('an order that has ended', () => {
   function isKept(sale: Sale, timeMs: number): boolean {
     sale.send(timeMs, follow('refund', 'none', { notAfterMs: timeMs }));
     sale.replica.restart();
-    const { machine } = sale.replica;
-    sale.replica.load(() => (machine.state.isKnown(BUCKET) ? [] : [BUCKET]));
-    return machine.state.run(BUCKET).requests.get(`rann\0\0o\0\0`) !== undefined;
+    return sale.replica.run().requests.get(`rann\0\0o\0\0`) !== undefined;
   }
   const YEAR = 365 * 24 * 60 * MINUTE;
 
@@ -192,7 +224,7 @@ describe('an order that has ended', () => {
       const keptMs = settles ? ENDED_ORDER_KEPT_MS : GIVEN_UP_KEPT_MS;
       expect(isKept(sale, T0 + keptMs)).toBe(true);
       expect(isKept(sale, T0 + keptMs + 1)).toBe(false);
-      expect(runsToLoad(sale.replica.machine, 'untold', 10)).toEqual([]);
+      expect(countOf(owedTally(sale.replica.machine), 'untold')).toBe(0);
     }
   });
 });

@@ -1,67 +1,95 @@
-/** What is owed, for the leader that hands it out. As with other reads, what is missing has to be loaded first: `runsToLoad` says
- *  which runs owe something and are not in memory, as after a start or once they were trimmed.
+/**
+ * Reads of the outbox, for the leader that dispatches it.
  *
- *    let after = 0;                                     // again from 0 with every new machine: after a start, a split, an install
+ *    let after = 0; // from 0 again with every new machine: after a start, a split or a snapshot
  *    for (const owed of owedOrders(machine, 'messages', after, 100)) { after = owed.number; ... }
  *
- *  Cheap when nothing is new: nothing is looked at twice. Whoever gave an order away and hears nothing asks `owedOrder` whether it
- *  still owes. No order may be given away before the position of its last change (`index`) is answerable. */
+ * That is cheap when nothing is new, and returns only queued orders. `runsToList` names the runs that have more, and `listOwed` queues
+ * them. No order may be dispatched before the position of its last change (`index`) can be acknowledged to the buyer.
+ */
 import { fail } from '../../env/invariant.js';
+import { compareText } from '../../env/sorted.js';
 import type { pb } from '../../proto/index.js';
-import type { LogIndex } from '../../raft/ids.js';
-import type { BucketId, RowKey } from '../bucket.js';
+import type { BucketId } from '../bucket.js';
 import { describeOrder } from './order.js';
-import { countOf, OWES, type OwedKind, type Owing, sinceMsOf, type Tally } from './owed-orders.js';
-import { isOrder } from './run.js';
+import {
+  countOf,
+  hasDispatched,
+  OWES,
+  type OwedKind,
+  type Owing,
+  owedSinceMs,
+  owesOf,
+  sinceMsOf,
+  sumOf,
+  type Tally,
+} from './owed-orders.js';
+import { isOrder, type OrderRecord } from './request-record.js';
+import type { Run } from './run.js';
 import type { TicketMachine } from './ticket-machine.js';
 
-export interface OwedOrder {
-  /** Rises with each change of the order. */
-  readonly number: number;
-  /** Position of its last change; 0: before this machine was made. */
-  readonly index: LogIndex;
-  /** Names the order for `owedOrder`. */
-  readonly run: BucketId;
-  readonly key: RowKey;
+/** The rows that one call of `listOwed` reads. That takes about ten milliseconds. */
+const LISTED_ROWS_MAX = 128;
+
+/** A pending task of an order. */
+export interface OwedTask {
   readonly buyer: string;
-  /** Since when the oldest of it is owed, by the group's time. */
+  /** Since when the oldest task of the kind is pending, by the group's time. */
   readonly sinceMs: number;
-  /** As of now. */
+  /** The order as it is now. */
   readonly order: pb.Order.$Properties;
 }
 
-/** Runs that owe such and are not loaded. */
-export function runsToLoad({ state }: TicketMachine, kind: OwedKind, max: number): readonly BucketId[] {
-  const found: BucketId[] = [];
-  for (const [run, tally] of state.owes.runs) {
-    if (found.length >= max) break;
-    if (countOf(tally, kind) > 0 && !state.isKnown(run)) found.push(run);
-  }
-  return found;
+export type OwedOrder = OwedTask & Pick<Owing, 'number' | 'index' | 'run' | 'key'>;
+
+/** Every run with pending tasks, once the indexes of the group's lines are loaded. */
+export function runsThatOwe({ state }: TicketMachine): ReadonlyMap<BucketId, Tally> {
+  state.runs.noteOwes();
+  return state.owes.runs;
 }
 
-/** Of all runs, loaded or not, once the rows of the group's lines are. */
-export const owedTally = ({ state }: TicketMachine): Tally => state.owes.tally;
+export const owedTally = (machine: TicketMachine): Tally => sumOf(runsThatOwe(machine).values());
 
-/** Every run that owes something, loaded or not. */
-export const runsThatOwe = ({ state }: TicketMachine): Iterable<readonly [BucketId, Tally]> =>
-  state.owes.tallies();
-
-/** The oldest of one run, which is loaded. */
-export function owedOfRun(
-  machine: TicketMachine,
+/** The runs that may have tasks of the kind which are not queued. `isBegun`: `listOwed` has queued some of them already. */
+export function* runsToList(
+  { state }: TicketMachine,
   kind: OwedKind,
-  run: BucketId,
-  max: number,
-): readonly OwedOrder[] {
-  return [...machine.state.run(run).owes.orders.values()]
-    .filter(({ owes }) => (owes & OWES[kind]) !== 0)
-    .sort((a, b) => sinceMsOf(a, kind) - sinceMsOf(b, kind) || a.number - b.number)
-    .slice(0, max)
-    .map((owing) => describe(machine, kind, owing));
+): Generator<{ run: BucketId; isBegun: boolean }> {
+  for (const [run, tally] of state.owes.runs) {
+    const queue = state.owes.queues.get(run);
+    if (countOf(tally, kind) > 0 && queue?.isComplete !== true) yield { run, isBegun: !!queue?.listedTo };
+  }
 }
 
-/** Those of the loaded runs, from the one on that has changed first since `after`. */
+/** Queues the next orders of a run that have tasks for a service. It does nothing if the run has to be loaded first. */
+export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
+  const requests = state.runs.open(bucket, 'orders')?.requests;
+  if (requests === undefined) return;
+  const queue = state.owes.queueOf(bucket);
+  const rows = requests.rowsWith(({ owes }) => hasDispatched(owes)).filter(({ key }) => key > queue.listedTo);
+  rows.sort((a, b) => compareText(a.key, b.key));
+  for (const row of rows.slice(0, LISTED_ROWS_MAX)) {
+    for (const { key, outcome } of requests.ordersOf(row))
+      if (!queue.orders.has(key)) state.owes.changed(bucket, key, owesOf(outcome.order));
+    queue.listedTo = row.key;
+  }
+  queue.isComplete = rows.length <= LISTED_ROWS_MAX;
+}
+
+/** The oldest tasks of a kind in one run, which is open. They are all in the rows whose own oldest task is among the oldest. */
+export function owedOfRun(run: Run, kind: OwedKind, max: number): readonly OwedTask[] {
+  return run.requests
+    .rowsWith(({ owes }) => countOf(owes, kind) > 0)
+    .sort((a, b) => sinceMsOf(a.summary.owes, kind) - sinceMsOf(b.summary.owes, kind))
+    .slice(0, max)
+    .flatMap((row) => run.requests.ordersOf(row))
+    .filter(({ outcome }) => (owesOf(outcome.order) & OWES[kind]) !== 0)
+    .sort((a, b) => owedSinceMs(a.outcome.order, kind) - owedSinceMs(b.outcome.order, kind))
+    .slice(0, max)
+    .map((record) => taskOf(run, kind, record));
+}
+
+/** The queued orders whose number is higher than `after`, in order. */
 export function owedOrders(
   machine: TicketMachine,
   kind: OwedKind,
@@ -70,37 +98,40 @@ export function owedOrders(
 ): readonly OwedOrder[] {
   const found: OwedOrder[] = [];
   for (const owing of machine.state.owes.after(after, kind)) {
-    if (found.length >= max) break;
-    found.push(describe(machine, kind, owing));
+    const owed = describe(machine, kind, owing);
+    if (owed !== undefined && found.push(owed) >= max) break;
   }
   return found;
 }
 
-/** Undefined: it owes nothing of the kind, or its run is not loaded. */
+/** Undefined if the order has no task of the kind, or is not queued. */
 export function owedOrder(
   machine: TicketMachine,
   kind: OwedKind,
   { run, key }: Pick<OwedOrder, 'run' | 'key'>,
 ): OwedOrder | undefined {
-  if (!machine.state.isKnown(run)) return undefined;
-  const owing = machine.state.run(run).owes.orders.get(key);
+  const owing = machine.state.owes.queues.get(run)?.orders.get(key);
   return owing !== undefined && (owing.owes & OWES[kind]) !== 0 ? describe(machine, kind, owing) : undefined;
 }
 
-function describe({ state }: TicketMachine, kind: OwedKind, owing: Owing): OwedOrder {
+function describe({ state }: TicketMachine, kind: OwedKind, owing: Owing): OwedOrder | undefined {
   const { run: bucket, key, number, index } = owing;
-  const run = state.run(bucket);
-  const found = run.requests.get(key);
-  const record = (isOrder(found) ? found : undefined) ?? fail('an order that owes something is gone');
-  const { order } = record.outcome;
+  const run = state.runs.open(bucket, 'orders');
+  if (run === undefined) {
+    // The index of the run has become invalid. Without its queue, the run is loaded and listed again.
+    state.owes.drop(bucket);
+    return undefined;
+  }
+  const record = run.requests.get(key);
+  // An order that only waits for its notification is swept in the end.
+  return isOrder(record) ? { number, index, run: bucket, key, ...taskOf(run, kind, record) } : undefined;
+}
+
+function taskOf(run: Run, kind: OwedKind, { caller, requestId, outcome: { order } }: OrderRecord): OwedTask {
   const plan = run.plan ?? fail('an order of a run without a plan');
   return {
-    number,
-    index,
-    run: bucket,
-    key,
-    buyer: record.caller,
-    sinceMs: sinceMsOf(owing, kind),
-    order: describeOrder(run, record.requestId, order, plan, 'now'),
+    buyer: caller,
+    sinceMs: owedSinceMs(order, kind),
+    order: describeOrder(run, requestId, order, plan, 'now'),
   };
 }

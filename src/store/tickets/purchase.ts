@@ -9,7 +9,8 @@ import { priceOf } from './money.js';
 import { describeOrder, HELD, type Order, SOLD } from './order.js';
 import { CHANGES, newsOf } from './order-news.js';
 import { type Result, refuse, refuseStopUse } from './refusals.js';
-import type { OrderRecord, Run } from './run.js';
+import type { OrderRecord } from './request-record.js';
+import type { Run } from './run.js';
 import { mayAlight, mayBoard, type RunPlan } from './run-plan.js';
 import type { Preference } from './seat-choice.js';
 
@@ -56,10 +57,10 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     outcome: { kind: 'order', order },
   };
   run.place(record, at.sharesRows);
-  at.state.orderPlaced(run);
+  at.state.runs.orderPlaced(run);
   if (holdMs > 0) at.state.noteDue(run);
   const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
-  at.events.add(kind, run, caller, requestId);
+  at.events?.add(kind, run, caller, requestId);
   return at.tells ? { order: describeOrder(run, requestId, order, plan, 'bought') } : UNTOLD;
 }
 
@@ -113,7 +114,7 @@ function refusePassengers(
   wanted: pb.Purchase.$Properties,
 ): Result | undefined {
   for (const { passengerId } of wanted.passengers ?? []) {
-    const live = run.liveOrderOf(passengerId ?? '');
+    const live = run.requests.liveOrderOf(passengerId ?? '');
     if (live === undefined) continue;
     if (!expireHold(at, run, live)) return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId ?? '' });
   }

@@ -203,7 +203,7 @@ describe('an order', () => {
 describe('plain keys', () => {
   it('are read alone, after a restart and an eviction', () => {
     const replica = new Replica();
-    const value = new Uint8Array([1]);
+    const value = Buffer.from([1]);
     for (const key of ['b', 'z']) replica.one(T0, plain({ kvPut: { key, value } }));
     replica.one(T0, plain({ kvDelete: { key: 'z' } }));
     replica.restart();
@@ -212,7 +212,7 @@ describe('plain keys', () => {
       return kvGet(replica.machine, { key });
     };
     expect(get('b')).toEqual({ found: true, value });
-    replica.machine.trim(0);
+    replica.cache.trim(0);
     expect([get('b'), get('z')]).toEqual([{ found: true, value }, { found: false }]);
   });
 });

@@ -5,14 +5,15 @@ import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { BucketId } from '../bucket.js';
-import { plainBucket, plainRouteKey, plainRow, requestRow, runBucket } from './buckets.js';
+import { plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { keyProblem, refuseProblem } from './command.js';
 import { runProblem } from './field-rules.js';
 import { LIST_LIMIT_MAX } from './limits.js';
 import type { LineIndex } from './line-index.js';
 import { describeOrder } from './order.js';
 import type { PreparedAnswer, Question } from './question.js';
-import { isOrder, type Run } from './run.js';
+import { isOrder } from './request-record.js';
+import type { Run } from './run.js';
 import type { TicketMachine } from './ticket-machine.js';
 
 /** The bucket of a run, its train by published name or by either number. */
@@ -81,7 +82,9 @@ export function missingOrder(
   refuseProblem(runProblem('order.run', request.order?.run));
   const run = request.order?.run ?? {};
   const missing = state.missingOfLine(run.line ?? '');
-  return missing.length > 0 ? missing : state.missingRuns([bucketOf(state.line(run.line ?? ''), run)]);
+  return missing.length > 0
+    ? missing
+    : state.missingRuns([bucketOf(state.line(run.line ?? ''), run)], 'orders');
 }
 
 /** Only to the caller who bought it: to others there is no such order.
@@ -92,7 +95,7 @@ export function getOrder(
   request: pb.GetOrderRequest.$Properties,
 ): pb.GetOrderResponse.$Properties {
   const key = request.order?.run ?? {};
-  const run = state.run(bucketOf(state.line(key.line ?? ''), key));
+  const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
   const record = run.requests.get(requestRow(caller, request.order?.orderId ?? ''));
   if (!isOrder(record))
     throw new RailkvError('ORDER_NOT_FOUND', 'you have no such order: check the reference');
@@ -108,16 +111,14 @@ export function missingKvGet(
 ): readonly BucketId[] {
   refuseProblem(keyProblem(request.key));
   state.refuseForeign(plainRouteKey(request.key ?? ''));
-  const bucket = plainBucket(request.key ?? '');
-  return state.isKnown(bucket) ? [] : [bucket];
+  return state.missingOfKey(request.key ?? '');
 }
 
 export function kvGet(
   { state }: TicketMachine,
   request: pb.KvGetRequest.$Properties,
 ): pb.KvGetResponse.$Properties {
-  const key = request.key ?? '';
-  const value = state.plain(key).values.get(plainRow(key));
+  const value = state.keys.value(request.key ?? '');
   return value === undefined ? { found: false } : { found: true, value };
 }
 

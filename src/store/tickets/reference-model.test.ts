@@ -22,10 +22,7 @@ const model = (): ReferenceModel =>
 function treat(replica: Replica, how: RandomEntry['afterwards']): void {
   if (how === 'flush') replica.checkpoint();
   if (how === 'restart') replica.restart();
-  if (how === 'trim') {
-    replica.checkpoint();
-    replica.machine.trim(0);
-  }
+  if (how === 'trim') replica.cache.trim(0);
 }
 
 /** Inventory, journeys and orders are those of the model. */
@@ -41,7 +38,7 @@ function compare(replica: Replica, reference: ReferenceModel): void {
       expect(count).toBe(reference.free(className, segment, segment + 1).length);
       expect(count + (held?.[segment] ?? 0) + (sold?.[segment] ?? 0)).toBe(published);
     }
-    const seats = replica.machine.state.loadedRun(RUN.line, RUN.train, RUN.date)?.classes.get(className);
+    const seats = replica.run().classes.get(className);
     for (let from = 0; from < STATIONS.length - 1; from += 1)
       for (let to = from + 1; to < STATIONS.length; to += 1)
         expect(seats?.remaining(from, to)).toBe(reference.free(className, from, to).length);

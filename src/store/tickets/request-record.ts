@@ -1,8 +1,9 @@
 /** What became of one request id, in memory and as a row has it. */
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import type { RowKey } from '../bucket.js';
 import type { CommandHash } from './command-hash.js';
 import { damage } from './damage.js';
+import { ENDED_ORDER_KEPT_MS, NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { HELD, type Order } from './order.js';
 import { decodeOrder, encodeOrder } from './order-row.js';
 
@@ -23,6 +24,28 @@ export interface RequestRecord {
   /** May be swept later than this; 0: an order that lives. */
   untilMs: number;
 }
+
+export type OrderRecord = RequestRecord & {
+  readonly outcome: { readonly kind: 'order'; readonly order: Order };
+};
+
+/** The request records of a run, or of plain keys. */
+export interface RequestLog {
+  get(key: RowKey): RequestRecord | undefined;
+  /** @param record its key must be new */
+  add(record: RequestRecord): void;
+  /** A record that `get` returned has a later `untilMs`. */
+  changed(record: RequestRecord): void;
+  /**
+   * Deletes some records whose time has passed, before a command is applied.
+   * @param key of the command's own record
+   * @returns the latest `notAfter` that a retry of a deleted request can have; 0 if nothing was deleted
+   */
+  sweep(nowMs: number, key: RowKey): number;
+}
+
+export const isOrder = (record: RequestRecord | undefined): record is OrderRecord =>
+  record?.outcome.kind === 'order';
 
 export const isHeld = ({ outcome }: RequestRecord): boolean =>
   outcome.kind === 'order' && outcome.order.states[0] === HELD;
@@ -69,4 +92,28 @@ export function requestRowOf(record: RequestRecord): pb.RequestRow.$Properties &
     caller,
     requestId,
   };
+}
+
+/** The value of a row that the record has to itself. */
+export const encodeRecord = (record: RequestRecord): Uint8Array =>
+  pb.RequestRow.encode(requestRowOf(record)).finish();
+
+/** An order that has ended is kept this much longer than a retry of its purchase may arrive. */
+const ENDED_ORDER_KEPT_BEYOND_MS = ENDED_ORDER_KEPT_MS - NOT_AFTER_AHEAD_MS_MAX;
+
+/**
+ * Keeps a record for a retry that may arrive until `notAfterMs`. A live order stays anyway.
+ * @param counts whether the group tracks what it has forgotten, which `lastNotAfterMs` derives from the time of an ended order
+ */
+export function keepUntil(log: RequestLog, record: RequestRecord, notAfterMs: number, counts: boolean): void {
+  const untilMs = notAfterMs + (counts && isOrder(record) ? ENDED_ORDER_KEPT_BEYOND_MS : 0);
+  if (record.untilMs === 0 || untilMs <= record.untilMs) return;
+  record.untilMs = untilMs;
+  log.changed(record);
+}
+
+/** The latest `notAfter` that a retry of the request can have, for a record that is being swept. */
+export function lastNotAfterMs({ outcome, notAfterMs, untilMs }: RequestRecord): number {
+  if (outcome.kind !== 'order') return untilMs;
+  return Math.max(notAfterMs, untilMs - ENDED_ORDER_KEPT_BEYOND_MS);
 }

@@ -1,97 +1,89 @@
-/** One run, decoded: its plan, the inventory of each class, its request ids and orders. Made from its rows and written back
- *  to them at `flush`. What is derived (who holds a seat, which holds wait) is rebuilt from the orders and must agree with the
- *  inventory rows. */
-
+/**
+ * One run in memory: its plan, the inventory of each class, and the table of its request ids and orders.
+ *
+ * A query needs only the plan and the inventory. A command needs the table too, which is opened separately. `run-loading.ts` makes a
+ * run from its rows.
+ */
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import { decodeKey } from '../../proto/keys.js';
-import type { BucketId, PutRow, RowKey, Rows } from '../bucket.js';
-import { inventoryRow, ROW_RUN, rowComponents } from './buckets.js';
-import { damage } from './damage.js';
-import { dueHeap } from './heap.js';
+import { RUN_INDEX_FORMAT } from '../../proto/versions.js';
+import type { BucketId, PagedStore, RowKey } from '../bucket.js';
+import { EMPTY_BUCKET, encodeBucketDigest, plusRow } from '../bucket-digest.js';
+import type { Digest } from '../digest.js';
+import type { PagedBucket } from '../paged-bucket.js';
+import { indexBucketOf } from '../physical-key.js';
+import type { CacheEntry } from '../row-cache.js';
+import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from './buckets.js';
 import { Inventory } from './inventory.js';
-import { decodeTaken, encodeTaken } from './inventory-row.js';
+import { encodeTaken } from './inventory-row.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, SENT_BACK_KEPT_MS } from './limits.js';
-import {
-  beginAnew,
-  HELD,
-  heldUntilMs,
-  isLive,
-  moveTicket,
-  type Order,
-  SOLD,
-  type TicketStatus,
-} from './order.js';
-import { OrderIndex, type OrderPlace } from './order-index.js';
-import { OWES, owesOf, RunOwes } from './owed-orders.js';
-import type { RequestRecord } from './request-record.js';
-import { RequestTable } from './request-table.js';
+import { beginAnew, HELD, isLive, moveTicket, type Order, SOLD, type TicketStatus } from './order.js';
+import { type GroupOwes, OWES, owesOf } from './owed-orders.js';
+import type { OrderRecord } from './request-record.js';
+import type { RequestTable } from './request-table.js';
 import { RunPlan } from './run-plan.js';
 
-export type OrderRecord = RequestRecord & {
-  readonly outcome: { readonly kind: 'order'; readonly order: Order };
-};
-
-export function isOrder(record: RequestRecord | undefined): record is OrderRecord {
-  return record?.outcome.kind === 'order';
-}
-
-/** What a hold, which stays decoded, is taken to weigh beyond an order at rest. */
-const HOLD_BYTES = 400;
+/** What a run, each of its stops and each of its coaches take in memory. */
+const RUN_BYTES = 3_000;
+const STOP_BYTES = 300;
+const COACH_BYTES = 200;
 
 export class Run {
+  readonly bucket: BucketId;
   readonly line: string;
   readonly train: string;
   readonly date: string;
   plan: RunPlan | undefined;
   closed = false;
   readonly classes = new Map<string, Inventory>();
-  readonly requests = new RequestTable((swept) => this.owes.forget(swept));
-  readonly owes: RunOwes;
-  /** Who has a live ticket, and in which order. */
-  readonly #passengers = new OrderIndex();
-  readonly #holds = dueHeap();
+  /** The hashes of the plan's row and the inventory rows. */
+  readonly seatRows = new Map<RowKey, Digest>();
+  /** Undefined while the run is open only for queries. */
+  table: RequestTable | undefined;
   /** No hold was made later than this. */
-  #lastHeldMs = 0;
+  lastHeldMs = 0;
+  cached: CacheEntry | undefined;
   readonly #dirtyClasses = new Set<string>();
   #dirtyPlan = false;
-  /** For `trim`: when it was last wanted, by a counter. */
-  lastUsed = 0;
 
-  constructor(readonly bucket: BucketId) {
-    const [line, train, date] = decodeKey(Buffer.from(bucket, 'latin1')).components;
+  constructor(
+    readonly rows: PagedBucket,
+    private readonly outbox: Pick<GroupOwes, 'changed'>,
+  ) {
+    this.bucket = rows.id;
+    const [line, train, date] = decodeKey(Buffer.from(rows.id, 'latin1')).components;
     this.line = line ?? '';
     this.train = train ?? '';
     this.date = date ?? '';
-    this.owes = new RunOwes(bucket);
   }
 
-  get isDirty(): boolean {
-    return this.#dirtyPlan || this.#dirtyClasses.size > 0 || this.requests.isDirty;
+  get requests(): RequestTable {
+    return this.table ?? fail('the orders of a run were not opened before use');
   }
 
-  get bytes(): number {
-    let bytes = 2048 + this.requests.bytes + HOLD_BYTES * this.#holds.size;
-    for (const { published, segments, taken, gaps } of this.classes.values())
-      bytes += (8 + 4 * taken.width) * published + 8 * (segments + 1) ** 2 + gaps.bytes;
+  /** Drops decoded orders beyond the table's limit. @returns the approximate size in memory */
+  shrink(): number {
+    let bytes = RUN_BYTES + (this.table?.shrink() ?? 0);
+    bytes +=
+      STOP_BYTES * (this.plan?.stops.length ?? 0) + COACH_BYTES * (this.plan?.publish.coaches?.length ?? 0);
+    for (const inventory of this.classes.values()) bytes += inventory.bytes;
     return bytes;
   }
 
-  publish(plan: pb.Publish.$Properties): void {
+  publish(publish: pb.Publish.$Properties): void {
     if (this.plan !== undefined) fail('a run was published twice');
-    this.#usePlan(new RunPlan(plan));
+    this.plan = new RunPlan(publish);
     this.#dirtyPlan = true;
-    for (const name of this.classes.keys()) this.#dirtyClasses.add(name);
+    for (const [name, layout] of this.plan.layouts) {
+      this.classes.set(name, new Inventory(layout, this.plan.segments));
+      this.#dirtyClasses.add(name);
+    }
   }
 
   setSale(open: boolean): void {
     this.closed = !open;
     this.#dirtyPlan = true;
-  }
-
-  #usePlan(plan: RunPlan): void {
-    this.plan = plan;
-    for (const [name, layout] of plan.layouts) this.classes.set(name, new Inventory(layout, plan.segments));
   }
 
   classOf(order: Order): Inventory {
@@ -102,63 +94,54 @@ export class Run {
 
   /** Takes the seats of a new order and records it under its request id. @param sharesRow with other orders of the run */
   place(record: OrderRecord, sharesRow: boolean): void {
-    this.#occupy(record, this.requests.add(record, sharesRow));
-    this.#dirtyClasses.add(record.outcome.order.className);
-  }
-
-  #occupy(record: OrderRecord, place: OrderPlace): void {
     const { order } = record.outcome;
-    const inventory = this.classOf(order);
-    let held = false;
-    for (const [at, state] of order.states.entries()) {
-      if (!isLive(state)) continue;
-      inventory.take(order.seats[at]!, order.fromStop, order.toStop, state === HELD ? 'held' : 'sold');
-      held ||= state === HELD;
-      const passenger = order.passengers[at]!;
-      // This very order may be found, by somebody of its party with the same hash.
-      const { key } = this.liveOrderOf(passenger) ?? record;
-      if (key !== record.key || order.passengers.indexOf(passenger) < at)
-        fail('a passenger has two live tickets of one run');
-      this.#passengers.add(passenger, place);
-    }
-    if (held) this.noteHold(record);
+    this.takeSeats(order);
+    this.#dirtyClasses.add(order.className);
+    this.requests.add(record, sharesRow);
+    if (order.states[0] === HELD) this.noteHold(record);
     this.#noteOwes(record);
   }
 
-  /** The order in which somebody has a live ticket. */
-  liveOrderOf(passenger: string): OrderRecord | undefined {
-    const place = this.#passengers.candidate(passenger);
-    const record = place === undefined ? undefined : this.requests.at(place);
-    if (!isOrder(record)) return undefined;
-    const { passengers, states } = record.outcome.order;
-    const state = states[passengers.indexOf(passenger)];
-    return state !== undefined && isLive(state) ? record : undefined;
+  takeSeats(order: Order): void {
+    const inventory = this.classOf(order);
+    for (const [at, state] of order.states.entries())
+      if (isLive(state))
+        inventory.take(order.seats[at]!, order.fromStop, order.toStop, state === HELD ? 'held' : 'sold');
+    if (order.states[0] === HELD) this.#noteHeldMs(order);
   }
 
-  /** A new one, or one that ends at another time than before. */
-  noteHold({ key, outcome: { order } }: OrderRecord): void {
-    this.#lastHeldMs = Math.max(this.#lastHeldMs, order.createdMs, order.money?.lateMs ?? 0);
-    this.#holds.push({ atMs: heldUntilMs(order), key });
+  /** The order is a new hold, or its hold ends at another time than before. */
+  noteHold(record: OrderRecord): void {
+    this.#noteHeldMs(record.outcome.order);
+    this.requests.noteHold(record);
+  }
+
+  #noteHeldMs({ createdMs, money }: Order): void {
+    this.lastHeldMs = Math.max(this.lastHeldMs, createdMs, money?.lateMs ?? 0);
   }
 
   #noteOwes({ key, outcome: { order } }: OrderRecord): void {
-    if (order.money !== undefined || order.news !== undefined) this.owes.changed(key, order);
+    if (order.money !== undefined || order.news !== undefined)
+      this.outbox.changed(this.bucket, key, owesOf(order));
   }
 
-  /** Holds made later than now, since the group's time was set back: each begins anew, and lasts as long as it was given.
-   *  @returns whether there were any */
+  /**
+   * Restarts the holds that were made later than now, which happens when the group's time was set back. Each lasts as long as it was
+   * given. @returns whether there were any
+   */
   bringBackHolds(nowMs: number): boolean {
-    if (this.#lastHeldMs <= nowMs) return false;
-    this.#lastHeldMs = nowMs;
+    if (this.lastHeldMs <= nowMs) return false;
+    this.lastHeldMs = nowMs;
     let found = false;
-    for (const record of this.requests.values()) {
-      if (!isOrder(record) || record.outcome.order.states[0] !== HELD) continue;
-      if (!beginAnew(record.outcome.order, nowMs)) continue;
-      this.noteHold(record);
-      this.#noteOwes(record);
-      this.requests.changed(record);
-      found = true;
-    }
+    for (const row of this.requests.rowsWith(({ holdMs }) => holdMs > 0))
+      for (const record of this.requests.ordersOf(row)) {
+        const { order } = record.outcome;
+        if (order.states[0] !== HELD || !beginAnew(order, nowMs)) continue;
+        this.noteHold(record);
+        this.#noteOwes(record);
+        this.requests.changed(record);
+        found = true;
+      }
     return found;
   }
 
@@ -176,12 +159,10 @@ export class Run {
     const inventory = this.classOf(order);
     for (const at of tickets) {
       const was = order.states[at] === HELD ? 'held' : 'sold';
-      const passenger = order.passengers[at]!;
-      if (this.liveOrderOf(passenger)?.key !== record.key)
+      if (this.requests.liveOrderOf(order.passengers[at]!) !== record)
         fail('the ticket that ends is not the live one of its passenger');
       moveTicket(order, at, as);
       inventory.release(order.seats[at]!, order.fromStop, order.toStop, was);
-      this.#passengers.delete(passenger);
     }
     this.#dirtyClasses.add(order.className);
   }
@@ -197,74 +178,38 @@ export class Run {
     this.requests.keep(record, lives ? 0 : Math.max(record.notAfterMs, nowMs + keptMs));
   }
 
-  /** The live hold that falls due first, by (deadline, id). */
-  firstHold(): OrderRecord | undefined {
-    const due = this.#holds.firstTrue(({ key, atMs }) => {
-      const held = this.#heldOrder(key);
-      return held !== undefined && heldUntilMs(held.outcome.order) === atMs;
-    });
-    return due === undefined ? undefined : this.#heldOrder(due.key);
-  }
-
-  #heldOrder(key: RowKey): OrderRecord | undefined {
-    const record = this.requests.get(key);
-    return isOrder(record) && record.outcome.order.states[0] === HELD ? record : undefined;
-  }
-
   // --- rows ---
 
-  /** A row a step. */
-  static *adopt(bucket: BucketId, rows: Rows): Generator<number, Run> {
-    const run = new Run(bucket);
-    const planRow = rows.get(ROW_RUN);
-    if (planRow !== undefined) {
-      const { plan, closed } = pb.RunRow.decode(planRow);
-      if (!plan) throw damage('a run row without a plan');
-      run.#usePlan(new RunPlan(plan));
-      run.closed = closed ?? false;
-    }
-    for (const [key, value] of rows) {
-      if (key.startsWith('r')) {
-        const [caller, requestId] = rowComponents(key);
-        const record = run.requests.adopt(key, value, caller ?? '', requestId ?? '');
-        if (isOrder(record)) run.#occupy(record, key);
-      } else if (key.startsWith('o')) {
-        for (const [place, record] of run.requests.adoptOrders(key, value))
-          if (isOrder(record)) run.#occupy(record, place);
-      } else continue;
-      yield value.length;
-    }
-    run.#checkInventory(rows);
-    return run;
+  /** The digest of the plan's row and the inventory rows, encoded. */
+  get seatsDigest(): Uint8Array {
+    return encodeBucketDigest([...this.seatRows.values()].reduce(plusRow, EMPTY_BUCKET));
   }
 
-  /** Each seat and segment has the one owner that its orders name, and the inventory rows say the same. */
-  #checkInventory(rows: Rows): void {
-    for (const [name, inventory] of this.classes) {
-      const row = rows.get(inventoryRow(name));
-      if (row === undefined)
-        throw damage(`run ${this.train} ${this.date} has no inventory row of class ${name}`);
-      const taken = decodeTaken(row, inventory.published, inventory.segments);
-      if (Buffer.compare(bytesOf(taken.words), bytesOf(inventory.taken.words)) !== 0)
-        throw damage(`run ${this.train} ${this.date}: the orders of class ${name} are not its inventory`);
-    }
-  }
-
-  flush(put: PutRow): void {
+  /** Writes what has changed, and then the head of the index, which names the resulting digest. */
+  flush(store: PagedStore): void {
     if (this.#dirtyPlan) {
       const { publish } = this.plan ?? fail('a run without a plan was changed');
-      put(ROW_RUN, pb.RunRow.encode({ plan: publish, closed: this.closed, planVersion: 1 }).finish());
+      this.#write(ROW_RUN, pb.RunRow.encode({ plan: publish, closed: this.closed, planVersion: 1 }).finish());
     }
     for (const name of this.#dirtyClasses) {
-      const inventory = this.classes.get(name) ?? fail('a class that is not was changed');
-      put(inventoryRow(name), encodeTaken(inventory.taken, inventory.published, inventory.segments));
+      const inventory = this.classes.get(name) ?? fail('a class that the run does not have was changed');
+      this.#write(inventoryRow(name), encodeTaken(inventory.taken, inventory.published, inventory.segments));
     }
-    this.requests.flush(put);
     this.#dirtyPlan = false;
     this.#dirtyClasses.clear();
+    const head: pb.RunIndexHead.$Properties = {
+      ...this.requests.flush(),
+      format: RUN_INDEX_FORMAT,
+      bucketDigest: encodeBucketDigest(this.rows.digest),
+      seatsDigest: this.seatsDigest,
+      held: [...this.classes.values()].flatMap(({ held }) => [...held]),
+      lastHeldMs: this.lastHeldMs,
+    };
+    const value = this.rows.digest.rows === 0 ? undefined : pb.RunIndexHead.encode(head).finish();
+    store.put(indexBucketOf(this.bucket), ROW_INDEX_HEAD, value);
   }
-}
 
-function bytesOf(words: Uint32Array): Uint8Array {
-  return new Uint8Array(words.buffer, words.byteOffset, words.byteLength);
+  #write(row: RowKey, value: Uint8Array): void {
+    this.seatRows.set(row, this.rows.replace(row, this.seatRows.get(row), value)!);
+  }
 }

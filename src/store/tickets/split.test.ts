@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { lineKey, plainKey, runKey, trainKey } from '../../proto/keys.js';
 import { SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
-import { lineBucket } from './buckets.js';
 import { MINUTE, publish, purchase, RUN, T0 } from './testing/commands.js';
 import { CHILD, cut } from './testing/cut.js';
 import { MemoryBuckets } from './testing/memory-buckets.js';
@@ -92,9 +91,9 @@ describe('a split of a ticket group', () => {
     const parent = onSale(['G1']);
     parent.one(T0, publish({ run: { ...RUN, line: 'z' } }, { requestId: 'z' }));
     const { left, right } = cut(parent, lineKey('z'));
-    expect(left.machine.state.isKnown(lineBucket('z'))).toBe(false);
-    expect(right.machine.state.isKnown(lineBucket('z'))).toBe(true);
-    expect(right.machine.state.isKnown(lineBucket(RUN.line))).toBe(false);
+    expect(() => left.machine.state.line('z')).toThrow('not loaded');
+    expect(() => right.machine.state.line('z')).not.toThrow();
+    expect(() => right.machine.state.line(RUN.line)).toThrow('not loaded');
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { lineKey, prefixEnd } from '../../proto/keys.js';
-import { ENTRY_FORMAT_MAX } from '../../proto/versions.js';
+import { ENTRY_FORMAT_MAX, LEDGER_ENTRY_FORMAT } from '../../proto/versions.js';
 import { eventRow, eventsBucket, inventoryRow, ROW_RUN, runBucket } from './buckets.js';
 import { EVENT_ENTRIES_KEPT } from './limits.js';
 import {
@@ -161,8 +161,11 @@ describe('a hold', () => {
     replica.one(T0, purchase({ holdMs: MINUTE }));
     replica.restart();
     expect(replica.machine.nextDeadlineMs()).toBe(T0 + MINUTE);
-    expect(replica.machine.missing(replica.machine.expireEntry(T0))).toEqual([]);
-    expect(replica.machine.missing(replica.machine.expireEntry(T0 + MINUTE))).toEqual([BUCKET]);
+    const isOpenedAt = (timeMs: number): boolean => {
+      replica.apply(replica.machine.expireEntry(timeMs));
+      return replica.machine.state.runs.peek(BUCKET) !== undefined;
+    };
+    expect([isOpenedAt(T0), isOpenedAt(T0 + MINUTE)]).toEqual([false, true]);
   });
 
   it('ends once: cancelled, it is neither confirmed nor expired', () => {
@@ -369,8 +372,9 @@ describe('an entry', () => {
     expect(sent(plain({ kvPut: { key: 'a' } }), 2)).toBe('EPOCH_STALE');
   });
 
-  it('tells what it changed in one row, whose events are in order', () => {
+  it('below format 10 writes what it changed in one row, whose events are in order', () => {
     const replica = onSale();
+    replica.format = LEDGER_ENTRY_FORMAT;
     const held = purchase({ holdMs: MINUTE }, { requestId: 'h' });
     replica.send(
       T0,
@@ -387,8 +391,10 @@ describe('an entry', () => {
     ]);
   });
 
-  it('drops event rows that are too old', () => {
-    const replica = onSale();
+  it('below format 10 drops event rows that are too old', () => {
+    const replica = new Replica();
+    replica.format = LEDGER_ENTRY_FORMAT;
+    replica.one(T0, publish());
     const first = replica.index;
     replica.index += EVENT_ENTRIES_KEPT - 1;
     replica.one(T0, purchase());
@@ -485,9 +491,7 @@ describe('rows', () => {
   it('of runs that are built alike share one layout', () => {
     const replica = onSale();
     replica.one(T0, publish({ run: { ...RUN, train: 'G2' } }, { requestId: 'second' }));
-    const layouts = ['G1', 'G2'].map(
-      (train) => replica.machine.state.loadedRun(RUN.line, train, RUN.date)?.plan?.layouts,
-    );
+    const layouts = ['G1', 'G2'].map((train) => replica.run({ ...RUN, train }).plan?.layouts);
     const [one, two] = layouts.map((of) => [...(of?.values() ?? [])]);
     expect(one?.length).toBeGreaterThan(0);
     for (const [at, layout] of (one ?? []).entries()) expect(two?.[at]).toBe(layout);

@@ -5,36 +5,31 @@
 import { fail } from '../../env/invariant.js';
 import { boundaryOf } from '../../proto/boundary.js';
 import { pb } from '../../proto/index.js';
-import { compareKeys, inRange } from '../../proto/keys.js';
+import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import {
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
+  KEY_RANGES_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
   OUTCOME_ENTRY_FORMAT,
   SHARED_ROWS_ENTRY_FORMAT,
   TIME_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
-import type { BucketId, BucketStore, Rows } from '../bucket.js';
+import type { BucketId, Rows } from '../bucket.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state-machine.js';
 import { applyCommand } from './apply-command.js';
 import type { Applying } from './applying.js';
-import { lineBucket, plainBucket, plainRouteKey, requestRow } from './buckets.js';
+import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { commandPlainKey, commandRun } from './command.js';
 import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './command-entry.js';
 import { EntryEvents } from './entry-events.js';
 import { expireDue } from './holds.js';
-import { ENTRY_DUE_RUNS_MAX } from './limits.js';
+import { COMMANDS_A_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
 import { heldUntilMs } from './order.js';
 import { refusal } from './refusals.js';
 import { mayTravel } from './run-plan.js';
-import { TicketState } from './ticket-state.js';
-
-export interface TicketMachineOptions {
-  readonly group: GroupId;
-  readonly store: BucketStore;
-  readonly range: GroupRange;
-}
+import { type SplitRows, TicketState, type TicketStateParts } from './ticket-state.js';
 
 export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   readonly group: GroupId;
@@ -46,9 +41,9 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   splitOrdered: pb.SplitOrder.$Properties | undefined;
   #decoded: { readonly data: Uint8Array; readonly entry: DecodedEntry } | undefined;
 
-  constructor(options: TicketMachineOptions) {
-    this.group = options.group;
-    this.state = new TicketState(options.group, options.store, options.range);
+  constructor(private readonly parts: TicketStateParts) {
+    this.group = parts.group;
+    this.state = new TicketState(parts);
   }
 
   /** The group's epoch as of the next entry, after a change of members was applied. */
@@ -56,9 +51,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.state.setRange(range);
   }
 
-  /** Encodes everything as the two halves will have it. This machine is done with: make another over the rows that are left.
-   *  @returns rows of the child's group bucket */
-  split(parent: GroupRange, child: GroupRange): Rows {
+  /** Encodes everything as the two halves will have it. This machine is done with: make another over the rows that are left. */
+  split(parent: GroupRange, child: GroupRange): SplitRows {
     return this.state.split(parent, child);
   }
 
@@ -77,14 +71,16 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       state.dueRuns.dueBy(Math.max(state.timeMs, entry.timeMs), ENTRY_DUE_RUNS_MAX),
     );
     for (const command of entry.commands) this.#wantCommand(wanted, command);
-    return state.unknown(wanted);
+    if (this.#migrates(entry)) for (const bucket of state.keys.bucketsOfNextStep()) wanted.add(bucket);
+    return state.missingForEntry(wanted);
   }
 
   #wantCommand(wanted: Set<BucketId>, { command, bucket }: DecodedCommand): void {
     if (command === undefined) return;
     if (bucket === undefined) {
       const key = commandPlainKey(command) ?? '';
-      if (this.state.owns(plainRouteKey(key))) wanted.add(plainBucket(key));
+      const unmigrated = this.state.keys.bucketOf(key);
+      if (unmigrated !== undefined && this.state.owns(plainRouteKey(key))) wanted.add(unmigrated);
     } else if (!wanted.has(bucket) && this.state.owns(bucket)) {
       wanted.add(lineBucket(commandRun(command)?.line ?? ''));
       wanted.add(bucket);
@@ -105,10 +101,15 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.digestNamed = entry.nameDigest;
     const { state } = this;
     const ahead = isAhead(state.timeMs, entry);
-    const events = new EntryEvents();
+    const hasKeyRanges = entry.format >= KEY_RANGES_ENTRY_FORMAT;
+    const events = hasKeyRanges ? undefined : new EntryEvents();
+    if (hasKeyRanges && state.ownsHashBuckets) state.keys.beginMigration(state.timeMs === 0);
+    if (this.#migrates(entry)) state.keys.migrateStep();
     const keepsOutcomes = entry.format >= OUTCOME_ENTRY_FORMAT;
     state.owes.index = context.index;
-    if (entry.format >= LEDGER_ENTRY_FORMAT) state.setNotes(entry.notes);
+    // An entry that only migrates or splits does not say whether buyers are notified.
+    if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
+      state.setNotes(entry.notes);
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
@@ -122,11 +123,36 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     };
     if (!ahead) expireDue(at); // else what is due is another now, and not loaded
     const answers = entry.commands.map((command) => applyCommand(at, command));
-    state.writeEvents(context.index, events.isEmpty ? undefined : events.encode(at.nowMs));
-    state.commandsApplied(answers.length);
+    this.#sweepKeys(Math.ceil(answers.length / COMMANDS_A_LEAF_SWEEP));
+    state.entryApplied(context.index, answers.length, events);
     if (context.hurries !== true) state.flushWhatIsDue();
-    if (entry.split !== undefined && cuts(entry.split, state.range)) this.splitOrdered = entry.split;
+    if (entry.split !== undefined && cuts(entry.split, state)) this.splitOrdered = entry.split;
     return answers;
+  }
+
+  #migrates({ format, migrateKeys }: DecodedEntry): boolean {
+    return migrateKeys && format >= KEY_RANGES_ENTRY_FORMAT && this.state.ownsHashBuckets;
+  }
+
+  /** Commands sweep the leaves that they write. This reaches the leaves that are not written again. */
+  #sweepKeys(leaves: number): void {
+    const { state } = this;
+    for (let left = leaves; left > 0; left -= 1) {
+      const forgottenMs = state.keys.tree?.sweep(state.timeMs) ?? 0;
+      if (forgottenMs === 0) return;
+      state.forget(forgottenMs);
+    }
+  }
+
+  /** False while the group may have rows in hash buckets. A group to which no entry was applied has none. */
+  get canSplitKeys(): boolean {
+    const { state } = this;
+    return state.keys.isMigrated || !state.ownsHashBuckets || state.timeMs === 0;
+  }
+
+  /** An entry that moves the next rows of the hash buckets into the key tree. */
+  migrationEntry(timeMs: number): Uint8Array {
+    return pb.CommandEntry.encode({ format: KEY_RANGES_ENTRY_FORMAT, timeMs, migrateKeys: true }).finish();
   }
 
   meanwhile(next: Uint8Array | undefined): void {
@@ -138,12 +164,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.state.flush();
   }
 
-  get cachedBytes(): number {
-    return this.state.bytes;
-  }
-
-  trim(bytesMax: number): number {
-    return this.state.trim(bytesMax);
+  close(): void {
+    this.parts.cache.close();
   }
 
   /** Undefined as well until the rows of the group and its lines are loaded: see `missing`. */
@@ -169,7 +191,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   ): pb.Answer.$Properties | undefined {
     const wanted = command.purchase;
     if (!wanted?.run) return undefined;
-    const run = this.state.loadedRun(wanted.run.line ?? '', wanted.run.train ?? '', wanted.run.date ?? '');
+    const bucket = runBucket(wanted.run.line ?? '', wanted.run.train ?? '', wanted.run.date ?? '');
+    const run = this.state.runs.peek(bucket);
     const inventory = run?.classes.get(wanted.class ?? '');
     const from = wanted.fromStop ?? 0;
     const to = wanted.toStop ?? 0;
@@ -178,9 +201,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (inventory.remaining(from, to) >= (wanted.passengers?.length ?? 0)) return undefined;
     if (run.plan === undefined || !mayTravel(run.plan.stops, from, to)) return undefined;
     if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // too late, or the group's time is ahead
+    if (this.state.runs.open(bucket, 'orders') === undefined) return undefined;
     const requestId = command.requestId ?? '';
     if (run.requests.get(requestRow(caller, requestId)) !== undefined) return undefined;
-    const hold = run.firstHold();
+    const hold = run.requests.firstHold();
     if (hold !== undefined && heldUntilMs(hold.outcome.order) <= Math.max(nowMs, this.state.timeMs))
       return undefined;
     const position = { group: this.group, index: this.appliedIndex };
@@ -209,7 +233,7 @@ function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: Decode
 }
 
 /** An order of another epoch has no effect: members or range have changed since it was planned. */
-function cuts(split: pb.SplitOrder.$Properties, range: GroupRange): boolean {
+function cuts(split: pb.SplitOrder.$Properties, { range, keys }: TicketState): boolean {
   const key = split.key ?? new Uint8Array();
   return (
     split.rangeVersion === range.rangeVersion &&
@@ -217,6 +241,7 @@ function cuts(split: pb.SplitOrder.$Properties, range: GroupRange): boolean {
     (split.child ?? 0) > 0 &&
     (split.replicas?.length ?? 0) > 0 &&
     boundaryOf(key) !== undefined &&
+    (key[0] !== SPACE_PLAIN || keys.isMigrated) &&
     compareKeys(key, range.start) > 0 &&
     inRange(key, range.start, range.end)
   );

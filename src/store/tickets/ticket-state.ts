@@ -1,37 +1,59 @@
-/** Everything a ticket group's machine has decoded: the group's clock, its lines, runs and plain keys. Loads nothing itself;
- *  says what is missing. Commands change it, reads look at it. */
+/**
+ * The decoded state of a ticket group: its clock, the indexes of its lines, its open runs and its plain keys. Commands change it and
+ * reads look at it. It opens runs and tree nodes by itself, and names the buckets that the host has to load whole.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { SPACE_LINES } from '../../proto/keys.js';
+import { SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
-import type { BucketId, BucketStore, RowKey, Rows } from '../bucket.js';
+import type { BucketId, PagedStore, RowKey, Rows } from '../bucket.js';
+import type { CutDigests } from '../bucket-digest.js';
+import { toLatin1 } from '../latin1.js';
+import type { CacheOwner } from '../row-cache.js';
 import type { GroupRange } from '../state-machine.js';
 import {
   BUCKET_GROUP,
   BUCKET_LINE,
   BUCKET_PLAIN,
-  eventRow,
   eventsBucket,
   groupBucket,
   groupLineRow,
   lineBucket,
   lineRouteSpan,
-  plainBucket,
   ROW_CLOCK,
+  ROW_KEYS,
   ROW_LEDGER,
-  runBucket,
 } from './buckets.js';
 import { undamaged } from './damage.js';
 import { DueRuns } from './due-runs.js';
-import { ENTRY_EVENT_DELETES_MAX, EVENT_ENTRIES_KEPT, NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
+import { type EntryEvents, EventRows } from './entry-events.js';
+import { PlainKeys } from './keys/plain-keys.js';
+import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { LineIndex } from './line-index.js';
+import { OpenRuns, type RunDepth } from './open-runs.js';
 import { heldUntilMs } from './order.js';
 import { GroupOwes } from './owed-orders.js';
-import { PlainBucket } from './plain-keys.js';
-import { Run } from './run.js';
+import type { Run } from './run.js';
 import { splitTrain, trainRowIn } from './train-rows.js';
+
+export interface TicketStateParts {
+  readonly group: GroupId;
+  readonly store: PagedStore;
+  readonly range: GroupRange;
+  readonly cache: CacheOwner;
+  /** A random number in [0, 1). It seeds the indexes of runs, and has no effect on rows or answers. */
+  random(): number;
+}
+
+/** What the store needs to carry out a split. */
+export interface SplitRows {
+  /** The rows of the child's group bucket. */
+  readonly rows: Rows;
+  /** Undefined unless the split is at a plain key. */
+  readonly keys: CutDigests | undefined;
+}
 
 /** A few milliseconds of encoding. */
 const FLUSH_COMMANDS = 1_000;
@@ -51,7 +73,6 @@ export class TicketState {
   forgottenMs = 0;
   /** Whether orders note what happens to them until their buyer was told. */
   notes = false;
-  #eventsFrom = 0;
   #rangeStart = '';
   #rangeEnd = '';
   range: GroupRange;
@@ -65,37 +86,49 @@ export class TicketState {
   readonly #lineNames = new Map<string, BucketId>();
   readonly #dirtyLineNames = new Set<string>();
   readonly #lines = new Map<BucketId, LineIndex>();
-  readonly #runs = new Map<BucketId, Run>();
-  readonly #plains = new Map<BucketId, PlainBucket>();
+  readonly #touchedLines = new Set<LineIndex>();
+  readonly #events: EventRows;
+  readonly group: GroupId;
+  readonly runs: OpenRuns;
+  readonly keys: PlainKeys;
   readonly dueRuns = new DueRuns();
-  readonly owes = new GroupOwes();
-  readonly #touched = new Set<Run | PlainBucket | LineIndex>();
-  /** Runs in which orders were placed since their full rows were encoded. */
-  readonly #selling = new Set<Run>();
-  #uses = 0;
+  readonly owes: GroupOwes;
+  /** The buckets of an entry that is waiting for some of them. They stay in memory, or a small cache could keep it waiting for ever. */
+  #pinned: ReadonlySet<BucketId> | undefined;
   /** Commands applied since the last flush. */
   #unflushed = 0;
+  private readonly store: PagedStore;
 
-  constructor(
-    readonly group: GroupId,
-    private readonly store: BucketStore,
-    range: GroupRange,
-  ) {
+  constructor({ group, store, range, cache, random }: TicketStateParts) {
+    this.group = group;
+    this.store = store;
     this.range = range;
     this.setRange(range);
+    this.#events = new EventRows(store, eventsBucket(group));
+    this.owes = new GroupOwes(cache, () => this.runs.noteOwes());
+    const isPinned = (bucket: BucketId): boolean => this.#pinned?.has(bucket) === true;
+    const seed = (): number => (random() * 2 ** 32) | 0;
+    const noteOwes = (run: Run): void => this.#noteOwes(run);
+    this.runs = new OpenRuns({ store, cache, owes: this.owes, seed, isPinned, noteOwes });
+    this.keys = new PlainKeys({ store, cache, isPinned }, this.#rangeStart);
   }
 
   // --- range ---
 
   setRange(range: GroupRange): void {
     this.range = range;
-    this.#rangeStart = Buffer.from(range.start).toString('latin1');
-    this.#rangeEnd = Buffer.from(range.end).toString('latin1');
+    this.#rangeStart = toLatin1(range.start);
+    this.#rangeEnd = toLatin1(range.end);
   }
 
   /** @param key a routed key as a latin1 string, whose order is byte order */
   owns(key: string): boolean {
     return key >= this.#rangeStart && (this.#rangeEnd === '' || key < this.#rangeEnd);
+  }
+
+  /** Whether the group has the hash buckets of plain keys. They belong to the group that has the first plain key. */
+  get ownsHashBuckets(): boolean {
+    return this.owns(String.fromCharCode(SPACE_PLAIN));
   }
 
   /** Rows of a key that another group holds stand in the same database, and are none of this group's: they must not be loaded
@@ -104,14 +137,16 @@ export class TicketState {
     if (!this.owns(key)) throw foreign();
   }
 
-  /** Encodes everything as the two halves of the range will have it; afterwards this state is done with.
-   *  @returns the group rows of the child */
-  split(parent: GroupRange, child: GroupRange): Rows {
+  /** Encodes everything as the two halves of the range will have it; afterwards this state is done with. */
+  split(parent: GroupRange, child: GroupRange): SplitRows {
     this.flush();
-    const cut = Buffer.from(child.start).toString('latin1');
-    const end = Buffer.from(child.end).toString('latin1');
+    const cut = toLatin1(child.start);
+    const end = toLatin1(child.end);
     const rows = new Map<RowKey, Uint8Array>([[ROW_CLOCK, this.#clockRow(0)]]);
     if (this.#hasLedger) rows.set(ROW_LEDGER, this.#ledgerRow());
+    const keysRow = this.keys.encodeRow();
+    if (keysRow !== undefined) rows.set(ROW_KEYS, keysRow);
+    const keys = child.start[0] === SPACE_PLAIN ? this.keys.cut(cut) : undefined;
     for (const line of [...this.#lineNames.keys()].sort()) {
       if (overlaps(line, cut, end)) rows.set(groupLineRow(line), pb.GroupLineRow.encode({ line }).finish());
       const index = this.#lines.get(lineBucket(line));
@@ -124,7 +159,7 @@ export class TicketState {
     }
     this.setRange(parent);
     this.flush();
-    return rows;
+    return { rows, keys };
   }
 
   // --- buckets ---
@@ -139,15 +174,9 @@ export class TicketState {
     if (kind === BUCKET_GROUP) this.#adoptGroup(rows);
     else if (kind === BUCKET_LINE)
       this.#adoptLine(yield* LineIndex.adopt(bucket, rows, (line, train) => this.#trainRowOf(line, train)));
-    else if (kind === SPACE_LINES) this.#adoptRun(yield* Run.adopt(bucket, rows));
-    else if (kind === BUCKET_PLAIN)
-      this.#use(this.#keep(this.#plains, yield* PlainBucket.adopt(bucket, rows)));
+    else if (kind === SPACE_LINES) yield* this.runs.adopt(bucket, rows);
+    else if (kind === BUCKET_PLAIN) yield* this.keys.adopt(bucket, rows);
     else fail(`a ticket group has no bucket of kind ${kind}`);
-  }
-
-  #keep<T extends { readonly bucket: BucketId }>(kept: Map<BucketId, T>, decoded: T): T {
-    kept.set(decoded.bucket, decoded);
-    return decoded;
   }
 
   #adoptGroup(rows: Rows): void {
@@ -156,7 +185,9 @@ export class TicketState {
         const { timeMs, eventsFrom, forgottenMs } = pb.GroupClockRow.decode(value);
         this.timeMs = timeMs ?? 0;
         this.forgottenMs = forgottenMs ?? 0;
-        this.#eventsFrom = eventsFrom ?? 0;
+        this.#events.from = eventsFrom ?? 0;
+      } else if (key === ROW_KEYS) {
+        this.keys.adoptRow(value);
       } else if (key === ROW_LEDGER) {
         this.notes = pb.GroupLedgerRow.decode(value).notes;
         this.#hasLedger = true;
@@ -180,11 +211,6 @@ export class TicketState {
     }
   }
 
-  #adoptRun(run: Run): void {
-    this.#use(this.#keep(this.#runs, run));
-    run.owes.join(this.owes);
-  }
-
   /** What has to be loaded before anything can be said: the group's rows and those of its lines. */
   missingResident(): BucketId[] {
     if (!this.#clockKnown) return [groupBucket(this.group)];
@@ -202,58 +228,43 @@ export class TicketState {
     return missing;
   }
 
-  /** Those of these runs that are not loaded. @throws RailkvError EPOCH_STALE when one is another group's */
-  missingRuns(buckets: readonly BucketId[]): readonly BucketId[] {
+  /** Opens runs. @returns those that have to be loaded whole  @throws RailkvError EPOCH_STALE when one is another group's */
+  missingRuns(buckets: readonly BucketId[], depth: RunDepth): readonly BucketId[] {
+    for (const bucket of buckets) this.refuseForeign(bucket);
+    return buckets.filter((bucket) => this.runs.open(bucket, depth) === undefined);
+  }
+
+  /** What has to be loaded before a plain key can be read. */
+  missingOfKey(key: string): readonly BucketId[] {
+    if (!this.#clockKnown) return this.missingResident();
+    const bucket = this.keys.bucketOf(key);
+    return bucket === undefined || this.keys.isLoaded(bucket) ? [] : [bucket];
+  }
+
+  /** Opens what an entry needs. @returns the buckets that have to be loaded whole before it is applied */
+  missingForEntry(wanted: ReadonlySet<BucketId>): readonly BucketId[] {
     const missing: BucketId[] = [];
-    for (const bucket of buckets) {
-      this.refuseForeign(bucket);
-      if (!this.#runs.has(bucket)) missing.push(bucket);
+    for (const bucket of wanted) {
+      const isRun = bucket.charCodeAt(0) === SPACE_LINES;
+      if (
+        isRun
+          ? this.runs.open(bucket, 'orders') === undefined
+          : !this.#lines.has(bucket) && !this.keys.isLoaded(bucket)
+      )
+        missing.push(bucket);
     }
+    this.#pinned = missing.length > 0 ? wanted : undefined;
     return missing;
-  }
-
-  isKnown(bucket: BucketId): boolean {
-    return this.#lines.has(bucket) || this.#runs.has(bucket) || this.#plains.has(bucket);
-  }
-
-  unknown(buckets: Iterable<BucketId>): BucketId[] {
-    return [...buckets].filter((bucket) => !this.isKnown(bucket));
   }
 
   line(name: string): LineIndex {
     return this.#lines.get(lineBucket(name)) ?? fail('a line was not loaded before use');
   }
 
-  run(bucket: BucketId): Run {
-    return this.#use(this.#runs.get(bucket) ?? fail('a run was not loaded before use'));
-  }
-
-  runs(buckets: readonly BucketId[]): readonly Run[] {
-    return buckets.map((bucket) => this.run(bucket));
-  }
-
-  loadedRun(line: string, train: string, date: string): Run | undefined {
-    return this.#runs.get(runBucket(line, train, date));
-  }
-
-  plain(key: string): PlainBucket {
-    return this.#use(this.#plains.get(plainBucket(key)) ?? fail('a hash bucket was not loaded before use'));
-  }
-
-  #use<T extends { lastUsed: number }>(decoded: T): T {
-    this.#uses += 1;
-    decoded.lastUsed = this.#uses;
-    return decoded;
-  }
-
   // --- changes ---
 
-  touch(changed: Run | PlainBucket | LineIndex): void {
-    this.#touched.add(changed);
-  }
-
-  orderPlaced(run: Run): void {
-    this.#selling.add(run);
+  touch(line: LineIndex): void {
+    this.#touchedLines.add(line);
   }
 
   advance(timeMs: number): number {
@@ -323,8 +334,8 @@ export class TicketState {
 
   /** After the run's holds have changed, or when none of them is due although the run is. */
   noteDue(run: Run): void {
-    if (run.bringBackHolds(this.timeMs)) this.touch(run);
-    const hold = run.firstHold();
+    if (run.bringBackHolds(this.timeMs)) this.runs.touch(run);
+    const hold = run.requests.firstHold();
     const deadlineMs = hold && heldUntilMs(hold.outcome.order);
     const index = this.line(run.line);
     index.setDue(run.bucket, run.train, run.date, deadlineMs);
@@ -332,47 +343,38 @@ export class TicketState {
     this.touch(index);
   }
 
-  /** Events are written as they come: their bucket is append-only. Old ones go, a few an entry. */
-  writeEvents(index: number, row: Uint8Array | undefined): void {
-    const bucket = eventsBucket(this.group);
-    if (row !== undefined) {
-      this.store.put(bucket, eventRow(index), row);
-      if (this.#eventsFrom === 0) {
-        this.#eventsFrom = index;
-        this.#clockDirty = true;
-      }
-    }
-    if (this.#eventsFrom === 0) return;
-    for (let n = 0; n < ENTRY_EVENT_DELETES_MAX && this.#eventsFrom <= index - EVENT_ENTRIES_KEPT; n += 1) {
-      this.store.put(bucket, eventRow(this.#eventsFrom), undefined);
-      this.#eventsFrom += 1;
-      this.#clockDirty = true;
-    }
+  /** @param events undefined for an entry that writes none */
+  entryApplied(index: number, commands: number, events: EntryEvents | undefined): void {
+    const { from } = this.#events;
+    this.#events.entryApplied(index, this.timeMs, events);
+    this.#clockDirty ||= this.#events.from !== from;
+    this.#unflushed += commands;
   }
 
   // --- rows ---
 
-  commandsApplied(count: number): void {
-    this.#unflushed += count;
+  /**
+   * Encodes changes every so many commands, so that a checkpoint finds little left and does not stop the node for seconds. A row that
+   * stays hot is still encoded only once for many commands.
+   */
+  flushWhatIsDue(): void {
+    this.runs.flushFilled();
+    this.keys.flushTree(true);
+    if (this.#unflushed >= FLUSH_COMMANDS) this.#flushRunsAndBuckets();
   }
 
-  /** Everything every so many commands, so that a checkpoint finds little left to encode and does not stop the node for seconds; rows
-   *  that stay hot are still encoded once for many commands. Full rows of orders at once: what is decoded of them is still in the
-   *  processor's cache, and dies young. */
-  flushWhatIsDue(): void {
-    for (const { requests, bucket } of this.#selling)
-      requests.flushFilled((row, value) => this.store.put(bucket, row, value));
-    this.#selling.clear();
-    if (this.#unflushed >= FLUSH_COMMANDS) this.flush();
+  #flushRunsAndBuckets(): void {
+    this.#unflushed = 0;
+    this.runs.flush();
+    this.keys.flushBuckets();
   }
 
   flush(): void {
-    this.#unflushed = 0;
-    for (const changed of [...this.#touched]) if (changed instanceof Run) this.#noteOwes(changed);
-    for (const changed of this.#touched)
-      changed.flush((row, value) => this.store.put(changed.bucket, row, value));
-    this.#touched.clear();
-    this.#selling.clear();
+    this.#flushRunsAndBuckets();
+    this.keys.flushTree();
+    for (const line of this.#touchedLines)
+      line.flush((row, value) => this.store.put(line.bucket, row, value));
+    this.#touchedLines.clear();
     const bucket = groupBucket(this.group);
     for (const line of this.#dirtyLineNames) {
       const row = this.#lineNames.has(line) ? pb.GroupLineRow.encode({ line }).finish() : undefined;
@@ -381,14 +383,16 @@ export class TicketState {
     this.#dirtyLineNames.clear();
     if (this.#ledgerDirty) this.store.put(bucket, ROW_LEDGER, this.#ledgerRow());
     this.#ledgerDirty = false;
+    const keysRow = this.keys.takeChangedRow();
+    if (keysRow !== undefined) this.store.put(bucket, ROW_KEYS, keysRow);
     if (!this.#clockDirty) return;
     this.#clockDirty = false;
-    this.store.put(bucket, ROW_CLOCK, this.#clockRow(this.#eventsFrom));
+    this.store.put(bucket, ROW_CLOCK, this.#clockRow(this.#events.from));
   }
 
-  /** What the index of its line says that a run owes, for whoever has not loaded the run. */
+  /** Copies the run's outbox counts to the index of its line, where they are found without opening the run. */
   #noteOwes(run: Run): void {
-    const { tally } = run.owes;
+    const tally = run.requests.tally();
     if (!this.owes.setRun(run.bucket, tally)) return;
     const index = this.line(run.line);
     index.setOwes(run.bucket, run.train, run.date, tally);
@@ -402,33 +406,5 @@ export class TicketState {
   #clockRow(eventsFrom: number): Uint8Array {
     const { timeMs, forgottenMs } = this;
     return pb.GroupClockRow.encode({ timeMs, eventsFrom, forgottenMs }).finish();
-  }
-
-  /** About what the decoded runs and hash buckets weigh. */
-  get bytes(): number {
-    let bytes = 0;
-    for (const run of this.#runs.values()) bytes += run.bytes;
-    for (const plain of this.#plains.values()) bytes += plain.bytes;
-    return bytes;
-  }
-
-  trim(bytesMax: number): number {
-    let { bytes } = this;
-    if (bytes <= bytesMax) return bytes;
-    const candidates = [...this.#runs.values(), ...this.#plains.values()].sort(
-      (a, b) => a.lastUsed - b.lastUsed,
-    );
-    for (const candidate of candidates) {
-      if (bytes <= bytesMax) return bytes;
-      // While a split ends, the store has let go of all of them already: this machine is about to be made anew.
-      if (!this.store.isLoaded(candidate.bucket)) continue;
-      if (candidate.isDirty || this.store.isDirty(candidate.bucket)) continue;
-      bytes -= candidate.bytes;
-      this.store.forget(candidate.bucket);
-      this.#runs.get(candidate.bucket)?.owes.leave();
-      this.#runs.delete(candidate.bucket);
-      this.#plains.delete(candidate.bucket);
-    }
-    return bytes;
   }
 }

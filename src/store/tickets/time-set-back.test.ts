@@ -49,7 +49,7 @@ function onSale(): Replica {
 }
 
 const left = (replica: Replica): string =>
-  Buffer.from(replica.machine.state.plain('left').values.values().next().value ?? []).toString();
+  Buffer.from(replica.machine.state.keys.value('left') ?? []).toString();
 
 describe('a group whose time is ahead of all clocks', () => {
   it('sells again with the first command that comes in time by them', () => {

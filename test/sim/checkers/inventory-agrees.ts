@@ -1,7 +1,11 @@
 /** D1Conservation on the product itself: after each entry, the inventory that the replica which applied it first holds in memory
  *  is the books', and so are the states of its orders (D5, D6): free + held + sold = published on each segment, and seats left on a whole journey. */
 
-import { isOrder } from '../../../src/store/tickets/run.js';
+import { DiskError } from '../../../src/store/memory/faults.js';
+import { StoreError } from '../../../src/store/store-error.js';
+import { runBucket } from '../../../src/store/tickets/buckets.js';
+import type { OrderRecord } from '../../../src/store/tickets/request-record.js';
+import type { Run } from '../../../src/store/tickets/run.js';
 import type { TicketMachine } from '../../../src/store/tickets/ticket-machine.js';
 import type { World } from '../world.js';
 import { type BookedRun, type Books, type Fail, isUnsettled } from './books.js';
@@ -10,6 +14,16 @@ import { runNamed } from './scopes.js';
 
 /** Of ticket states, by number. */
 const WORDS = ['', 'held', 'sold', 'expired', 'cancelled', 'refunded'];
+
+/** Undefined if the orders are not open, or a disk fault keeps one of their rows from being read. */
+function ordersOf({ table }: Run): OrderRecord[] | undefined {
+  try {
+    return table?.rowsWith(() => true).flatMap((row) => table.ordersOf(row));
+  } catch (error) {
+    if (error instanceof StoreError || error instanceof DiskError) return undefined;
+    throw error;
+  }
+}
 
 export class InventoryAgrees implements CanonListener {
   constructor(
@@ -30,11 +44,11 @@ export class InventoryAgrees implements CanonListener {
 
   #compare(machine: TicketMachine, name: string, booked: BookedRun): void {
     const { line, train, date } = runNamed(name);
-    const run = machine.state.loadedRun(line, train, date);
-    if (run === undefined) return;
+    const run = machine.state.runs.peek(runBucket(line, train, date));
+    const orders = run && ordersOf(run);
+    if (run === undefined || orders === undefined) return;
     const found = new Set<string>();
-    for (const record of run.requests.values()) {
-      if (!isOrder(record)) continue;
+    for (const record of orders) {
       const key = `${record.caller}/${record.requestId}`;
       found.add(key);
       const states = record.outcome.order.states.map((state) => WORDS[state]).join();

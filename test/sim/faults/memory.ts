@@ -16,12 +16,12 @@ export const coldRows: Begin = (context) => {
   const evict = (): void => {
     if (over || keeper.over) return;
     if (keeper.settled(node) && !node.paused) {
-      const { checkpoints } = node.running.core;
+      const { checkpoints, cache } = node.running.core;
       for (const replica of node.replicas()) {
         if (replica.group === 0 || replica.closed) continue;
         if (replica.dirtySinceMs !== undefined) void checkpoints.ensure(replica);
-        replica.machine.trim(0);
       }
+      cache.trim(0);
     }
     cluster.time.at(cluster.time.nowMs + EVICT_EVERY_MS, evict);
   };

@@ -69,12 +69,12 @@ export class Splits {
       const { meta, machine, state } = parent;
       const halves = halvesOf(meta, order, applied);
       const { group, range } = halves.child;
-      const rows = machine.split(
+      const { rows, keys } = machine.split(
         { ...halves.parent.range, ...halves.parent.epoch },
         { ...range, ...halves.child.epoch },
       );
       const first = [...rows].map(([row, value]) => ({ bucket: groupBucket(group), row, value }));
-      const born = await this.store.splitGroup(state, { applied, ...halves, rows: first });
+      const born = await this.store.splitGroup(state, { applied, ...halves, rows: first, keys });
       this.made += 1;
       const led = parent.isLeader;
       if (!parent.closed) parent.splitDone();

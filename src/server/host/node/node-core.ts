@@ -3,10 +3,12 @@
 import type { Env } from '../../../env/env.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
+import { RowCache } from '../../../store/row-cache.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import type { ClusterMemory } from '../cluster-memory.js';
 import { Gates } from '../commands/gates.js';
 import { HoldDeadlines } from '../commands/hold-deadlines.js';
+import { KeyMigration } from '../commands/key-migration.js';
 import { GroupChanges } from '../membership/group-changes.js';
 import { Leadership } from '../membership/leadership.js';
 import { LeadershipLog } from '../membership/leadership-log.js';
@@ -51,6 +53,7 @@ export class NodeCore {
   readonly config: NodeConfig;
   readonly env: Env;
   readonly store: NodeStore;
+  readonly cache: RowCache;
   stopping = false;
   /** What placement says, as far as this node has heard of it: the agent keeps it so. */
   view = new PlacementView();
@@ -67,6 +70,7 @@ export class NodeCore {
 
   readonly gates: Gates;
   readonly deadlines: HoldDeadlines;
+  readonly keyMigration: KeyMigration;
   readonly handingOut: HandingOut;
 
   readonly checkpoints: Checkpoints;
@@ -94,6 +98,7 @@ export class NodeCore {
     this.config = config;
     this.env = env;
     this.store = store;
+    this.cache = new RowCache(config.limits.cacheBytesMax, env.clock);
     this.#startedMs = env.clock.monotonicMs();
 
     this.versions = new PeerVersions(config, env, transport);
@@ -103,6 +108,7 @@ export class NodeCore {
 
     this.gates = new Gates(this);
     this.deadlines = new HoldDeadlines(this);
+    this.keyMigration = new KeyMigration(this);
     this.handingOut = new HandingOut(this);
 
     this.checkpoints = new Checkpoints(this);

@@ -34,11 +34,9 @@ export function nodeFigures(core: NodeCore): NodeFigures {
   let groupsAsleep = 0;
   let queuedCommands = 0;
   let queuedBytes = 0;
-  let cacheBytes = 0;
   for (const replica of core.host.replicas()) {
     if (replica.isLeader) groupsLed += 1;
     if (replica.asleep) groupsAsleep += 1;
-    cacheBytes += replica.machine.cachedBytes;
     const proposals = core.roster.tickets(replica.group);
     queuedCommands += proposals?.size ?? 0;
     queuedBytes += proposals?.bytes ?? 0;
@@ -53,7 +51,7 @@ export function nodeFigures(core: NodeCore): NodeFigures {
     queuedBytes,
     proposals: core.host.proposed,
     checkpoints: core.checkpoints.made,
-    cacheBytes,
+    cacheBytes: core.cache.bytes,
     digests: core.digests.taken,
     digestDifferences: core.digests.differences,
     groupsDisputed: core.digests.disputed,

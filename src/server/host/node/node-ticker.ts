@@ -65,6 +65,9 @@ export class NodeTicker {
     deadlines.tick(host.awake);
     this.#diskPatience.saw(host.log.stalledMs, nowMs);
     host.tick(this.#diskPatience.factor);
+    this.core.keyMigration.tick();
+    this.core.cache.trim();
+    this.core.checkpoints.limitDirtyRows();
     leadershipLog.tell();
     digests.tick();
     changes.tick();
@@ -100,6 +103,7 @@ export class NodeTicker {
     handingOut.sweep();
     membership.ask(nowMs);
     leaveWithoutTheGone(this.core.host.replicas(), this.core.view);
+    this.core.keyMigration.sweep();
     checkpoints.sweep();
     checkpoints.scrubStep();
     const unfit = disk.low || store.log.stalledMs > STALL_MS || liveness.isSlowAlone();

@@ -1,6 +1,7 @@
 /** The replicas of this node: how each begins and ends here, and who in the node has to hear what becomes of it. The group host
  *  runs them. */
 
+import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
 import { fail } from '../../../env/invariant.js';
 import type { RailkvError } from '../../../proto/errors.js';
@@ -65,12 +66,15 @@ export class Roster {
 
   #openTickets(common: Opening): TicketReplica {
     const { group } = common.meta;
-    const replica = new Replica<pb.Answer.$Properties, TicketMachine>({
+    const { env, config, gates, cache } = this.node;
+    const halt = (error: unknown): void => replica.halt(`its changes cannot be encoded: ${describe(error)}`);
+    const random = (): number => env.random.next();
+    const replica: Replica<pb.Answer.$Properties, TicketMachine> = new Replica({
       ...common,
-      makeMachine: (rows: GroupState) => new TicketMachine({ group, store: rows, range: rangeOf(rows.meta) }),
+      makeMachine: (store: GroupState) =>
+        new TicketMachine({ group, store, range: rangeOf(store.meta), cache: cache.owner(halt), random }),
       epochChanged: (machine, meta) => machine.setRange(rangeOf(meta)),
     });
-    const { env, config, gates } = this.node;
     const proposals = new Proposals(replica, env, config.limits, gates);
     replica.source = proposals;
     this.#proposals.set(group, proposals);

@@ -3,9 +3,16 @@
 import type { Clock } from '../../../env/env.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { BucketId, RowKey } from '../../../store/bucket.js';
-import { type OwedOrder, owedOrder, owedOrders, runsToLoad } from '../../../store/tickets/owed-reads.js';
+import {
+  listOwed,
+  type OwedOrder,
+  owedOrder,
+  owedOrders,
+  runsToList,
+} from '../../../store/tickets/owed-reads.js';
 import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
 import type { TicketReplica } from '../commands/proposals.js';
+import { haltIfUnreadable } from '../replica/unreadable.js';
 import type { Follower, Followers, Kind } from './followers.js';
 
 /** Without a result for so long, an order is given away again. */
@@ -14,8 +21,8 @@ export const AGAIN_MS = 60_000;
 const LOST_MS = 1_000;
 /** Orders that a group gives away before others have their turn. */
 const TURN = 64;
-/** Of runs that are not in memory: nobody waits for them, and sales have to go on. */
-const LOADS_AT_ONCE = 2;
+/** The runs whose older orders are listed in one turn. There are few, so that sales go on. */
+const LISTED_RUNS_MAX = 2;
 
 const WIRE: Readonly<Record<Kind, number>> = { money: 1, messages: 2 };
 
@@ -49,9 +56,9 @@ export class HandOut {
   #nextPassMs: number;
   readonly #given = new Map<string, Given>();
   #returned: Returned[] = [];
-  #loading = false;
-  /** When runs were loaded that the cache may have forgotten since. */
-  readonly #loadedMs = new Map<BucketId, number>();
+  #isListing = false;
+  /** When the listing of each run began, oldest first. */
+  readonly #listedMs = new Map<BucketId, number>();
 
   constructor(
     readonly kind: Kind,
@@ -66,6 +73,15 @@ export class HandOut {
 
   /** Gives away what it can, up to a turn's share. */
   advance(): Rest {
+    try {
+      return this.#advance();
+    } catch (error) {
+      if (!haltIfUnreadable(this.replica, error)) throw error;
+      return 'nothing to do';
+    }
+  }
+
+  #advance(): Rest {
     const { replica, kind, followers } = this;
     if (!replica.isCurrentLeader || replica.divergence !== undefined) {
       this.end();
@@ -76,7 +92,7 @@ export class HandOut {
     for (let left = TURN; left > 0; left -= 1) {
       if (!followers.hasRoom(kind)) return 'no room';
       if (!this.#giveReturned(answerable) && !this.#giveFresh(answerable)) {
-        this.#load();
+        this.#list();
         const rest = this.#tryAgain(answerable);
         return rest === 'nothing to do' && this.#returned.length > 0 ? 'no room' : rest;
       }
@@ -110,7 +126,7 @@ export class HandOut {
     this.#after = 0;
     this.#afterThen = 0;
     this.#pass = undefined;
-    this.#loadedMs.clear();
+    this.#listedMs.clear();
   }
 
   /** One that only somebody else shall have, who has no room now, holds up no other. */
@@ -203,25 +219,40 @@ export class HandOut {
     this.stirred(this);
   }
 
-  /** A run that the cache forgets comes back with all its orders as if they were fresh: not more often than others are tried. */
-  #load(): void {
-    if (this.#loading || this.#machine === undefined) return;
+  /**
+   * Queues orders from before a restart, or from a queue that was evicted. They all count as fresh, so a run is not listed from its
+   * beginning more often than other orders are retried.
+   */
+  #list(): void {
+    const machine = this.#machine;
+    if (this.#isListing || machine === undefined) return;
     const nowMs = this.clock.monotonicMs();
-    for (const [run, ms] of this.#loadedMs) {
+    for (const [run, ms] of this.#listedMs) {
       if (ms + AGAIN_MS > nowMs) break;
-      this.#loadedMs.delete(run);
+      this.#listedMs.delete(run);
     }
-    const runs = runsToLoad(this.#machine, this.kind, LOADS_AT_ONCE + this.#loadedMs.size)
-      .filter((run) => !this.#loadedMs.has(run))
-      .slice(0, LOADS_AT_ONCE);
-    if (runs.length === 0) return;
-    this.#loading = true;
-    for (const run of runs) this.#loadedMs.set(run, nowMs);
-    const loaded = (): void => {
-      this.#loading = false;
+    const runs: BucketId[] = [];
+    for (const { run, isBegun } of runsToList(machine, this.kind)) {
+      if (!isBegun && this.#listedMs.has(run)) continue;
+      if (!isBegun) this.#listedMs.set(run, nowMs);
+      if (runs.push(run) === LISTED_RUNS_MAX) break;
+    }
+    if (runs.length > 0) void this.#listRuns(machine, runs);
+  }
+
+  async #listRuns(machine: TicketMachine, runs: readonly BucketId[]): Promise<void> {
+    const { replica } = this;
+    this.#isListing = true;
+    try {
+      await replica.load(machine.state.missingRuns(runs, 'orders'));
+      if (machine === replica.machine) for (const run of runs) listOwed(machine, run);
       this.stirred(this);
-    };
-    this.replica.load(runs).then(loaded, loaded); // who cannot load has halted, or gave the run to another group
+    } catch (error) {
+      // Any other error means that the replica has closed or was split, and its next machine begins again.
+      haltIfUnreadable(replica, error);
+    } finally {
+      this.#isListing = false;
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BucketId, Rows } from '../../../store/bucket.js';
 import { testEnv } from '../../../store/testing/world.js';
-import { runBucket } from '../../../store/tickets/buckets.js';
+import { requestRow, runBucket } from '../../../store/tickets/buckets.js';
 import { publish, purchase, RUN, T0 } from '../../../store/tickets/testing/commands.js';
 import { Replica } from '../../../store/tickets/testing/replica.js';
 import { BucketLoads } from './bucket-loads.js';
@@ -25,7 +25,7 @@ class Turns {
 }
 
 describe('a run that thousands wanted', () => {
-  it('is decoded over many turns, unknown until the end, while others are loaded', async () => {
+  it('has its index rebuilt over many turns, unknown until the end, while others are loaded', async () => {
     const REQUESTS = 1_500;
     const replica = new Replica();
     replica.one(T0, publish());
@@ -34,10 +34,12 @@ describe('a run that thousands wanted', () => {
     replica.send(T0, ...buyers.map((command) => ({ command })));
     replica.restart();
     const { store, machine } = replica;
+    store.dropIndexes();
     const turns = new Turns();
     const owner = { state: store, machine, halt: expect.unreachable };
     const loads = new BucketLoads(owner, new LoadQueue(), turns.clock);
-    const isKnown = (train: string) => machine.state.loadedRun(RUN.line, train, RUN.date) !== undefined;
+    const isKnown = (train: string) =>
+      machine.state.runs.peek(runBucket(RUN.line, train, RUN.date)) !== undefined;
     const large = loads.load([BUCKET]);
     const small = loads.load([runBucket(RUN.line, 'G2', RUN.date)], true);
     let passed = 0;
@@ -47,7 +49,9 @@ describe('a run that thousands wanted', () => {
     }
     expect(passed).toBeGreaterThan(5);
     await Promise.all([large, small]);
-    expect([...machine.state.run(BUCKET).requests.values()]).toHaveLength(1 + REQUESTS); // its publication too
+    expect(
+      buyers.filter(({ requestId }) => replica.run().requests.get(requestRow('ann', requestId ?? ''))),
+    ).toHaveLength(REQUESTS);
   });
 });
 

@@ -5,6 +5,7 @@ import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import type { BucketId, Rows } from '../../../store/bucket.js';
 import type { GroupState } from '../../../store/group-state.js';
+import { isPaged } from '../../../store/physical-key.js';
 import { inSlices } from '../../../store/slices.js';
 import type { StateMachine } from '../../../store/state-machine.js';
 import { StoreError } from '../../../store/store-error.js';
@@ -30,7 +31,6 @@ export class BucketLoads<Answer> {
   readonly #loading = new Map<BucketId, Loading>();
   /** Those of them whose turn has come. */
   readonly #begun = new Set<BucketId>();
-  #loadedSinceTrim = false;
   #closed = false;
   #held: Promise<void> | undefined;
 
@@ -51,13 +51,6 @@ export class BucketLoads<Answer> {
       (bucket) => this.#loading.has(bucket) || !this.replica.state.isLoaded(bucket),
     );
     await Promise.all(wanted.map((bucket) => this.#join(bucket, forEntry)));
-  }
-
-  /** Takes the mark that buckets were loaded since it was last asked. */
-  takeMark(): boolean {
-    const mark = this.#loadedSinceTrim;
-    this.#loadedSinceTrim = false;
-    return mark;
   }
 
   /** From now on no load begins; resolves once those that have begun are done. @returns how to let go */
@@ -109,9 +102,8 @@ export class BucketLoads<Answer> {
     while (this.#held !== undefined) await this.#held;
     this.#begun.add(bucket);
     this.#refuseClosed();
-    const rows = await this.replica.state.load(bucket);
+    const rows = await this.replica.state.load(bucket, !isPaged(bucket));
     await inSlices(this.clock, this.#adopt(bucket, rows), SLICE_BYTES);
-    this.#loadedSinceTrim = true;
   }
 
   *#adopt(bucket: BucketId, rows: Rows): Generator<number, void> {

@@ -40,12 +40,10 @@ export interface HostedReplica {
   readonly dirtySinceMs: number | undefined;
   readonly inFlight: { readonly size: number; readonly unapplied: number };
   readonly machine: {
-    readonly cachedBytes: number;
     readonly splitOrdered: pb.SplitOrder.$Properties | undefined;
     nextDeadlineMs(): number | undefined;
     readonly timeMs: number;
     expireEntry(timeMs: number, nameDigest?: boolean): Uint8Array;
-    trim(bytesMax: number): number;
     flush(): void;
   };
   /** One entry, with who waits for it. */
@@ -70,7 +68,6 @@ export interface HostedReplica {
   proposeConfChange(change: ConfChange): ConfChangeResult;
   transferLeader(to: ReplicaId): 'ok' | TransferRefusal;
   isRemoved(id: ReplicaId): boolean;
-  readonly buckets: { takeMark(): boolean };
   /** On a leader: whether the next entry should name a digest. Whose entry the log took says so. */
   readonly digestTurn: { readonly isDue: boolean; named(): void };
   close(why: RailkvError): void;

@@ -1,4 +1,4 @@
-/** When replicas write what they applied, and how much of their logs and caches they keep. A checkpoint is due by bytes of
+/** When replicas write what they applied, and how much of their logs they keep. A checkpoint is due by bytes of
  *  log, by bytes of changed rows or by age, a few at once on the node; after it the log is cut, except for what followers
  *  that are a little behind may still need. Nothing here is on the path of an answer. */
 
@@ -7,7 +7,6 @@ import { endProcess } from '../../../env/end-process.js';
 import type { GroupId, LogIndex } from '../../../raft/ids.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
-import { CacheShares } from '../replica/cache-shares.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
 /** Below this a cut of the log is not worth a write, unless little is kept anyway. */
@@ -16,7 +15,6 @@ export class Checkpoints {
   readonly #running = new Map<HostedReplica, Promise<LogIndex>>();
   /** Last one first. */
   #due: HostedReplica[] = [];
-  readonly #cache = new CacheShares<HostedReplica>();
   #scrub: { readonly replica: HostedReplica; readonly steps: AsyncGenerator<unknown, void> } | undefined;
   #scrubbing = false;
   #scrubNext: GroupId = 0;
@@ -33,14 +31,37 @@ export class Checkpoints {
   sweep(): void {
     const nowMs = this.node.env.clock.monotonicMs();
     const due: HostedReplica[] = [];
-    const loaded: HostedReplica[] = [];
     for (const replica of this.node.host.replicas()) {
       if (replica.closed) continue;
       if (this.#isDue(replica, nowMs)) due.push(replica);
-      if (replica.buckets.takeMark()) loaded.push(replica);
     }
     due.sort((a, b) => b.logBytesSinceCheckpoint - a.logBytesSinceCheckpoint || a.group - b.group);
-    this.#due = [...due, ...this.#trim(loaded)].reverse();
+    this.#due = due.reverse();
+    this.#startDue();
+  }
+
+  /**
+   * Called at each tick. Evicting a changed run moves its rows from the cache into its group's overlay, and only a checkpoint frees
+   * them there. If the overlays of all groups together exceed their limit, the largest ones are written first.
+   */
+  limitDirtyRows(): void {
+    const { cacheBytesMax, checkpointLogBytes } = this.node.config.limits;
+    let excess = -Math.max(cacheBytesMax / 2, checkpointLogBytes);
+    const dirty: HostedReplica[] = [];
+    for (const replica of this.node.host.replicas()) {
+      if (replica.state.dirtyBytes === 0 || this.#running.has(replica)) continue;
+      excess += replica.state.dirtyBytes;
+      dirty.push(replica);
+    }
+    if (excess <= 0) return;
+    dirty.sort((a, b) => b.state.dirtyBytes - a.state.dirtyBytes || a.group - b.group);
+    const urgent = new Set<HostedReplica>();
+    for (const replica of dirty) {
+      if (excess <= 0) break;
+      excess -= replica.state.dirtyBytes;
+      urgent.add(replica);
+    }
+    this.#due = [...this.#due.filter((replica) => !urgent.has(replica)), ...[...urgent].reverse()];
     this.#startDue();
   }
 
@@ -49,7 +70,9 @@ export class Checkpoints {
     while (this.#running.size < this.node.config.limits.checkpointsAtOnce) {
       const next = this.#due.pop();
       if (next === undefined) return;
-      if (!next.closed && next.dirtySinceMs !== undefined && !this.#running.has(next)) void this.ensure(next);
+      // A split that is ordered writes the replica's state itself, together with the position of its entry.
+      if (next.closed || this.#running.has(next) || next.machine.splitOrdered !== undefined) continue;
+      if (next.dirtySinceMs !== undefined || next.state.dirtyBytes > 0) void this.ensure(next);
     }
   }
 
@@ -71,7 +94,6 @@ export class Checkpoints {
       this.#running.delete(replica);
       this.made += 1;
       this.#cut(replica, index);
-      this.#cache.changed(replica); // what was dirty may be forgotten now
       this.#startDue();
       return index;
     });
@@ -120,13 +142,6 @@ export class Checkpoints {
     for (const { group, index } of this.#kept) if (group === replica.group) to = Math.min(to, index);
     const worth = Math.min(CUT_ENTRIES_MIN, this.node.config.limits.logKeepEntries);
     if (to - (replica.log.firstIndex() - 1) >= Math.max(1, worth)) replica.compactTo(to);
-  }
-
-  /** Memory must not grow with the days published: beyond the bound the largest give way.
-   *  @returns those that cannot before they have made a checkpoint */
-  #trim(loaded: readonly HostedReplica[]): readonly HostedReplica[] {
-    for (const replica of loaded) this.#cache.changed(replica);
-    return this.#cache.trim(this.node.config.limits.cacheBytesMax);
   }
 
   /** Reads a little more of what lies on the disk; a row that is wrong halts its replica before anybody needs it. */

@@ -128,3 +128,11 @@ export const plain = (
   ...envelope(more),
   ...body,
 });
+
+/** The coaches of a train with 10,000 seats in the second class. */
+export const LARGE_TRAIN: pb.Coach.$Properties[] = Array.from({ length: 10 }, (_, at) => ({
+  number: at + 1,
+  class: 'second',
+  rows: 200,
+  letters: 'ABCDF',
+}));

@@ -13,7 +13,7 @@ export function cut(parent: Replica, key: Uint8Array): { left: Replica; right: R
     { ...range, end: key, rangeVersion },
     { ...range, start: key, rangeVersion },
   ];
-  const rows = parent.machine.split(...halves);
+  const { rows } = parent.machine.split(...halves);
   parent.store.checkpoint();
   const store = parent.store.reopened();
   store.loadNow(groupBucket(CHILD));

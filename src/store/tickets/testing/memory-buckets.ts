@@ -4,25 +4,29 @@
 import { fail } from '../../../env/invariant.js';
 import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
-import type { BucketId, BucketStore, RowKey, Rows } from '../../bucket.js';
-import { ownedSpans, owns } from '../../physical-key.js';
-import { BUCKET_EVENTS } from '../buckets.js';
+import type { BucketId, PagedStore, RowKey, Rows } from '../../bucket.js';
+import { type BucketDigest, EMPTY_BUCKET, plusRow } from '../../bucket-digest.js';
+import { rowHash } from '../../digest.js';
+import { indexBucketOf, isPaged, isUndigested, ownedSpans, owns, rowKey } from '../../physical-key.js';
 
 type RowMap = Map<RowKey, Uint8Array>;
 
-export class MemoryBuckets implements BucketStore {
+export class MemoryBuckets implements PagedStore {
   readonly #buckets = new Map<BucketId, RowMap>();
   readonly #loaded = new Set<BucketId>();
   readonly #dirty = new Set<BucketId>();
+  readonly #digests = new Map<BucketId, BucketDigest>();
   loads = 0;
+  /** The rows that were read one at a time. */
+  readonly reads: RowKey[] = [];
 
   load(bucket: BucketId): Promise<Rows> {
     return Promise.resolve(this.loadNow(bucket));
   }
 
   loadNow(bucket: BucketId): Rows {
-    if (bucket.charCodeAt(0) === BUCKET_EVENTS) fail('events are never loaded');
-    this.#loaded.add(bucket);
+    if (isUndigested(bucket)) fail('events and indexes are never loaded');
+    if (!isPaged(bucket)) this.#loaded.add(bucket);
     this.loads += 1;
     return this.#rows(bucket);
   }
@@ -32,8 +36,38 @@ export class MemoryBuckets implements BucketStore {
   }
 
   put(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): void {
-    const appendOnly = bucket.charCodeAt(0) === BUCKET_EVENTS;
-    if (!appendOnly && !this.#loaded.has(bucket)) fail('a row was put into a bucket that is not loaded');
+    if (!isUndigested(bucket) && !this.#loaded.has(bucket))
+      fail('a row was put into a bucket that is not loaded');
+    this.#set(bucket, row, value);
+  }
+
+  digestOf(bucket: BucketId): BucketDigest {
+    return this.#digests.get(bucket) ?? EMPTY_BUCKET;
+  }
+
+  read(bucket: BucketId, row: RowKey): Uint8Array | undefined {
+    this.reads.push(row);
+    return this.#rows(bucket).get(row);
+  }
+
+  write(
+    bucket: BucketId,
+    row: RowKey,
+    value: Uint8Array | undefined,
+    _before: BucketDigest,
+    after: BucketDigest,
+  ): void {
+    this.#set(bucket, row, value);
+    this.#digests.set(bucket, after);
+  }
+
+  /** What `digestOf` has to be, computed from the rows. */
+  digestOfRows(bucket: BucketId): BucketDigest {
+    const hashes = Array.from(this.#rows(bucket), ([row, value]) => rowHash(rowKey(bucket, row), value));
+    return hashes.reduce(plusRow, EMPTY_BUCKET);
+  }
+
+  #set(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): void {
     const rows = this.#rows(bucket);
     if (value === undefined) rows.delete(row);
     else rows.set(row, value);
@@ -68,27 +102,40 @@ export class MemoryBuckets implements BucketStore {
     const copy = new MemoryBuckets();
     for (const [bucket, rows] of [...this.#buckets].reverse())
       copy.#buckets.set(bucket, new Map([...rows].reverse().map(([key, value]) => [key, value.slice()])));
+    for (const [bucket, digest] of this.#digests) copy.#digests.set(bucket, digest);
     return copy;
   }
 
   /** What is left to a group of a range. */
   owning(group: GroupId, range: KeyRange): MemoryBuckets {
     const spans = ownedSpans(group, range);
-    for (const [bucket, rows] of this.#buckets)
+    for (const [bucket, rows] of this.#buckets) {
+      if (this.#isIndex(bucket)) continue;
       for (const row of [...rows.keys()]) if (!owns(spans, bucket, row)) rows.delete(row);
+      if (isPaged(bucket)) this.#digests.set(bucket, this.digestOfRows(bucket));
+    }
     return this;
   }
 
-  /** Every row, in order, as text: two stores are the same when their dumps are. */
+  #isIndex(bucket: BucketId): boolean {
+    return bucket === indexBucketOf(bucket.slice(1));
+  }
+
+  /** Deletes the indexes of runs, as installing a snapshot does. */
+  dropIndexes(): void {
+    for (const bucket of [...this.#buckets.keys()]) if (this.#isIndex(bucket)) this.#buckets.delete(bucket);
+  }
+
+  /** Every replicated row, in order, as text: two stores are the same when their dumps are. */
   dump(): string[] {
     const lines: string[] = [];
     for (const [bucket, rows] of this.#buckets)
-      for (const [key, value] of rows)
+      for (const [key, value] of this.#isIndex(bucket) ? [] : rows)
         lines.push(`${hex(bucket)} ${hex(key)} ${Buffer.from(value).toString('hex')}`);
     return lines.sort();
   }
 
-  rowsOf(bucket: BucketId): Rows {
+  rowsOf(bucket: BucketId): RowMap {
     return this.#rows(bucket);
   }
 

@@ -1,12 +1,16 @@
 /** A ticket machine with its rows and log position, driven as a group host drives it; for tests. */
 import { pb } from '../../../proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
-import type { BucketId } from '../../bucket.js';
+import type { BucketId, PagedStore } from '../../bucket.js';
+import { RowCache } from '../../row-cache.js';
 import type { GroupRange } from '../../state-machine.js';
+import { runBucket } from '../buckets.js';
 import { commandProblem } from '../command.js';
 import { CommandEntry } from '../command-entry.js';
 import type { Question } from '../question.js';
+import type { Run } from '../run.js';
 import { TicketMachine } from '../ticket-machine.js';
+import { RUN } from './commands.js';
 import { MemoryBuckets } from './memory-buckets.js';
 
 export const WHOLE_RANGE: GroupRange = {
@@ -23,20 +27,39 @@ export interface Sent {
   readonly maybeDone?: boolean;
 }
 
+export function rethrow(error: unknown): never {
+  throw error;
+}
+
+export const newCache = (): RowCache => new RowCache(Number.POSITIVE_INFINITY, { monotonicMs: () => 0 });
+
+/** The indexes of its runs have the seed 0. */
+export function newMachine(
+  group: number,
+  store: PagedStore,
+  range: GroupRange,
+  cache = newCache(),
+): TicketMachine {
+  return new TicketMachine({ group, store, range, cache: cache.owner(rethrow), random: () => 0 });
+}
+
 export class Replica {
+  readonly cache = newCache();
   machine: TicketMachine;
   index = 1;
   /** Whether somebody waits for its answers. */
   tells = true;
   /** Whether orders note what happens to them. */
   notes = false;
+  /** Of the entries that `send` makes. */
+  format = ENTRY_FORMAT_MAX;
 
   constructor(
     readonly group = 7,
     public store = new MemoryBuckets(),
     readonly range: GroupRange = WHOLE_RANGE,
   ) {
-    this.machine = new TicketMachine({ group, store, range });
+    this.machine = newMachine(group, store, range, this.cache);
   }
 
   /** Loads what is missing until nothing is. */
@@ -52,7 +75,7 @@ export class Replica {
   }
 
   send(timeMs: number, ...sent: readonly Sent[]): readonly pb.Answer.$Properties[] {
-    return this.apply(encodeEntry(timeMs, sent, { notes: this.notes }));
+    return this.apply(encodeEntry(timeMs, sent, { notes: this.notes, format: this.format }));
   }
 
   /** Sends one command alone. */
@@ -66,8 +89,16 @@ export class Replica {
     const { state } = this.machine;
     this.load(() => state.missingOfLine(question.line));
     const prepared = question.prepare(state.line(question.line));
-    this.load(() => state.missingRuns(prepared.runs));
-    return prepared.encode(state.runs(prepared.runs));
+    this.load(() => state.missingRuns(prepared.runs, 'seats'));
+    return prepared.encode(prepared.runs.map((run) => state.runs.get(run)));
+  }
+
+  /** Opens a run with its orders. */
+  run({ line, train, date }: Record<keyof typeof RUN, string> = RUN): Run {
+    const { state } = this.machine;
+    const bucket = runBucket(line, train, date);
+    this.load(() => state.missingRuns([bucket], 'orders'));
+    return state.runs.get(bucket);
   }
 
   checkpoint(): void {
@@ -79,11 +110,8 @@ export class Replica {
   restart(): void {
     this.checkpoint();
     this.store = this.store.reopened();
-    this.machine = new TicketMachine({
-      group: this.group,
-      store: this.store,
-      range: this.machine.state.range,
-    });
+    this.machine.close();
+    this.machine = newMachine(this.group, this.store, this.machine.state.range, this.cache);
     this.load(() => this.machine.missing(new Uint8Array()));
   }
 }

@@ -1,12 +1,12 @@
 /** For tests of what happens when hashes collide. */
-import { textHash } from '../order-index.js';
+import { termOf } from '../term-table.js';
 
-/** @param as what is hashed of a name  @returns two names that an OrderIndex cannot tell apart by their hashes */
+/** @param as what is hashed of a name  @returns two names that have the same term in an index with the seed 0 */
 export function sameHash(as = (name: string): string => name): readonly [string, string] {
   const names = new Map<number, string>();
   for (let n = 0; ; n += 1) {
     const name = (n * 2_654_435_761).toString(36);
-    const hash = textHash(as(name));
+    const hash = termOf(as(name), 0);
     const earlier = names.get(hash);
     if (earlier !== undefined) return [earlier, name];
     names.set(hash, name);

@@ -1,32 +1,40 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { pb } from '../../proto/index.js';
-import type { GroupState } from '../group-state.js';
-import type { MemoryDisk } from '../memory/memory-disk.js';
-import { rowKey } from '../physical-key.js';
-import { append, entries, hard, metaOf, newDisk, newGroup, openNode } from '../testing/world.js';
-import { plainBucket, plainRow } from './buckets.js';
-import { PLAIN_VALUE_BYTES_MAX } from './limits.js';
-import { kvScan, PLAIN_BUCKET_IDS } from './plain-scan.js';
-import { T0 } from './testing/commands.js';
-import { encodeEntry, WHOLE_RANGE } from './testing/replica.js';
-import { TicketMachine } from './ticket-machine.js';
+import type { pb } from '../../../proto/index.js';
+import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
+import type { GroupState } from '../../group-state.js';
+import type { MemoryDisk } from '../../memory/memory-disk.js';
+import { KEY_TREE_BUCKET, rowKey } from '../../physical-key.js';
+import { append, entries, hard, metaOf, newDisk, newGroup, openNode } from '../../testing/world.js';
+import { plainBucket, plainRow } from '../buckets.js';
+import { PLAIN_VALUE_BYTES_MAX } from '../limits.js';
+import { T0 } from '../testing/commands.js';
+import { encodeEntry, newCache, newMachine, WHOLE_RANGE } from '../testing/replica.js';
+import type { TicketMachine } from '../ticket-machine.js';
+import { nodeRow } from './key-node.js';
+import { kvScan } from './plain-scan.js';
 
 /** A group of plain keys over a real store. */
 class Keys {
   #index = 1;
   #ids = 0;
   readonly #machine: TicketMachine;
+  readonly #cache = newCache();
 
-  constructor(readonly state: GroupState) {
-    this.#machine = new TicketMachine({ group: 2, store: state, range: WHOLE_RANGE });
+  /** @param formatOf the format of the entry that has the n-th command */
+  constructor(
+    readonly state: GroupState,
+    private readonly formatOf: (n: number) => number,
+  ) {
+    this.#machine = newMachine(2, state, WHOLE_RANGE, this.#cache);
   }
 
   async change(...changes: readonly pb.Command.$Properties[]): Promise<void> {
+    const format = this.formatOf(this.#ids);
     const command = (change: pb.Command.$Properties) => {
       this.#ids += 1;
       return { command: { requestId: `r${this.#ids}`, notAfterMs: T0 + 1_000, ...change } };
     };
-    const data = encodeEntry(T0, changes.map(command));
+    const data = encodeEntry(T0, changes.map(command), { format });
     for (let missing = this.#machine.missing(data); missing.length > 0; missing = this.#machine.missing(data))
       for (const bucket of missing) Array.from(this.#machine.adopt(bucket, await this.state.load(bucket)));
     this.#index += 1;
@@ -43,14 +51,14 @@ class Keys {
   }
 
   forget(): void {
-    this.#machine.trim(0);
+    this.#cache.trim(0);
   }
 
   scan(
     request: pb.KvScanRequest.$Properties,
     withServiceKeys = true,
   ): Promise<pb.KvScanResponse.$Properties> {
-    return kvScan(this.#machine, () => this.state.view(PLAIN_BUCKET_IDS), request, withServiceKeys);
+    return kvScan(this.#machine, (buckets) => this.state.view(buckets), request, withServiceKeys);
   }
 
   async names(
@@ -62,14 +70,21 @@ class Keys {
   }
 }
 
-describe('a scan of plain keys', () => {
+describe.each([
+  { where: 'in hash buckets', formatOf: () => LEDGER_ENTRY_FORMAT },
+  { where: 'in the key tree', formatOf: () => KEY_RANGES_ENTRY_FORMAT },
+  {
+    where: 'that are partly migrated',
+    formatOf: (n: number) => (n === 0 ? LEDGER_ENTRY_FORMAT : KEY_RANGES_ENTRY_FORMAT),
+  },
+])('a scan of plain keys $where', ({ formatOf }) => {
   let disk: MemoryDisk;
   let keys: Keys;
   beforeEach(async () => {
     disk = await newDisk();
     const store = await openNode(disk);
     const range = { start: new Uint8Array(), end: new Uint8Array() };
-    keys = new Keys(await newGroup(store, metaOf(2, 'jinghu', { range })));
+    keys = new Keys(await newGroup(store, metaOf(2, 'jinghu', { range })), formatOf);
     await append(store, 2, entries(2, 100, 1), hard(1, 1, 100));
   });
 
@@ -140,20 +155,26 @@ describe('a scan of plain keys', () => {
     const value = new Uint8Array(PLAIN_VALUE_BYTES_MAX);
     for (let number = 100; number < 150; number += 1)
       await keys.change({ kvPut: { key: `${number}`, value } });
-    const { pairs = [], more } = await keys.scan({ limit: 1_000 });
-    expect(more).toBe(true);
-    expect(pairs?.length).toBeLessThan(50);
-    expect(await keys.names({ from: `${pairs?.at(-1)?.key}\0` })).toEqual([
-      ...Array.from({ length: 50 - (pairs?.length ?? 0) }, (_, at) => `${100 + (pairs?.length ?? 0) + at}`),
-      false,
-    ]);
+    const pages: string[][] = [];
+    for (let more = true; more; ) {
+      const names = await keys.names({ from: `${pages.at(-1)?.at(-1) ?? ''}\0`, limit: 1_000 });
+      more = names.pop() === true;
+      pages.push(names.map(String));
+    }
+    expect(pages.length).toBeGreaterThan(1);
+    expect(pages.flat()).toEqual(Array.from({ length: 50 }, (_, at) => `${100 + at}`));
   });
 
   it('sees a value that is not what was written', async () => {
     await keys.put('a', 'b');
     await keys.checkpoint();
-    disk.flipBit('state', rowKey(plainBucket('b'), plainRow('b')), 9);
+    keys.forget();
+    const isInTree = formatOf(0) === KEY_RANGES_ENTRY_FORMAT;
+    const row = isInTree
+      ? rowKey(KEY_TREE_BUCKET, nodeRow('\0\0', 0))
+      : rowKey(plainBucket('b'), plainRow('b'));
+    disk.flipBit('state', row, 9);
     await expect(keys.scan({})).rejects.toMatchObject({ code: 'DAMAGED' });
-    expect(await keys.names({ to: 'b' })).toEqual(['a', false]);
+    if (!isInTree) expect(await keys.names({ to: 'b' })).toEqual(['a', false]);
   });
 });

@@ -1,0 +1,47 @@
+/**
+ * Drives the migration of plain keys from hash buckets to the key tree, once the cluster's level allows it. The leader of the group
+ * proposes one bounded step in each tick, so commands on the keys go on between the steps.
+ */
+import { LEVEL_OF } from '../../../proto/versions.js';
+import type { NodeView } from '../node-view.js';
+import type { Gates } from './gates.js';
+import { NOBODY, type TicketReplica } from './proposals.js';
+
+export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
+  readonly roster: { led(): Iterable<TicketReplica> };
+  readonly gates: Pick<Gates, 'obstacle'>;
+}
+
+export class KeyMigration {
+  /** Only one group has hash buckets. */
+  #replica: TicketReplica | undefined;
+  #isStepPending = false;
+
+  constructor(private readonly node: MigratingNode) {}
+
+  /** Called about once a second. */
+  sweep(): void {
+    const { view, roster, env } = this.node;
+    if (this.#replica !== undefined || view.level < LEVEL_OF.keyRanges) return;
+    this.#replica = [...roster.led()].find(({ machine }) => !machine.canSplitKeys);
+    if (this.#replica !== undefined) env.log.info({ group: this.#replica.group }, 'migrating plain keys');
+  }
+
+  tick(): void {
+    const replica = this.#replica;
+    if (replica === undefined || this.#isStepPending) return;
+    const { env, gates } = this.node;
+    const { machine, group } = replica;
+    if (machine.canSplitKeys || !replica.isCurrentLeader) {
+      if (machine.canSplitKeys) env.log.info({ group }, 'plain keys migrated');
+      this.#replica = undefined;
+      return;
+    }
+    if (gates.obstacle(replica) !== undefined) return;
+    const ended = (): void => {
+      this.#isStepPending = false;
+    };
+    const step = machine.migrationEntry(Math.floor(env.clock.wallMs()));
+    this.#isStepPending = replica.propose(step, { ...NOBODY, answered: ended, unknown: ended }) === 'ok';
+  }
+}

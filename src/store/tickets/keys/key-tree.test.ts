@@ -1,0 +1,153 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { KEY_TREE_BUCKET } from '../../physical-key.js';
+import { MemoryBuckets } from '../testing/memory-buckets.js';
+import { newCache, rethrow } from '../testing/replica.js';
+import { KeyTree } from './key-tree.js';
+
+const LOW = '\0\0';
+const keyOf = (n: number): string => `k${String(n).padStart(5, '0')}\0\0`;
+
+class Tree {
+  readonly cache = newCache();
+  tree: KeyTree;
+
+  constructor(
+    public store = new MemoryBuckets(),
+    readonly low = LOW,
+  ) {
+    this.tree = new KeyTree(store, this.cache.owner(rethrow), low);
+  }
+
+  reopened(): Tree {
+    this.tree.flush();
+    return new Tree(this.store.reopened(), this.low);
+  }
+
+  entries(): [string, string][] {
+    const entries: [string, string][] = [];
+    for (let entry = this.tree.first(''); entry !== undefined; entry = this.tree.first(`${entry.key}\0`))
+      entries.push([entry.key, entry.value]);
+    return entries;
+  }
+
+  get rows(): Map<string, Uint8Array> {
+    this.tree.flush();
+    return this.store.rowsOf(KEY_TREE_BUCKET);
+  }
+}
+
+/** Values of 700 bytes give leaves of two or three entries, so that a few thousand keys make a tree of four levels. */
+function filled(count: number): Tree {
+  const tree = new Tree();
+  for (let n = 0; n < count; n += 1) tree.tree.set(keyOf(n), `${n}`.padEnd(700));
+  return tree;
+}
+
+const sorted = (model: Map<string, { value: string }>): [string, string][] =>
+  [...model].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, { value }]) => [key, value]);
+
+const step = fc.record({
+  kind: fc.constantFrom('set', 'set', 'expiring', 'delete', 'sweep'),
+  from: fc.nat(1_500),
+  count: fc.nat(400),
+  bytes: fc.constantFrom(0, 30, 700, 3_000),
+  afterwards: fc.constantFrom('nothing', 'flush', 'evict some', 'evict all', 'restart'),
+});
+
+describe('a key tree', () => {
+  it('holds what a Map holds, in rows that do not depend on caching, flushes or restarts', () => {
+    const property = fc.property(fc.array(step, { maxLength: 25, size: 'max' }), (steps) => {
+      const model = new Map<string, { value: string; sweepMs: number }>();
+      const steady = new Tree();
+      let restless = new Tree();
+      for (const [nowMs, { kind, from, count, bytes, afterwards }] of steps.entries()) {
+        for (let n = from; n < from + count && kind !== 'sweep'; n += 1) {
+          const entry = {
+            value: `${nowMs}`.padEnd(bytes),
+            sweepMs: kind === 'expiring' ? nowMs + 1 + (n % 3) : 0,
+          };
+          if (kind === 'delete') model.delete(keyOf(n));
+          else model.set(keyOf(n), entry);
+          for (const { tree } of [steady, restless])
+            if (kind === 'delete') tree.delete(keyOf(n));
+            else tree.set(keyOf(n), entry.value, entry.sweepMs);
+        }
+        if (kind === 'sweep') {
+          for (const { tree } of [steady, restless]) while (tree.sweep(nowMs) > 0);
+          for (const [key, { sweepMs }] of model) if (sweepMs > 0 && sweepMs < nowMs) model.delete(key);
+        }
+        if (afterwards === 'flush') restless.tree.flush();
+        if (afterwards === 'evict some') restless.cache.trim(50_000);
+        if (afterwards === 'evict all') restless.cache.trim(0);
+        if (afterwards === 'restart') restless = restless.reopened();
+      }
+      restless = restless.reopened();
+      steady.tree.flush();
+      expect(restless.entries()).toEqual(sorted(model));
+      for (let n = 0; n < 1_900; n += 7) expect(restless.tree.get(keyOf(n))).toBe(model.get(keyOf(n))?.value);
+      expect(restless.store.dump().join()).toBe(steady.store.dump().join());
+      expect(steady.store.digestOf(KEY_TREE_BUCKET)).toEqual(steady.store.digestOfRows(KEY_TREE_BUCKET));
+      expect(steady.tree.dirtyNodes).toBe(0);
+    });
+    fc.assert(property, { seed: 1, numRuns: 25 });
+  });
+
+  it('reads one row on each level for a key, however many keys it has', () => {
+    const { tree, store } = filled(3_000).reopened();
+    expect(tree.get(keyOf(1_234))).toMatch(/^1234 /);
+    expect(store.reads).toHaveLength(4);
+  });
+
+  it('gives its rows back when keys are deleted from the front, as in a queue', () => {
+    const queue = filled(3_000).reopened();
+    for (let n = 0; n < 2_999; n += 1) queue.tree.delete(keyOf(n));
+    expect(queue.rows.size).toBe(4);
+    expect(
+      queue
+        .reopened()
+        .entries()
+        .map(([key]) => key),
+    ).toEqual([keyOf(2_999)]);
+  });
+
+  it('reports any row that is lost or outdated, and never takes it for an absent key', () => {
+    const before = filled(150);
+    const old = new Map(before.rows);
+    const current = before.reopened();
+    for (let n = 0; n < 150; n += 1) current.tree.set(keyOf(n), 'new'.padEnd(700));
+    expect(current.rows.size).toBeGreaterThan(50);
+    for (const row of current.rows.keys())
+      for (const outdated of [undefined, old.get(row)]) {
+        const store = current.store.reopened();
+        if (outdated === undefined) store.rowsOf(KEY_TREE_BUCKET).delete(row);
+        else store.rowsOf(KEY_TREE_BUCKET).set(row, outdated);
+        expect(() => new Tree(store).entries()).toThrow(expect.objectContaining({ code: 'DAMAGED' }));
+      }
+  });
+
+  it('is cut at any key into two trees that lose nothing and can go on', () => {
+    const whole = filled(1_200);
+    const entries = whole.entries();
+    // The lower bounds of branches are among these, and so are keys between two entries and beyond the last one.
+    const cuts = [
+      ...Array.from({ length: 40 }, (_, n) => keyOf(16 * n + (n % 5 === 4 ? 1 : 0))),
+      'a\0\0',
+      'k00100x\0\0',
+      'z\0\0',
+    ];
+    for (const key of cuts) {
+      const parent = whole.reopened();
+      const { stays, moves } = parent.tree.cut(key);
+      const boundary = Buffer.from(`\x20${key}`, 'latin1');
+      const none = new Uint8Array();
+      const left = new Tree(parent.store.reopened().owning(1, { start: none, end: boundary }));
+      const right = new Tree(parent.store.reopened().owning(2, { start: boundary, end: none }), key);
+      expect([left, right].map(({ store }) => store.digestOf(KEY_TREE_BUCKET))).toEqual([stays, moves]);
+      expect(left.entries().length).toBe(entries.filter(([each]) => each < key).length);
+      expect([...left.entries(), ...right.entries()].join()).toBe(entries.join());
+      right.tree.set(key, 'first');
+      expect(right.reopened().entries()[0]).toEqual([key, 'first']);
+    }
+  });
+});

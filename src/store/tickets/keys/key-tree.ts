@@ -1,0 +1,285 @@
+/**
+ * The plain keys of a group and their request ids, in a B+tree whose nodes are rows of the store.
+ *
+ * LevelDB is ordered already, so one row for each key would be simpler. But LevelDB can lose a row without reporting it, and a lost row
+ * would then read as "no such key" or "this request has not run". Here each branch stores the digest of all rows below each child, and
+ * the root's digest is that of the bucket. A lookup verifies every node that it reads, so it also proves that a key is absent.
+ *
+ * Digests are sums. Cutting the tree at a key therefore yields the digests of both halves from a single path, and a split of the group
+ * moves no data.
+ *
+ * The shape of the tree is replicated state: it depends only on the sequence of changes, never on which nodes are in memory or on when
+ * they are written. Nodes split when they are too large and are removed when they are empty. They are never merged.
+ */
+import { fail } from '../../../env/invariant.js';
+import type { PagedStore, RowKey } from '../../bucket.js';
+import { type BucketDigest, type CutDigests, EMPTY_BUCKET, sameBucketDigest } from '../../bucket-digest.js';
+import { PagedBucket } from '../../paged-bucket.js';
+import { KEY_TREE_BUCKET } from '../../physical-key.js';
+import type { CacheOwner } from '../../row-cache.js';
+import { digestFromText, digestToText, KeyNode, nodeRow, rootRow } from './key-node.js';
+
+export interface TreeEntry {
+  readonly key: string;
+  readonly value: string;
+}
+
+const NO_ROWS = digestToText(EMPTY_BUCKET);
+
+const rowOf = ({ parent, low, level }: KeyNode): RowKey =>
+  parent === undefined ? rootRow(low) : nodeRow(low, level);
+
+export class KeyTree {
+  readonly #bucket: PagedBucket;
+  /** Always a branch, and always in memory. */
+  readonly #root: KeyNode;
+  /** The number of nodes that the next `flush` has to encode. */
+  dirtyNodes = 0;
+
+  /** @param low the lower bound of the group's keys  @throws StoreError DAMAGED, as every method may */
+  constructor(
+    store: PagedStore,
+    private readonly cache: CacheOwner,
+    low: string,
+  ) {
+    this.#bucket = new PagedBucket(store, KEY_TREE_BUCKET);
+    const { digest } = this.#bucket;
+    if (digest.rows > 0 || store.read(KEY_TREE_BUCKET, rootRow(low)) !== undefined) {
+      this.#root = this.#read(rootRow(low), low, digest);
+      return;
+    }
+    this.#root = new KeyNode(1, low);
+    this.#root.insert(0, low, NO_ROWS, 0);
+  }
+
+  // --- reads ---
+
+  get(key: string): string | undefined {
+    let node = this.#root;
+    while (node.level > 0) node = this.#child(node, node.childFor(key));
+    this.#use(node);
+    const at = node.positionOf(key);
+    return node.keys[at] === key ? node.values[at] : undefined;
+  }
+
+  /** The first entry whose key is not lower than `from`. */
+  first(from: string, node = this.#root): TreeEntry | undefined {
+    if (node.level === 0) {
+      this.#use(node);
+      const at = node.positionOf(from);
+      return at < node.keys.length ? { key: node.keys[at]!, value: node.values[at]! } : undefined;
+    }
+    for (let at = node.childFor(from); at < node.keys.length; at += 1) {
+      const found = this.first(from, this.#child(node, at));
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  // --- changes ---
+
+  /** @param sweepMs after which a sweep may delete the entry; 0 means never */
+  set(key: string, value: string, sweepMs = 0): void {
+    this.#edit(key, (leaf) => {
+      const at = leaf.positionOf(key);
+      if (leaf.keys[at] === key) leaf.remove(at);
+      leaf.insert(at, key, value, sweepMs);
+    });
+  }
+
+  delete(key: string): void {
+    this.#edit(key, (leaf) => {
+      const at = leaf.positionOf(key);
+      if (leaf.keys[at] === key) leaf.remove(at);
+    });
+  }
+
+  /**
+   * Deletes the expired entries of one leaf: the leaf of `key`, or else the leaf with the oldest entry.
+   * @returns the latest `sweepMs` among the deleted entries; 0 if there were none
+   */
+  sweep(nowMs: number, key?: string): number {
+    const isExpired = (ms: number): boolean => ms > 0 && ms < nowMs;
+    let node = this.#root;
+    while (node.level > 0) {
+      const at = key === undefined ? node.sweepMs.indexOf(node.firstSweepMs()) : node.childFor(key);
+      if (!isExpired(node.sweepMs[at]!)) return 0;
+      node = this.#child(node, at);
+    }
+    let latestMs = 0;
+    this.#edit(node.low, (leaf) => {
+      for (let at = leaf.keys.length - 1; at >= 0; at -= 1) {
+        if (!isExpired(leaf.sweepMs[at]!)) continue;
+        latestMs = Math.max(latestMs, leaf.sweepMs[at]!);
+        leaf.remove(at);
+      }
+    });
+    return latestMs;
+  }
+
+  #edit(key: string, edit: (leaf: KeyNode) => void): void {
+    const root = this.#root;
+    this.#editBelow(root, key, edit);
+    if (root.splitPoint() === undefined) return;
+    // The root keeps its row, so the tree grows by moving the root's entries one level down.
+    const child = root.splitOff(0, root.low);
+    root.level += 1;
+    this.#attach(root, 0, child);
+    this.#splitIfTooLarge(root, 0, child);
+  }
+
+  /** @returns whether the node's subtree is empty afterwards */
+  #editBelow(node: KeyNode, key: string, edit: (leaf: KeyNode) => void): boolean {
+    this.#markDirty(node);
+    if (node.level === 0) {
+      edit(node);
+      this.#use(node);
+      return node.keys.length === 0;
+    }
+    const at = node.childFor(key);
+    const child = this.#child(node, at);
+    const isEmpty = this.#editBelow(child, key, edit);
+    if (isEmpty && node.keys.length > 1) {
+      this.#removeChild(node, at, child);
+      return false;
+    }
+    this.#splitIfTooLarge(node, at, child);
+    node.sweepMs[at] = child.firstSweepMs();
+    return isEmpty;
+  }
+
+  #splitIfTooLarge(parent: KeyNode, at: number, child: KeyNode): void {
+    const middle = child.splitPoint();
+    if (middle === undefined) return;
+    this.#attach(parent, at + 1, child.splitOff(middle, child.keys[middle]!));
+    parent.sweepMs[at] = child.firstSweepMs();
+  }
+
+  /** Adds a new node to a dirty parent. */
+  #attach(parent: KeyNode, at: number, child: KeyNode): void {
+    parent.insert(at, child.low, NO_ROWS, child.firstSweepMs(), child);
+    this.#markDirty(child);
+    this.#cacheNode(child);
+  }
+
+  /** Removes an empty subtree, which is a chain of single nodes that are all in memory. */
+  #removeChild(parent: KeyNode, at: number, child: KeyNode): void {
+    for (let node: KeyNode | undefined = child; node !== undefined; node = node.children[0]) {
+      this.#deleteRow(node);
+      node.cached?.remove();
+      this.dirtyNodes -= 1;
+    }
+    parent.remove(at);
+    if (at > 0) return;
+    // The next child takes over the lower bound, and so does its first descendant on each level. That renames their rows.
+    for (let node = parent; node.level > 0; ) {
+      const first = this.#child(node, 0);
+      this.#deleteRow(first);
+      this.#markDirty(first);
+      node.keys[0] = parent.low;
+      first.low = parent.low;
+      node = first;
+    }
+  }
+
+  #deleteRow(node: KeyNode): void {
+    node.hash = this.#bucket.replace(rowOf(node), node.hash, undefined);
+  }
+
+  #markDirty(node: KeyNode): void {
+    if (node.isDirty) return;
+    node.isDirty = true;
+    this.dirtyNodes += 1;
+  }
+
+  /** Cuts the tree before a key and writes both parts. This object keeps the lower part, and must not be changed afterwards. */
+  cut(key: string): CutDigests {
+    const upper = this.#cutBelow(this.#root, key);
+    this.#markDirty(upper);
+    const moves = this.#write(upper);
+    this.#release(upper);
+    return { stays: this.#write(this.#root), moves };
+  }
+
+  /** @returns a new node with the entries from `key` on */
+  #cutBelow(node: KeyNode, key: string): KeyNode {
+    this.#markDirty(node);
+    const at = node.positionOf(key);
+    const upper = node.splitOff(at, key);
+    if (node.level === 0 || upper.keys[0] === key) return upper;
+    const child = this.#child(node, at - 1);
+    this.#attach(upper, 0, this.#cutBelow(child, key));
+    node.sweepMs[at - 1] = child.firstSweepMs();
+    return upper;
+  }
+
+  // --- rows ---
+
+  flush(): void {
+    if (this.#root.isDirty && !sameBucketDigest(this.#write(this.#root), this.#bucket.digest))
+      fail('the digests in the key tree do not add up to the digest of its rows');
+  }
+
+  /** Writes a dirty node after its dirty descendants. @returns the digest of its subtree */
+  #write(node: KeyNode): BucketDigest {
+    for (const [at, child] of node.children.entries())
+      if (child?.isDirty) node.values[at] = digestToText(this.#write(child));
+    node.hash = this.#bucket.replace(rowOf(node), node.hash, node.encode());
+    node.isDirty = false;
+    this.dirtyNodes -= 1;
+    return node.subtreeDigest(node.hash ?? fail('a node was written without a hash'));
+  }
+
+  #child(parent: KeyNode, at: number): KeyNode {
+    const known = parent.children[at];
+    if (known !== undefined) {
+      if (known.level === 0) this.cache.hit();
+      return known;
+    }
+    const low = parent.keys[at]!;
+    const level = parent.level - 1;
+    const digest = digestFromText(parent.values[at]!);
+    // Only the single leaf of a tree that was never changed has no row.
+    const child = digest.rows === 0 ? new KeyNode(level, low) : this.#read(nodeRow(low, level), low, digest);
+    child.parent = parent;
+    parent.children[at] = child;
+    this.#cacheNode(child);
+    return child;
+  }
+
+  #read(row: RowKey, low: string, expected: BucketDigest): KeyNode {
+    return this.cache.miss(() => {
+      const value = this.#bucket.read(row);
+      const node = KeyNode.decode(low, value);
+      node.hash = this.#bucket.hashOf(row, value);
+      if (!sameBucketDigest(node.subtreeDigest(node.hash), expected))
+        throw this.#bucket.corrupt(row, 'does not match the digest that the key tree has for it');
+      return node;
+    });
+  }
+
+  // --- cache ---
+
+  #cacheNode(node: KeyNode): void {
+    node.cached = this.cache.add({ weigh: () => node.weigh(), evict: () => this.#evict(node) });
+  }
+
+  /** Ancestors are marked last, so that leaves are evicted before the branches above them. */
+  #use(leaf: KeyNode): void {
+    for (let node: KeyNode | undefined = leaf; node !== undefined; node = node.parent) node.cached?.use();
+  }
+
+  #evict(node: KeyNode): boolean {
+    const parent = node.parent ?? fail('the root of a key tree was evicted');
+    const at = parent.children.indexOf(node);
+    if (node.isDirty) parent.values[at] = digestToText(this.#write(node));
+    parent.children[at] = undefined;
+    this.#release(node);
+    return true;
+  }
+
+  #release(node: KeyNode): void {
+    node.cached?.remove();
+    for (const child of node.children) if (child !== undefined) this.#release(child);
+  }
+}

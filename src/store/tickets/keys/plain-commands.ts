@@ -1,0 +1,65 @@
+/** Commands on plain keys. A value is bytes; a decrement takes those of a decimal integer. */
+import { pb } from '../../../proto/index.js';
+import type { ApplyingCommand } from '../applying.js';
+import { plainRow } from '../buckets.js';
+import { type Result, refuse } from '../refusals.js';
+import type { KeyStore } from './key-store.js';
+
+const INTEGER = /^-?\d{1,16}$/;
+
+function set(at: ApplyingCommand, keys: KeyStore, key: string, value: Uint8Array | undefined): void {
+  keys.setValue(plainRow(key), value);
+  const { EVENT_KIND_KEY_SET, EVENT_KIND_KEY_DELETED } = pb.EventKind;
+  at.events?.addKey(value === undefined ? EVENT_KIND_KEY_DELETED : EVENT_KIND_KEY_SET, key, at.caller);
+}
+
+const EMPTY = new Uint8Array();
+
+export function kvPut(at: ApplyingCommand, keys: KeyStore, command: pb.KvPut.$Properties): Result {
+  set(at, keys, command.key ?? '', command.value ?? EMPTY);
+  return { kv: { found: true } };
+}
+
+/** Done, whether or not there was such a key; `found` says which. */
+export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDelete.$Properties): Result {
+  const key = command.key ?? '';
+  const found = keys.value(plainRow(key)) !== undefined;
+  if (found) set(at, keys, key, undefined);
+  return { kv: { found } };
+}
+
+export function kvCompareAndSet(
+  at: ApplyingCommand,
+  keys: KeyStore,
+  command: pb.KvCompareAndSet.$Properties,
+): Result {
+  const key = command.key ?? '';
+  const present = keys.value(plainRow(key));
+  const matches = command.expectAbsent
+    ? present === undefined
+    : present !== undefined && Buffer.compare(present, command.expected ?? EMPTY) === 0;
+  if (!matches) {
+    const kv = present === undefined ? { found: false } : { found: true, value: present };
+    return { ...refuse('CAS_MISMATCH'), kv };
+  }
+  set(at, keys, key, command.value ?? EMPTY);
+  return { kv: { found: true } };
+}
+
+export function kvDecrement(
+  at: ApplyingCommand,
+  keys: KeyStore,
+  command: pb.KvDecrement.$Properties,
+): Result {
+  const key = command.key ?? '';
+  const present = keys.value(plainRow(key));
+  if (present === undefined) return refuse('KEY_NOT_FOUND');
+  const text = Buffer.from(present).toString('latin1');
+  const number = INTEGER.test(text) ? Number(text) : Number.NaN;
+  const next = number - (command.by ?? 0);
+  if (!Number.isSafeInteger(number) || !Number.isSafeInteger(next)) return refuse('NOT_A_NUMBER');
+  if (next < (command.floor ?? 0)) return { ...refuse('BELOW_FLOOR'), kv: { found: true, value: present } };
+  const value = Buffer.from(String(next));
+  set(at, keys, key, value);
+  return { kv: { found: true, value } };
+}

@@ -1,0 +1,203 @@
+/**
+ * The plain keys of one group: which structure holds a key, and the migration from hash buckets to the key tree.
+ *
+ * The first entry of format 10 begins the migration. From then on every command uses the tree, whatever the format of its entry,
+ * because a leader that has just restarted writes old formats until it has learned the cluster's level. Entries that the leader
+ * proposes for this purpose move a bounded number of rows each. The position is replicated state, so any leader can resume.
+ */
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import { SPACE_PLAIN } from '../../../proto/keys.js';
+import type { BucketId, PagedStore, Rows } from '../../bucket.js';
+import type { CutDigests } from '../../bucket-digest.js';
+import type { CacheEntry, CacheOwner } from '../../row-cache.js';
+import { PLAIN_BUCKETS, plainBucket, plainBucketNumber, plainBucketOf, plainRow } from '../buckets.js';
+import { MIGRATION_BUCKETS_MAX, MIGRATION_BYTES_MAX, MIGRATION_ROWS_MAX } from '../limits.js';
+import { HashBucket } from './hash-bucket.js';
+import { bytesOf, type KeyStore, TreeStore, treeKeyOf } from './key-store.js';
+import { KeyTree } from './key-tree.js';
+
+/** A flush of this many nodes takes some tens of milliseconds. */
+const DIRTY_NODES_MAX = 2_048;
+
+export interface PlainKeysParts {
+  readonly store: PagedStore;
+  readonly cache: CacheOwner;
+  /** Whether an entry that is waiting for other buckets needs this one too. */
+  isPinned(bucket: BucketId): boolean;
+}
+
+export class PlainKeys {
+  /** The hash buckets below this number are migrated. Undefined until the migration begins. */
+  #nextBucket: number | undefined;
+  #isRowDirty = false;
+  #tree: KeyTree | undefined;
+  readonly #low: string;
+  readonly #buckets = new Map<BucketId, { readonly decoded: HashBucket; readonly cached: CacheEntry }>();
+  readonly #touched = new Set<HashBucket>();
+
+  /** @param rangeStart the first routed key of the group, as a latin1 string */
+  constructor(
+    private readonly parts: PlainKeysParts,
+    rangeStart: string,
+  ) {
+    const beginsAtKey = rangeStart.charCodeAt(0) === SPACE_PLAIN && rangeStart.length > 1;
+    this.#low = treeKeyOf(beginsAtKey ? rangeStart : plainRow(''));
+  }
+
+  /** Undefined until the migration begins. @throws StoreError DAMAGED */
+  get tree(): KeyTree | undefined {
+    if (this.#nextBucket !== undefined)
+      this.#tree ??= new KeyTree(this.parts.store, this.parts.cache, this.#low);
+    return this.#tree;
+  }
+
+  get isMigrated(): boolean {
+    return this.#nextBucket === PLAIN_BUCKETS;
+  }
+
+  /** The hash buckets that may still have rows. */
+  unmigratedBuckets(): BucketId[] {
+    const first = this.#nextBucket ?? 0;
+    return Array.from({ length: PLAIN_BUCKETS - first }, (_, at) => plainBucketOf(first + at));
+  }
+
+  // --- single keys ---
+
+  /** The hash bucket that has to be loaded before the key is used; undefined if the key can only be in the tree. */
+  bucketOf(key: string): BucketId | undefined {
+    return this.isMigrated || plainBucketNumber(key) < (this.#nextBucket ?? 0) ? undefined : plainBucket(key);
+  }
+
+  isLoaded(bucket: BucketId): boolean {
+    return this.#buckets.has(bucket);
+  }
+
+  #loaded(bucket: BucketId): HashBucket {
+    const { decoded, cached } = this.#buckets.get(bucket) ?? fail('a hash bucket was not loaded before use');
+    cached.use();
+    return decoded;
+  }
+
+  #changing(bucket: BucketId): HashBucket {
+    const decoded = this.#loaded(bucket);
+    this.#touched.add(decoded);
+    return decoded;
+  }
+
+  /** Reads a key without changing anything. */
+  value(key: string): Uint8Array | undefined {
+    const row = plainRow(key);
+    const text = this.tree?.get(treeKeyOf(row));
+    if (text !== undefined) return bytesOf(text);
+    const bucket = this.bucketOf(key);
+    return bucket === undefined ? undefined : this.#loaded(bucket).value(row);
+  }
+
+  /** The store in which a command on the key is applied. */
+  storeOf(key: string): KeyStore {
+    const { tree } = this;
+    if (tree === undefined) return this.#changing(plainBucket(key));
+    const bucket = this.bucketOf(key);
+    return new TreeStore(tree, bucket === undefined ? undefined : this.#changing(bucket));
+  }
+
+  // --- migration ---
+
+  /** @param isEmpty whether the group is known to have no rows, so that there is nothing to migrate */
+  beginMigration(isEmpty: boolean): void {
+    if (this.#nextBucket !== undefined) return;
+    this.#nextBucket = isEmpty ? PLAIN_BUCKETS : 0;
+    this.#isRowDirty = true;
+  }
+
+  /** The buckets that the next step needs, as far as the loaded ones show. Ask again after each load. */
+  bucketsOfNextStep(): BucketId[] {
+    const first = this.#nextBucket ?? 0;
+    const end = Math.min(PLAIN_BUCKETS, first + MIGRATION_BUCKETS_MAX);
+    const wanted: BucketId[] = [];
+    for (let number = first, rows = 0; number < end && rows < MIGRATION_ROWS_MAX; number += 1) {
+      const bucket = plainBucketOf(number);
+      wanted.push(bucket);
+      rows += this.#buckets.get(bucket)?.decoded.rowCount ?? MIGRATION_ROWS_MAX;
+    }
+    return wanted;
+  }
+
+  /** Moves the next rows into the tree, in the order of buckets and row keys. */
+  migrateStep(): void {
+    const { tree } = this;
+    if (tree === undefined) return;
+    let rows = 0;
+    let bytes = 0;
+    for (const bucket of this.bucketsOfNextStep()) {
+      const source = this.#changing(bucket);
+      const target = new TreeStore(tree, source);
+      for (const row of [...source.values.keys(), ...source.records.keys()].sort()) {
+        if (rows >= MIGRATION_ROWS_MAX || bytes >= MIGRATION_BYTES_MAX) return;
+        rows += 1;
+        bytes += target.migrate(row);
+      }
+      this.#nextBucket = (this.#nextBucket ?? 0) + 1;
+      this.#isRowDirty = true;
+    }
+  }
+
+  /** Cuts the tree before a routed key, for a split of the group. */
+  cut(routedKey: string): CutDigests {
+    if (!this.isMigrated) fail('plain keys were split before their migration had ended');
+    return (this.tree ?? fail('migrated keys have no tree')).cut(treeKeyOf(routedKey));
+  }
+
+  // --- rows ---
+
+  /** The group's row about its keys; undefined until the migration begins. */
+  encodeRow(): Uint8Array | undefined {
+    const nextBucket = this.#nextBucket;
+    return nextBucket === undefined ? undefined : pb.GroupKeysRow.encode({ nextBucket }).finish();
+  }
+
+  adoptRow(value: Uint8Array): void {
+    this.#nextBucket = pb.GroupKeysRow.decode(value).nextBucket;
+  }
+
+  /** @returns the group's row about its keys, if it has changed since the last call */
+  takeChangedRow(): Uint8Array | undefined {
+    const row = this.#isRowDirty ? this.encodeRow() : undefined;
+    this.#isRowDirty = false;
+    return row;
+  }
+
+  *adopt(bucket: BucketId, rows: Rows): Generator<number, void> {
+    const decoded = yield* HashBucket.adopt(bucket, rows);
+    const cached = this.parts.cache.add({ weigh: () => decoded.weigh(), evict: () => this.#evict(decoded) });
+    this.#buckets.set(bucket, { decoded, cached });
+  }
+
+  /** A hash bucket stays until a checkpoint has its changes, because the store keeps the hashes of its rows only while it is loaded. */
+  #evict(decoded: HashBucket): boolean {
+    const { store } = this.parts;
+    const { bucket } = decoded;
+    // At the end of a split the store has already forgotten all buckets, and this machine is about to be replaced.
+    if (this.parts.isPinned(bucket) || !store.isLoaded(bucket)) return false;
+    this.#flushBucket(decoded);
+    if (store.isDirty(bucket)) return false;
+    store.forget(bucket);
+    this.#buckets.delete(bucket);
+    return true;
+  }
+
+  #flushBucket(decoded: HashBucket): void {
+    decoded.flush((row, value) => this.parts.store.put(decoded.bucket, row, value));
+    this.#touched.delete(decoded);
+  }
+
+  flushBuckets(): void {
+    for (const decoded of this.#touched) this.#flushBucket(decoded);
+  }
+
+  /** @param onlyIfLarge nodes near the root change with every command, so they are encoded as rarely as possible */
+  flushTree(onlyIfLarge = false): void {
+    if (!onlyIfLarge || (this.#tree?.dirtyNodes ?? 0) > DIRTY_NODES_MAX) this.#tree?.flush();
+  }
+}

@@ -1,0 +1,89 @@
+/** A scan of a group's plain keys in key order, one page at a time. */
+import type { pb } from '../../../proto/index.js';
+import { SERVICE_KEYS } from '../../../proto/keys.js';
+import type { BucketId, RowKey } from '../../bucket.js';
+import { componentEnd } from '../../physical-key.js';
+import type { RowsView } from '../../rows-view.js';
+import { plainRouteKey, plainRow, rowComponents } from '../buckets.js';
+import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
+import { limitOf } from '../reads.js';
+import type { TicketMachine } from '../ticket-machine.js';
+import { type FoundKey, type KeyPage, type Stretch, scanHashBuckets } from './hash-bucket-scan.js';
+import { bytesOf, treeKeyOf } from './key-store.js';
+import type { KeyTree } from './key-tree.js';
+
+/** After every row of a plain key. */
+const ROWS_END: RowKey = 'l';
+
+const SERVICE_ROWS: Stretch = { from: plainRow(SERVICE_KEYS.from), to: plainRow(SERVICE_KEYS.to) };
+
+/** @throws RailkvError EPOCH_STALE */
+export function missingKvScan(
+  { state }: TicketMachine,
+  request: pb.KvScanRequest.$Properties,
+): readonly BucketId[] {
+  state.refuseForeign(plainRouteKey(request.from ?? ''));
+  return state.missingResident();
+}
+
+/**
+ * The answer is that of the moment of the call, and has only keys of this group.
+ * @param view takes a view of hash buckets, which is closed here
+ * @param withServiceKeys otherwise the keys under `railkv/` are left out
+ * @throws RailkvError INVALID_REQUEST
+ */
+export async function kvScan(
+  machine: TicketMachine,
+  view: (buckets: readonly BucketId[]) => RowsView,
+  request: pb.KvScanRequest.$Properties,
+  withServiceKeys: boolean,
+): Promise<pb.KvScanResponse.$Properties> {
+  const { keys } = machine.state;
+  const limit = limitOf(request.limit, SCAN_LIMIT_DEFAULT);
+  const asked = { from: plainRow(request.from ?? ''), to: request.to ? plainRow(request.to) : ROWS_END };
+  const stretches = withServiceKeys ? [asked] : aroundServiceKeys(asked);
+  const pages = keys.tree === undefined ? [] : [scanTree(keys.tree, stretches, limit)];
+  if (!keys.isMigrated) {
+    keys.flushBuckets();
+    const buckets = keys.unmigratedBuckets();
+    pages.push(await scanHashBuckets(view(buckets), buckets, stretches, limit));
+  }
+  const { found, more } = merge(pages, limit);
+  return { pairs: found.map(({ row, value }) => ({ key: rowComponents(row)[0] ?? '', value })), more };
+}
+
+/** The parts before and after the service keys. */
+function aroundServiceKeys({ from, to }: Stretch): readonly Stretch[] {
+  return [
+    { from, to: to < SERVICE_ROWS.from ? to : SERVICE_ROWS.from },
+    { from: from > SERVICE_ROWS.to ? from : SERVICE_ROWS.to, to },
+  ].filter((stretch) => stretch.from < stretch.to);
+}
+
+function scanTree(tree: KeyTree, stretches: readonly Stretch[], limit: number): KeyPage {
+  const found: FoundKey[] = [];
+  let bytes = 0;
+  for (const { from, to } of stretches)
+    for (let entry = tree.first(treeKeyOf(from)); entry !== undefined; ) {
+      const end = componentEnd(entry.key, 0);
+      const row = `k${entry.key.slice(0, end)}`;
+      if (row >= to) break;
+      // A longer key is a request id of a key that has no value.
+      if (end === entry.key.length) {
+        if (found.length === limit || bytes >= SCAN_VALUE_BYTES) return { found, more: true };
+        found.push({ row, value: bytesOf(entry.value) });
+        bytes += entry.value.length;
+      }
+      // The key's request ids follow it, and there may be millions. This seeks past all of them.
+      entry = tree.first(`${entry.key.slice(0, end - 1)}\x01`);
+    }
+  return { found, more: false };
+}
+
+/** During the migration each key is in one of two pages. Keys beyond the end of an incomplete page are left for the next scan. */
+function merge(pages: readonly KeyPage[], limit: number): KeyPage {
+  const ends = pages.flatMap(({ found, more }) => (more ? [found.at(-1)?.row ?? ''] : []));
+  const all = pages.flatMap(({ found }) => found).sort((a, b) => (a.row < b.row ? -1 : 1));
+  const found = all.filter(({ row }) => ends.every((end) => row <= end)).slice(0, limit);
+  return { found, more: ends.length > 0 || found.length < all.length };
+}

@@ -1,0 +1,66 @@
+/**
+ * Terms, and a hash table that finds the pages of a run's index that have a term.
+ *
+ * A term is a 32-bit hash of a request id or a passenger id. The index keeps terms instead of texts because a Map would keep a string
+ * for each order: the garbage collector would copy it twice, and each lookup would miss the processor's cache several times.
+ */
+
+const FREE = 0;
+
+/**
+ * Callers choose the texts, so each index has a random seed. Without it, a caller could prepare many ids with one term, and each lookup
+ * would have to read all their rows. The result is never `FREE`.
+ */
+export function termOf(text: string, seed: number): number {
+  let hash = seed;
+  for (let at = 0; at < text.length; at += 1) {
+    hash = Math.imul(hash ^ text.charCodeAt(at), 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  hash = Math.imul(hash, 0x85ebca6b);
+  return hash ^ (hash >>> 13) || 1;
+}
+
+/** Open addressing with linear probing. Nothing is ever deleted: an outdated pair costs only a look at a page that lacks the term. */
+export class TermTable {
+  /** Pairs of a term and a page number. The number of pairs is a power of two. */
+  readonly #slots: Int32Array;
+  #count = 0;
+
+  /** @param terms how many it gets at first. It has room for at least a quarter more. */
+  constructor(terms: number) {
+    this.#slots = new Int32Array(2 * 2 ** Math.ceil(Math.log2(2 * terms + 32)));
+  }
+
+  get bytes(): number {
+    return this.#slots.byteLength;
+  }
+
+  /** Probing gets slow beyond five eighths, so the owner then builds a larger table. */
+  get isFull(): boolean {
+    return 16 * this.#count >= 5 * this.#slots.length;
+  }
+
+  add(term: number, page: number): void {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    let at = (term << 1) & mask;
+    for (; slots[at] !== FREE; at = (at + 2) & mask) if (slots[at] === term && slots[at + 1] === page) return;
+    slots[at] = term;
+    slots[at + 1] = page;
+    this.#count += 1;
+  }
+
+  /** Undefined if no page has the term, which is the usual case in a sale. */
+  pagesOf(term: number): number[] | undefined {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    let pages: number[] | undefined;
+    for (let at = (term << 1) & mask; slots[at] !== FREE; at = (at + 2) & mask) {
+      if (slots[at] !== term) continue;
+      pages ??= [];
+      pages.push(slots[at + 1]!);
+    }
+    return pages;
+  }
+}
