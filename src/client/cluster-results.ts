@@ -114,6 +114,13 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       messagesWaitMs: status.owed?.messagesWaitMs ?? 0,
       followers: status.owed?.followers ?? 0,
     },
+    ...(status.cache && {
+      cache: {
+        bytes: status.cache.bytes ?? 0,
+        limitBytes: status.cache.limitBytes ?? 0,
+        reloadShare: status.cache.reloadShare ?? 0,
+      },
+    }),
     recoveryEpoch: status.recoveryEpoch,
     lostNodes: [...status.lostNodes],
     recoveries: (status.recoveries ?? []).map(({ recoveryEpoch, lostNodes }) => ({
@@ -147,6 +154,7 @@ function groupFrom(group: pb.GroupStatus.$Properties): GroupStatus {
     digest: group.digest ?? '',
     nextDeadlineMs: group.nextDeadlineMs ?? 0,
     timeMs: group.timeMs ?? 0,
+    ...(group.migratingKeys && { migratingKeys: true }),
   };
 }
 

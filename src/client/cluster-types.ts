@@ -98,6 +98,8 @@ export interface GroupStatus {
   readonly nextDeadlineMs: number;
   /** What holds end by: the latest clock that led the group, Unix ms; 0 when there is none, or it was not looked at yet. */
   readonly timeMs: number;
+  /** True while the replica migrates its plain keys after an upgrade. The group serves requests meanwhile, but cannot be split. */
+  readonly migratingKeys?: boolean;
 }
 
 export interface PeerStatus {
@@ -144,6 +146,16 @@ export interface NodeStatus {
   readonly recoveries: readonly { readonly epoch: number; readonly lostNodes: readonly string[] }[];
   /** Of the groups that it leads. */
   readonly owed: OwedFigures;
+  /** Absent if the node runs an older version. */
+  readonly cache?: CacheStatus;
+}
+
+/** A node's cache of decoded rows. */
+export interface CacheStatus {
+  readonly bytes: number;
+  readonly limitBytes: number;
+  /** The part of the last minute, 0 to 1, that the node spent loading rows while the cache was evicting others. */
+  readonly reloadShare: number;
 }
 
 /** How many orders owe something, and how long the oldest of each kind waits: 0 where none does. */

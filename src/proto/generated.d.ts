@@ -1132,6 +1132,9 @@ export namespace railkv {
             /** GroupStatus timeMs. */
             timeMs: number;
 
+            /** GroupStatus migratingKeys. */
+            migratingKeys: boolean;
+
             /**
              * Creates a new GroupStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -1229,6 +1232,9 @@ export namespace railkv {
 
                 /** GroupStatus timeMs */
                 timeMs?: (number|null);
+
+                /** GroupStatus migratingKeys */
+                migratingKeys?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1421,6 +1427,9 @@ export namespace railkv {
             /** NodeStatusResponse owed. */
             owed?: (railkv.v1.OwedFigures.$Properties|null);
 
+            /** NodeStatusResponse cache. */
+            cache?: (railkv.v1.CacheStatus.$Properties|null);
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1534,12 +1543,92 @@ export namespace railkv {
                 /** NodeStatusResponse owed */
                 owed?: (railkv.v1.OwedFigures.$Properties|null);
 
+                /** NodeStatusResponse cache */
+                cache?: (railkv.v1.CacheStatus.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NodeStatusResponse. */
             type $Shape = railkv.v1.NodeStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CacheStatus.
+         * @deprecated Use railkv.v1.CacheStatus.$Properties instead.
+         */
+        interface ICacheStatus extends railkv.v1.CacheStatus.$Properties {
+        }
+
+        /** Represents a CacheStatus. */
+        class CacheStatus {
+
+            /**
+             * Constructs a new CacheStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CacheStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CacheStatus bytes. */
+            bytes: number;
+
+            /** CacheStatus limitBytes. */
+            limitBytes: number;
+
+            /** CacheStatus reloadShare. */
+            reloadShare: number;
+
+            /**
+             * Creates a new CacheStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CacheStatus instance
+             */
+            static create(properties: railkv.v1.CacheStatus.$Shape): railkv.v1.CacheStatus & railkv.v1.CacheStatus.$Shape;
+            static create(properties?: railkv.v1.CacheStatus.$Properties): railkv.v1.CacheStatus;
+
+            /**
+             * Encodes the specified CacheStatus message. Does not implicitly {@link railkv.v1.CacheStatus.verify|verify} messages.
+             * @param message CacheStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CacheStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CacheStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CacheStatus & railkv.v1.CacheStatus.$Shape} CacheStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CacheStatus & railkv.v1.CacheStatus.$Shape;
+        }
+
+        namespace CacheStatus {
+
+            /** Properties of a CacheStatus. */
+            interface $Properties {
+
+                /** CacheStatus bytes */
+                bytes?: (number|null);
+
+                /** CacheStatus limitBytes */
+                limitBytes?: (number|null);
+
+                /** CacheStatus reloadShare */
+                reloadShare?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CacheStatus. */
+            type $Shape = railkv.v1.CacheStatus.$Properties;
         }
 
         /**

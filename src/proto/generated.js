@@ -2614,6 +2614,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [lastTerm] GroupStatus lastTerm
              * @property {number|null} [recoveryEpoch] GroupStatus recoveryEpoch
              * @property {number|null} [timeMs] GroupStatus timeMs
+             * @property {boolean|null} [migratingKeys] GroupStatus migratingKeys
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2823,6 +2824,14 @@ export const railkv = $root.railkv = (() => {
             GroupStatus.prototype.timeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * GroupStatus migratingKeys.
+             * @member {boolean} migratingKeys
+             * @memberof railkv.v1.GroupStatus
+             * @instance
+             */
+            GroupStatus.prototype.migratingKeys = false;
+
+            /**
              * Creates a new GroupStatus instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GroupStatus
@@ -2899,6 +2908,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 41, wireType 0 =*/328).uint64(message.recoveryEpoch);
                 if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
                     writer.uint32(/* id 42, wireType 0 =*/336).uint64(message.timeMs);
+                if (message.migratingKeys != null && message.migratingKeys !== false)
+                    writer.uint32(/* id 50, wireType 0 =*/400).bool(message.migratingKeys);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3129,6 +3140,15 @@ export const railkv = $root.railkv = (() => {
                                 message.timeMs = value;
                             else
                                 delete message.timeMs;
+                            continue;
+                        }
+                    case 50: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.migratingKeys = value;
+                            else
+                                delete message.migratingKeys;
                             continue;
                         }
                     }
@@ -3395,6 +3415,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<string>|null} [lostNodes] NodeStatusResponse lostNodes
              * @property {Array.<railkv.v1.RecoveryRecord.$Properties>|null} [recoveries] NodeStatusResponse recoveries
              * @property {railkv.v1.OwedFigures.$Properties|null} [owed] NodeStatusResponse owed
+             * @property {railkv.v1.CacheStatus.$Properties|null} [cache] NodeStatusResponse cache
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3647,6 +3668,14 @@ export const railkv = $root.railkv = (() => {
             NodeStatusResponse.prototype.owed = null;
 
             /**
+             * NodeStatusResponse cache.
+             * @member {railkv.v1.CacheStatus.$Properties|null|undefined} cache
+             * @memberof railkv.v1.NodeStatusResponse
+             * @instance
+             */
+            NodeStatusResponse.prototype.cache = null;
+
+            /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.NodeStatusResponse
@@ -3736,6 +3765,8 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.owed != null)
                     $root.railkv.v1.OwedFigures.encode(message.owed, writer.uint32(/* id 61, wireType 2 =*/490).fork(), _depth + 1).ldelim();
+                if (message.cache != null)
+                    $root.railkv.v1.CacheStatus.encode(message.cache, writer.uint32(/* id 62, wireType 2 =*/498).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4013,6 +4044,12 @@ export const railkv = $root.railkv = (() => {
                             message.owed = $root.railkv.v1.OwedFigures.decode(reader, reader.size(), $undefined, _depth + 1, message.owed);
                             continue;
                         }
+                    case 62: {
+                            if (wireType !== 2)
+                                break;
+                            message.cache = $root.railkv.v1.CacheStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.cache);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4031,6 +4068,198 @@ export const railkv = $root.railkv = (() => {
             };
 
             return NodeStatusResponse;
+        })();
+
+        v1.CacheStatus = (function() {
+
+            /**
+             * Properties of a CacheStatus.
+             * @typedef {Object} railkv.v1.CacheStatus.$Properties
+             * @property {number|null} [bytes] CacheStatus bytes
+             * @property {number|null} [limitBytes] CacheStatus limitBytes
+             * @property {number|null} [reloadShare] CacheStatus reloadShare
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CacheStatus.
+             * @memberof railkv.v1
+             * @interface ICacheStatus
+             * @augments railkv.v1.CacheStatus.$Properties
+             * @deprecated Use railkv.v1.CacheStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a CacheStatus.
+             * @typedef {railkv.v1.CacheStatus.$Properties} railkv.v1.CacheStatus.$Shape
+             */
+
+            /**
+             * Constructs a new CacheStatus.
+             * @memberof railkv.v1
+             * @classdesc Represents a CacheStatus.
+             * @constructor
+             * @param {railkv.v1.CacheStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CacheStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CacheStatus bytes.
+             * @member {number} bytes
+             * @memberof railkv.v1.CacheStatus
+             * @instance
+             */
+            CacheStatus.prototype.bytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CacheStatus limitBytes.
+             * @member {number} limitBytes
+             * @memberof railkv.v1.CacheStatus
+             * @instance
+             */
+            CacheStatus.prototype.limitBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CacheStatus reloadShare.
+             * @member {number} reloadShare
+             * @memberof railkv.v1.CacheStatus
+             * @instance
+             */
+            CacheStatus.prototype.reloadShare = 0;
+
+            /**
+             * Creates a new CacheStatus instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.CacheStatus
+             * @static
+             * @param {railkv.v1.CacheStatus.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.CacheStatus} CacheStatus instance
+             * @type {{
+             *   (properties: railkv.v1.CacheStatus.$Shape): railkv.v1.CacheStatus & railkv.v1.CacheStatus.$Shape;
+             *   (properties?: railkv.v1.CacheStatus.$Properties): railkv.v1.CacheStatus;
+             * }}
+             */
+            CacheStatus.create = function(properties) {
+                return new CacheStatus(properties);
+            };
+
+            /**
+             * Encodes the specified CacheStatus message. Does not implicitly {@link railkv.v1.CacheStatus.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.CacheStatus
+             * @static
+             * @param {railkv.v1.CacheStatus.$Properties} message CacheStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CacheStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.bytes != null && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.bytes);
+                if (message.limitBytes != null && (typeof message.limitBytes === "object" ? message.limitBytes.low || message.limitBytes.high : message.limitBytes !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.limitBytes);
+                if (message.reloadShare != null && !$Object.is(message.reloadShare, 0))
+                    writer.uint32(/* id 3, wireType 1 =*/25).double(message.reloadShare);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CacheStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.CacheStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.CacheStatus & railkv.v1.CacheStatus.$Shape} CacheStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CacheStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.CacheStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.bytes = value;
+                            else
+                                delete message.bytes;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.limitBytes = value;
+                            else
+                                delete message.limitBytes;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.reloadShare = value;
+                            else
+                                delete message.reloadShare;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CacheStatus;
         })();
 
         v1.OwedFigures = (function() {

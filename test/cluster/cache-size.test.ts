@@ -34,4 +34,8 @@ it('a node lowers a setting that its heap cannot hold, as `config cache` predict
     .flatMap((line): unknown[] => (line.startsWith('{') ? [JSON.parse(line)] : []));
   expect(log).toContainEqual(expect.objectContaining({ msg: 'cache size chosen', bytes, bound }));
   expect(log).toContainEqual(expect.objectContaining({ level: 'warn', msg: warning }));
+  const status = JSON.parse(cluster.railkv('status', '-o', 'json')) as unknown;
+  expect(status).toMatchObject({ nodes: [{ cache: { limitBytes: bytes, reloadShare: 0 } }] });
+  const metrics = await fetch(`http://${cluster.nodes[0]!.http}/metrics`);
+  expect(await metrics.text()).toContain(`\nrailkv_cache_limit_bytes ${bytes}\n`);
 });

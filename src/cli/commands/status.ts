@@ -62,6 +62,9 @@ function present(
   const weaker = weakerGroups(view);
   const ahead = aheadGroups(view);
   const owed = owedOf(view);
+  const migrating = groups
+    .filter(({ replicas }) => replicas.some(({ status }) => status.migratingKeys))
+    .map(({ group }) => group);
   return {
     human: [
       renderProblems(problems, colours, terminal.columns),
@@ -71,6 +74,7 @@ function present(
       hanging(pasteable(sayOwed(owed)), 0, terminal.columns),
       renderWeaker(weaker, colours, pasteable, terminal.columns),
       renderAhead(ahead, colours, terminal.columns),
+      renderMigrating(migrating, colours, terminal.columns),
       renderPlacement(placement, colours, pasteable, terminal.columns),
       withGroups ? `\n${renderGroups(groups, colours, terminal.columns)}` : '',
     ].join(''),
@@ -91,6 +95,7 @@ function present(
       groupsLed: groups.filter((group) => group.leader !== undefined).length,
       weakerGroups: weaker.map((group) => ({ ...group })),
       aheadGroups: ahead.map((group) => ({ ...group })),
+      migratingGroups: migrating,
       ...(withGroups ? { groups: groups.map(groupJson) } : {}),
     },
     exitCode: problems.length === 0 ? EXIT.ok : EXIT.attention,
@@ -187,6 +192,15 @@ function renderAhead(ahead: readonly AheadGroup[], colours: Colours, width: numb
     );
   const more = ahead.length - shown.length;
   return `${shown.join('')}${more > 0 ? `and ${more} more that are ahead\n` : ''}`;
+}
+
+function renderMigrating(groups: readonly number[], colours: Colours, width: number | undefined): string {
+  return groups
+    .map(
+      (group) =>
+        `${hanging(`${colours.yellow(`group ${group}`)} is migrating its plain keys after an upgrade: it serves reads and writes, and can be split when it has finished`, 0, width)}\n`,
+    )
+    .join('');
 }
 
 function renderGroups(groups: readonly GroupView[], colours: Colours, width: number | undefined): string {

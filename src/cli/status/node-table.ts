@@ -146,6 +146,7 @@ export function nodeJson(
     groupsAsleep: status.groupsAsleep,
     groupsDamaged: status.groupsDamaged,
     rssBytes: status.rssBytes,
+    cache: status.cache === undefined ? null : { ...status.cache },
     cpuSeconds: status.cpuSeconds,
     diskFreeBytes: status.diskFreeBytes,
     lowOnDisk: status.lowOnDisk,

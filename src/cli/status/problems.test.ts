@@ -46,6 +46,31 @@ describe('the status of a cluster', () => {
     expect(await kindsOf(all)).toEqual([]);
   });
 
+  it('names a cache as too small only when reloading takes much of the time', async () => {
+    const withCache = (reloadShare: number): Nodes => ({
+      ...all,
+      n2: { ...all.n2!, cache: { bytes: 2 ** 26, limitBytes: 2 ** 26, reloadShare } },
+    });
+    expect(await kindsOf(withCache(0.05))).toEqual([]);
+    expect(await kindsOf(withCache(0.45))).toEqual(['cache-too-small n2']);
+    const { stdout, code } = await runWith(['status'], apisOf(withCache(0.45)));
+    expect(code).toBe(EXIT.attention);
+    expect(stdout).toMatch(/the cache of n2 \(64.0 MiB\) is too small: the node spent 45%/);
+    expect(stdout).toMatch(/next: raise limits.cache/);
+  });
+
+  it('shows a migration of plain keys, which is no problem', async () => {
+    const groups = [...all.n1!.groups, sampleGroup(1, 1, 1, { migratingKeys: true })];
+    const led = (id: 'n2' | 'n3', at: 2 | 3) => sampleNode(id, [...all[id]!.groups, sampleGroup(1, at, 1)]);
+    const apis = apisOf({ n1: sampleNode('n1', groups), n2: led('n2', 2), n3: led('n3', 3) });
+    const { stdout, code } = await runWith(['status'], apis);
+    expect(code).toBe(EXIT.ok);
+    expect(stdout).toMatch(/group 1 is migrating its plain keys/);
+    expect(JSON.parse((await runWith(['status', '-o', 'json'], apis)).stdout)).toMatchObject({
+      migratingGroups: [1],
+    });
+  });
+
   it('names a silent node; the groups it followed sell on', async () => {
     expect(await kindsOf({ ...all, n2: undefined })).toEqual(['node-silent n2']);
   });

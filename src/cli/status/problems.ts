@@ -1,6 +1,6 @@
 /** What needs attention in a view of the cluster, worst first, each with its next step. Pure. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { plural } from '../output/quantities.js';
+import { formatBytes, plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { isCallerRefused } from './caller-refused.js';
 import {
@@ -23,6 +23,7 @@ export interface Problem {
     | 'sales-refused'
     | 'node-silent'
     | 'low-disk'
+    | 'cache-too-small'
     | 'clock'
     | 'certificate'
     | 'versions-differ'
@@ -42,6 +43,9 @@ const CLOCK_OFFSET_MS = 1_000;
 /** A certificate with fewer days left is reported: whoever renews it may be on holiday. */
 const CERTIFICATE_DAYS = 14;
 
+/** A full cache that evicts is normal. It is too small once reloading takes this part of a node's time. */
+const RELOAD_SHARE_MAX = 0.2;
+
 export const problemsOf = (view: ClusterView): Problem[] => [...nodeProblems(view), ...orderProblems(view)];
 
 /** Of nodes and their groups. */
@@ -59,6 +63,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
     ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
     ...view.nodes.flatMap((node) => unreachableNode(node, lost)),
     ...view.nodes.flatMap(lowDisk),
+    ...view.nodes.flatMap(smallCache),
     ...view.nodes.flatMap(clocks),
     ...view.nodes.flatMap(certificates),
     ...versions(view.nodes),
@@ -168,6 +173,19 @@ function lowDisk({ node, status }: AskedNode): Problem[] {
       subject: node.nodeId,
       message: `${node.nodeId} is low on disk space and gives its leaders away`,
       next: `make room where ${status.dataDirectory} is`,
+    },
+  ];
+}
+
+function smallCache({ node: { nodeId }, status }: AskedNode): Problem[] {
+  const cache = status?.cache;
+  if (cache === undefined || cache.reloadShare < RELOAD_SHARE_MAX) return [];
+  return [
+    {
+      kind: 'cache-too-small',
+      subject: nodeId,
+      message: `the cache of ${nodeId} (${formatBytes(cache.limitBytes)}) is too small: the node spent ${Math.round(cache.reloadShare * 100)}% of the last minute loading rows while it evicted others`,
+      next: `raise limits.cache or give ${nodeId} more memory, and restart it; or add nodes. On its machine, this shows what bounds the cache: railkv config cache`,
     },
   ];
 }

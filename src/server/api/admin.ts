@@ -2,6 +2,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { mergeRecoveries, recoveriesToWire } from '../../shard/recoveries.js';
 import { formatDigest } from '../../store/digest.js';
@@ -61,7 +62,10 @@ export class NodeAdminService implements AdminService {
       groupsHosted: replicas.length + core.damaged.size,
       groupsAsleep: replicas.filter(({ asleep }) => asleep).length,
       groupsDamaged: core.damaged.size,
-      groups: request.groups === true ? [...replicas.map(groupStatus), ...damagedStatus(core)] : [],
+      groups:
+        request.groups === true
+          ? [...replicas.map((replica) => groupStatus(core, replica)), ...damagedStatus(core)]
+          : [],
       peers: core.liveness.view().map((peer) => ({
         nodeId: peer.nodeId,
         silentMs: peer.silentMs,
@@ -84,6 +88,11 @@ export class NodeAdminService implements AdminService {
       recoveries: recoveriesToWire(mergeRecoveries(core.view.recoveries, recoveriesOf(recoveries))),
       certificateUntilMs,
       owed: owedStatus(core),
+      cache: {
+        bytes: Math.round(core.cache.bytes),
+        limitBytes: core.cache.bytesMax,
+        reloadShare: core.cachePressure.reloadShare,
+      },
     };
   }
 
@@ -158,7 +167,7 @@ function roleOf(replica: HostedReplica): string {
   return replica.role === 'preCandidate' ? 'pre-candidate' : replica.role;
 }
 
-function groupStatus(replica: HostedReplica): pb.GroupStatus.$Properties {
+function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Properties {
   const { meta, raft } = replica;
   const checkpoint = replica.state.meta.applied.index;
   return {
@@ -181,6 +190,9 @@ function groupStatus(replica: HostedReplica): pb.GroupStatus.$Properties {
     dispute: replica.divergence ?? '',
     nextDeadlineMs: replica.machine.nextDeadlineMs() ?? 0,
     timeMs: replica.machine.timeMs,
+    migratingKeys:
+      core.view.level >= LEVEL_OF.keyRanges &&
+      core.roster.tickets(replica.group)?.replica.machine.canSplitKeys === false,
     checkpointIndex: checkpoint,
     // Else it would have to encode all that changed since: hundreds of groups at once, for a look.
     digest: checkpoint === replica.applied.index ? formatDigest(replica.state.digest()) : '',

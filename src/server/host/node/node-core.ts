@@ -30,6 +30,7 @@ import { Checkpoints } from '../state/checkpoints.js';
 import { Digests } from '../state/digests.js';
 import { SnapshotExports } from '../state/snapshot-exports.js';
 import { SnapshotInstalls } from '../state/snapshot-installs.js';
+import { CachePressure } from './cache-pressure.js';
 import { DiskSpace } from './disk-space.js';
 import { type NodeFigures, nodeFigures } from './node-figures.js';
 import { NodeTicker } from './node-ticker.js';
@@ -54,6 +55,7 @@ export class NodeCore {
   readonly env: Env;
   readonly store: NodeStore;
   readonly cache: RowCache;
+  readonly cachePressure: CachePressure;
   stopping = false;
   /** What placement says, as far as this node has heard of it: the agent keeps it so. */
   view = new PlacementView();
@@ -99,6 +101,7 @@ export class NodeCore {
     this.env = env;
     this.store = store;
     this.cache = new RowCache(config.limits.cacheBytesMax, env.clock);
+    this.cachePressure = new CachePressure(this.cache);
     this.#startedMs = env.clock.monotonicMs();
 
     this.versions = new PeerVersions(config, env, transport);

@@ -13,6 +13,12 @@ export interface NodeFigures {
   readonly proposals: number;
   readonly checkpoints: number;
   readonly cacheBytes: number;
+  readonly cacheLimitBytes: number;
+  readonly cacheHits: number;
+  readonly cacheMisses: number;
+  readonly cacheEvictions: number;
+  readonly cacheLoadSeconds: number;
+  readonly cacheReloadShare: number;
   readonly digests: number;
   readonly digestDifferences: number;
   readonly groupsDisputed: number;
@@ -52,6 +58,12 @@ export function nodeFigures(core: NodeCore): NodeFigures {
     proposals: core.host.proposed,
     checkpoints: core.checkpoints.made,
     cacheBytes: core.cache.bytes,
+    cacheLimitBytes: core.cache.bytesMax,
+    cacheHits: core.cache.hits,
+    cacheMisses: core.cache.misses,
+    cacheEvictions: core.cache.evictions,
+    cacheLoadSeconds: core.cache.loadMs / 1_000,
+    cacheReloadShare: core.cachePressure.reloadShare,
     digests: core.digests.taken,
     digestDifferences: core.digests.differences,
     groupsDisputed: core.digests.disputed,

@@ -112,6 +112,7 @@ export class NodeTicker {
       this.#nextSpreadMs = nowMs + SPREAD_MS;
       leadership.spread();
     }
+    this.core.cachePressure.sample(nowMs);
     disk.sweep(nowMs);
     store.reclaim(nowMs);
   }

@@ -1,0 +1,32 @@
+/**
+ * Measures whether the cache is too small: the part of the last minute that the node spent loading rows while it evicted others.
+ *
+ * Evictions alone do not show that, because a full LRU cache evicts whenever anything new is read. Load time alone does not either,
+ * because a node that has just started loads everything once.
+ */
+import type { RowCache } from '../../../store/row-cache.js';
+
+const WINDOW_MS = 60_000;
+
+export class CachePressure {
+  /** The intervals of the last minute in which the cache evicted, oldest first. */
+  readonly #intervals: { readonly endMs: number; readonly loadMs: number }[] = [];
+  #evictions = 0;
+  #loadMs = 0;
+
+  constructor(private readonly cache: Pick<RowCache, 'evictions' | 'loadMs'>) {}
+
+  /** Ends an interval. The node calls it once a second. */
+  sample(nowMs: number): void {
+    const { evictions, loadMs } = this.cache;
+    if (evictions > this.#evictions) this.#intervals.push({ endMs: nowMs, loadMs: loadMs - this.#loadMs });
+    this.#evictions = evictions;
+    this.#loadMs = loadMs;
+    while ((this.#intervals[0]?.endMs ?? nowMs) <= nowMs - WINDOW_MS) this.#intervals.shift();
+  }
+
+  /** From 0 to 1. */
+  get reloadShare(): number {
+    return Math.min(1, this.#intervals.reduce((sum, { loadMs }) => sum + loadMs, 0) / WINDOW_MS);
+  }
+}
