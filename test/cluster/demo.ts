@@ -1,5 +1,9 @@
-/** `npm run demo`: a sale in which nodes die; with `orders` as its first word, tickets that are paid for. */
+/** `npm run demo`: a sale in which nodes die. With `orders` as its first word the tickets are paid for, and with `upgrade` a cluster of
+ *  an older build is upgraded. */
 if (process.argv[2] === 'orders') {
   process.argv.splice(2, 1);
   await import('./orders/demo.js');
+} else if (process.argv[2] === 'upgrade') {
+  process.argv.splice(2, 1);
+  await import('./upgrade/demo.js');
 } else await import('./sale/demo.js');

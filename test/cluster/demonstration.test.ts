@@ -29,6 +29,13 @@ it('sells every seat once and loses nothing while leaders are killed', async () 
   expect(said.code).toBe(0);
 });
 
+it('does so too with a cache that evicts all the time', async () => {
+  const said = await demo('--kills', '1', '--seconds', '6', '--cache', '16KiB');
+  expect(said.out).toMatch(/cache of n\d since its last start: [1-9]\d+ evictions/);
+  expect(said.out).toMatch(/demo: passed\n$/);
+  expect(said.code).toBe(0);
+});
+
 it('loses nothing when the power fails everywhere at once', async () => {
   const said = await demo('--scenario', 'power-cut', '--seconds', '6');
   expect(said.out).toMatch(/power cut on n1: /);

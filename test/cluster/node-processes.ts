@@ -14,8 +14,10 @@ export interface ClusterOptions {
   readonly ackQuorum: number;
   /** More lines of cluster.yaml. */
   readonly yaml?: string;
+  /** `limits.cache`, as in cluster.yaml. Not together with a `limits` section in `yaml`. */
+  readonly cache?: string | undefined;
   /** Another build than the project's own dist/. */
-  readonly dist?: string;
+  readonly dist?: string | undefined;
   /** More of the environment of `init` and of each node. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Of node itself, such as `--cpu-prof`; for the nodes. */
@@ -50,6 +52,9 @@ export interface NodeAddresses {
 export const freePorts = (count: number): Promise<number[]> =>
   Promise.all(Array.from({ length: count }, freePort));
 
+/** The `railkv` program of a build, by default of the project's own. */
+export const mainOf = (dist = join(projectRoot, 'dist')): string => join(dist, 'src/cli/main.js');
+
 /** How long a process may take to be ready: on a machine that is busy with other things a start takes minutes. */
 export const START_MS_MAX = 300_000;
 
@@ -59,13 +64,15 @@ export class NodeProcesses {
   readonly #joining = new Map<string, readonly string[]>();
   readonly configPath: string;
   readonly #bin: string;
+  /** Nodes that run the project's own build although `options.dist` names another. */
+  readonly upgraded = new Set<string>();
 
   private constructor(
     readonly options: ClusterOptions,
     readonly nodes: NodeAddresses[],
   ) {
     this.configPath = join(options.directory, 'cluster.yaml');
-    this.#bin = join(options.dist ?? join(projectRoot, 'dist'), 'src/cli/main.js');
+    this.#bin = mainOf(options.dist);
   }
 
   /** Writes cluster.yaml and makes the nodes' directories; starts nothing. */
@@ -91,6 +98,7 @@ export class NodeProcesses {
         const more = Object.entries(labels(i)).map(([name, value]) => `, ${name}: ${value}`);
         return `  - { id: ${node.id}, peer: '${node.peer}', client: '${node.client}', http: '${node.http}'${more.join('')} }`;
       }),
+      ...(options.cache === undefined ? [] : [`limits: { cache: ${options.cache} }`]),
       options.yaml ?? '',
     ];
     mkdirSync(join(options.directory, 'logs'), { recursive: true });
@@ -135,7 +143,7 @@ export class NodeProcesses {
       ...(this.options.through?.(node) ?? []),
       process.execPath,
       ...(this.options.flags ?? []),
-      this.#bin,
+      this.upgraded.has(node) ? mainOf() : this.#bin,
       'serve',
       ...this.#serveOptions(node),
       ...more,

@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Option } from 'commander';
 import { count, developmentCommand, positive, whole } from '../../command-line.js';
+import { cacheOption, describeCaches } from '../cache-option.js';
 import { measure } from './measure.js';
 import { Sale, targetsOf } from './sale.js';
-import { Stage, type StageOptions } from './stage.js';
+import { type NewStageOptions, Stage } from './stage.js';
 import { walk } from './walk.js';
 
 const SCENES = ['walk', 'sale', 'measure'] as const;
@@ -21,6 +22,7 @@ interface Flags {
   readonly apart?: true;
   readonly nats?: true;
   readonly short?: true;
+  readonly cache?: string;
   readonly keep?: true;
 }
 
@@ -44,6 +46,7 @@ const flags = developmentCommand('demo orders')
     'messages go through a NATS server, which loses its data at each kill; install nats-server',
   )
   .option('--short', 'leaves out what takes more than a minute by itself: forgotten orders, late money')
+  .addOption(cacheOption())
   .option('--keep', 'keeps data and logs')
   .parse()
   .opts<Flags>();
@@ -63,7 +66,7 @@ const EACH = ['orders', 'payments', 'notifications'];
 
 async function on(
   name: string,
-  options: Omit<StageOptions, 'directory' | 'queue' | 'days'>,
+  options: Omit<NewStageOptions, 'directory' | 'queue' | 'days'>,
   play: (stage: Stage) => Promise<boolean>,
 ): Promise<boolean> {
   const directory = mkdtempSync(join(tmpdir(), `railkv-${name}-`));
@@ -71,8 +74,16 @@ async function on(
   let good = false;
   try {
     const days = Math.max(DAYS_MIN, Math.ceil(values.orders / ORDERS_A_DAY));
-    stage = await Stage.start({ directory, queue: values.nats === true, days, ...options });
-    good = await play(stage);
+    stage = await Stage.start({
+      directory,
+      queue: values.nats === true,
+      days,
+      cache: values.cache,
+      ...options,
+    });
+    const played = await play(stage);
+    if (values.cache !== undefined) say(await describeCaches(stage.nodes));
+    good = played;
   } catch (error) {
     say(`FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
   } finally {

@@ -2,8 +2,9 @@
  *  What each saw last is written down. Run by the demonstration with its orders as one JSON argument. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect, type PlacedOrder, type RailkvClient, RailkvError } from '../../../src/client/index.js';
+import type { PlacedOrder, RailkvClient } from '../../../src/client/index.js';
 import { httpSend } from '../../../src/services/http/http-client.js';
+import { sdkOf } from '../sdk-of-build.js';
 import type { Seen } from './received.js';
 import type { Wish } from './wishes.js';
 
@@ -22,6 +23,8 @@ export interface PassengerOrders {
   /** A second; absent: as fast as they are served. */
   readonly rate?: number;
   readonly patienceMs: number;
+  /** The build whose SDK they use. Absent: the project's own. */
+  readonly dist?: string | undefined;
 }
 
 /** What the demonstration is told, ten times a second. */
@@ -149,6 +152,7 @@ class Passengers {
 }
 
 const orders = JSON.parse(process.argv[2]!) as PassengerOrders;
+const { connect, RailkvError } = await sdkOf(orders.dist);
 const railkv = await connect({ seeds: orders.seeds, caller: 'counter' });
 const passengers = new Passengers(orders, railkv);
 const news = (): PassengerNews => ({ inFlight: passengers.inFlight, done: passengers.done });

@@ -91,6 +91,25 @@ export class Sale {
     return performance.now() - startedMs;
   }
 
+  /** Serves one round of passengers after another until `work` is done. */
+  async during(work: () => Promise<void>): Promise<void> {
+    const journeys = await this.stage.journeys();
+    const serving = (async () => {
+      for (let round = 0; !this.#isOver; round += 1)
+        await this.#serve(journeys, `${this.options.named ?? 'passenger'}-${round}`);
+    })();
+    const working = work().finally(() => {
+      this.#isOver = true;
+    });
+    await Promise.all([serving, working]);
+  }
+
+  /** Waits until passengers are being served. @returns their number */
+  async inFlight(): Promise<number> {
+    while (this.#news.inFlight === 0) await sleep(10);
+    return this.#news.inFlight;
+  }
+
   async #serve(journeys: readonly SoldJourney[], named: string): Promise<void> {
     const { stage, options } = this;
     const { directory } = stage.options;
@@ -105,6 +124,7 @@ export class Sale {
       secret: stage.receiving.secret,
       atOnce: options.atOnce,
       patienceMs: 120_000,
+      dist: stage.options.dist,
       ...(options.rate === undefined ? {} : { rate: options.rate }),
     };
     const child = fork(join(projectRoot, 'dist/test/cluster/orders/passengers.js'), [JSON.stringify(orders)]);

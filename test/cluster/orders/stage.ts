@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type RailkvClient, type Trip } from '../../../src/client/index.js';
 import { pb } from '../../../src/proto/index.js';
-import { freePorts, NodeProcesses } from '../node-processes.js';
+import { freePorts, mainOf, NodeProcesses } from '../node-processes.js';
 import { projectRoot } from '../project-root.js';
 import type { AuditOrders } from './audit.js';
 import { Beside } from './beside.js';
@@ -22,11 +22,16 @@ export interface StageOptions {
   readonly rules?: string;
   /** Messages go through a NATS server. */
   readonly queue: boolean;
-  /** For which trains are on sale. */
-  readonly days: number;
+  /** The build of the nodes, the services, the bank and the passengers' SDK. Absent: the project's own. */
+  readonly dist?: string;
 }
 
-const MAIN = join(projectRoot, 'dist/src/cli/main.js');
+export interface NewStageOptions extends StageOptions {
+  /** The number of days for which trains are on sale. */
+  readonly days: number;
+  /** `limits.cache` of the nodes. */
+  readonly cache?: string | undefined;
+}
 
 export class Stage {
   private constructor(
@@ -43,19 +48,31 @@ export class Stage {
     readonly addresses: readonly string[],
   ) {}
 
-  static async start(options: StageOptions): Promise<Stage> {
-    const { directory, trouble } = options;
-    const nodes = await NodeProcesses.create({ directory, nodes: 3, replicas: 3, ackQuorum: 2 });
+  static async start(options: NewStageOptions): Promise<Stage> {
+    const { directory, dist, cache } = options;
+    const nodes = await NodeProcesses.create({ directory, nodes: 3, replicas: 3, ackQuorum: 2, dist, cache });
     nodes.startAll();
     await nodes.ready();
-    const railkv = await connect({ seeds: nodes.seeds, caller: 'railway' });
-    await railkv.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+    const stage = await Stage.around(nodes, options);
+    await stage.railkv.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
     const tomorrow = new Date(Date.now() + 86_400_000 + 8 * 3_600_000).toISOString().slice(0, 10);
     const feed = join(projectRoot, 'examples/sample-feed');
     nodes.railkv(
       ...['timetable', 'import', feed, '--from', tomorrow, '--days', String(options.days)],
       ...['--cluster', nodes.seeds.join(',')],
     );
+    const { bank, receivers, queue, services } = stage;
+    const all = [bank, receivers, ...(queue === undefined ? [] : [queue]), ...services];
+    for (const each of all) each.start();
+    for (const each of all) await each.untilReady();
+    return stage;
+  }
+
+  /** Configures the other processes for nodes that are running, and starts none of them. */
+  static async around(nodes: NodeProcesses, options: StageOptions): Promise<Stage> {
+    const { directory, trouble } = options;
+    const main = mainOf(options.dist);
+    const railkv = await connect({ seeds: nodes.seeds, caller: 'railway' });
     const [bankPort = 0, mailPort = 0, webhookPort = 0, ...ports] = await freePorts(
       3 + 2 * options.services.length,
     );
@@ -70,7 +87,7 @@ export class Stage {
     const bank = new Beside(
       'bank',
       [
-        ...[MAIN, 'payments', 'sandbox', '--directory', join(directory, 'bank')],
+        ...[main, 'payments', 'sandbox', '--directory', join(directory, 'bank')],
         ...['--listen', `127.0.0.1:${bankPort}`, '--trouble', String(trouble)],
       ],
       log('bank'),
@@ -119,16 +136,13 @@ export class Stage {
         new Beside(
           `services ${at + 1} (${only})`,
           [
-            ...[MAIN, 'services', '--config', config, '--only', only],
+            ...[main, 'services', '--config', config, '--only', only],
             ...['--client', addresses[at]!, '--http', https[at]!],
           ],
           log(`services-${at + 1}`),
           async () => (await fetch(`http://${https[at]}/readyz`)).ok,
         ),
     );
-    const all = [bank, receivers, ...(queue === undefined ? [] : [queue]), ...services];
-    for (const each of all) each.start();
-    for (const each of all) await each.untilReady();
     return new Stage(
       options,
       nodes,

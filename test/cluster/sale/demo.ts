@@ -10,6 +10,7 @@ import { Option } from 'commander';
 import { connect, type RailkvClient } from '../../../src/client/index.js';
 import { inRange, trainKey } from '../../../src/proto/keys.js';
 import { count, developmentCommand, positive, whole } from '../../command-line.js';
+import { cacheOption, describeCaches } from '../cache-option.js';
 import { NodeProcesses } from '../node-processes.js';
 import { buildRecorder, cutPower } from '../power-cut/power-cut.js';
 import { projectRoot } from '../project-root.js';
@@ -34,6 +35,7 @@ interface Flags {
   readonly kills: number;
   readonly loseDisks?: true;
   readonly unsynced?: true;
+  readonly cache?: string;
   readonly keep?: true;
 }
 
@@ -64,6 +66,7 @@ const values = developmentCommand('demo')
     '--unsynced',
     'nodes that sync no write: a power cut must then lose sales, and the audit must say so',
   )
+  .addOption(cacheOption())
   .option('--keep', 'keeps the data and logs of the cluster')
   .parse()
   .opts<Flags>();
@@ -121,6 +124,7 @@ class Demo {
       nodes,
       replicas,
       ackQuorum: values.ackQuorum,
+      cache: values.cache,
       ...(values.unsynced === true ? { dist: unsyncedBuild(this.directory) } : {}),
       ...(recorder === undefined
         ? {}
@@ -382,6 +386,7 @@ class Demo {
     await this.buyers.finish();
     await sleep(3_000); // the last short holds fall due
     this.showPauses();
+    if (values.cache !== undefined) say(await describeCaches(this.cluster));
     let good = this.audit();
     if ([...this.kills, ...this.changes].some(({ inFlight }) => inFlight === 0)) {
       say(

@@ -1,0 +1,213 @@
+/**
+ * `npm run demo -- upgrade --from TREE`: upgrades a cluster of an older build node by node while it sells, then splits its plain keys.
+ * The services, the bank and the SDK of all clients stay those of the older build. Exits 0 only if nothing is missing.
+ */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { RailkvClient } from '../../../src/client/index.js';
+import { inRange, plainKey } from '../../../src/proto/keys.js';
+import { VERSIONS } from '../../../src/proto/versions.js';
+import { count, developmentCommand } from '../../command-line.js';
+import { cacheOption, describeCaches } from '../cache-option.js';
+import { railkv } from '../faults/command-line.js';
+import { mainOf, START_MS_MAX } from '../node-processes.js';
+import { readSeen } from '../orders/received.js';
+import { Sale } from '../orders/sale.js';
+import { Stage } from '../orders/stage.js';
+import { sdkOf } from '../sdk-of-build.js';
+import { checkBuyers } from './buyer-lists.js';
+import { KeyWriters, keyAt } from './key-writers.js';
+
+interface Flags {
+  readonly from: string;
+  readonly orders: number;
+  readonly keys: number;
+  readonly cache?: string;
+  readonly keep?: true;
+}
+
+const KEYS_MIN = 100;
+
+const program = developmentCommand('demo upgrade')
+  .description(
+    'Upgrades three nodes of an older build one by one while they sell, then splits the plain keys. Services and clients stay on ' +
+      'the older build. Exit code 1 when an order, a list, a contact, a key or a request id is missing.',
+  )
+  .requiredOption('--from <tree>', 'a checkout of commit 1eea501 or later in which npm ci has run')
+  .option('--orders <n>', 'passengers in each round of the sale', count, 200)
+  .option('--keys <n>', `plain keys written before the upgrade, at least ${KEYS_MIN}`, count, 20_000)
+  .addOption(cacheOption())
+  .option('--keep', 'keeps data and logs')
+  .parse();
+const flags = program.opts<Flags>();
+const dist = resolve(flags.from, 'dist');
+if (!existsSync(mainOf(dist)))
+  program.error(`error: ${mainOf(dist)} does not exist: run npm ci in ${flags.from}`);
+if (flags.keys < KEYS_MIN) program.error(`error: --keys must be at least ${KEYS_MIN}, not ${flags.keys}`);
+
+const say = (text: string): void => {
+  process.stdout.write(`${text}\n`);
+};
+const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1_000).toFixed(1)} s`;
+
+/** Of `railkv status -o json`. */
+interface Status {
+  readonly level: number;
+  readonly problems: readonly { readonly kind: string }[];
+  readonly migratingGroups: readonly number[];
+}
+
+class Upgrade {
+  readonly #keys: KeyWriters;
+  readonly #wrong: string[] = [];
+
+  /** @param old a client of the older SDK */
+  constructor(
+    private readonly stage: Stage,
+    private readonly old: RailkvClient,
+  ) {
+    this.#keys = new KeyWriters(old.kv, flags.keys);
+  }
+
+  async play(): Promise<boolean> {
+    say(`3 nodes and 2 service processes of ${flags.from}, at level ${(await this.#status()).level}`);
+    await Promise.all([this.#keys.seed(), this.#sale('before').run()]);
+    await this.#check('before the upgrade');
+    await this.#whileSelling('during', (sale) => this.#upgradeNodes(sale));
+    await this.#check('after the upgrade');
+    await this.#whileSelling('split', (sale) => this.#splitKeys(sale));
+    const last = this.#sale('then');
+    await this.#keys.during(async () => void (await last.run()));
+    await this.#check('after the splits');
+    const left = await last.settle();
+    if (left !== undefined) say(`FAILED: ${left}`);
+    if (flags.cache !== undefined) say(await describeCaches(this.stage.nodes));
+    const ended = this.stage.services.filter(({ hasFailed }) => hasFailed);
+    for (const { name } of ended) say(`FAILED: ${name} has exited`);
+    return (await last.audit()) && left === undefined && ended.length + this.#wrong.length === 0;
+  }
+
+  #sale(named: string): Sale {
+    return new Sale(this.stage, {
+      orders: flags.orders,
+      atOnce: 16,
+      kills: false,
+      fates: 'quick',
+      named,
+      say,
+    });
+  }
+
+  async #whileSelling(named: string, work: (sale: Sale) => Promise<void>): Promise<void> {
+    const sale = this.#sale(named);
+    await sale.during(() => this.#keys.during(() => work(sale)));
+  }
+
+  /** Follows "Rolling restart and upgrade" in docs/operations.md. */
+  async #upgradeNodes(sale: Sale): Promise<void> {
+    const { nodes } = this.stage;
+    for (const { id } of nodes.nodes) {
+      const inFlight = await sale.inFlight();
+      const startMs = Date.now();
+      const code = await nodes.end(id, 'SIGTERM');
+      if (code !== 0) throw new Error(`${id} exited with code ${code}:\n${nodes.logTail(id)}`);
+      nodes.upgraded.add(id);
+      nodes.start(id);
+      await nodes.ready([id]);
+      await this.#until(`${id} is healthy`, ({ problems }) =>
+        problems.every(({ kind }) => kind === 'versions-differ' || kind === 'cache-too-small'),
+      );
+      say(`upgraded ${id} in ${secondsSince(startMs)}, with ${inFlight} passengers in flight`);
+    }
+    const startMs = Date.now();
+    await this.#until(
+      'the level has risen and the plain keys are migrated',
+      ({ level, migratingGroups }) => level === VERSIONS.level && migratingGroups.length === 0,
+    );
+    say(`level ${VERSIONS.level}, and the plain keys migrated, ${secondsSince(startMs)} later`);
+  }
+
+  /** The cuts inside `railkv/` leave existing buyers on both sides, and fall among the buyers who are ordering. */
+  async #splitKeys(sale: Sale): Promise<void> {
+    const cuts = [
+      keyAt(Math.floor(flags.keys / 2)),
+      'railkv/contact/during-0-5',
+      'railkv/orders/before-0-5',
+      'railkv/orders/split-0-5',
+    ];
+    for (const cut of cuts) {
+      const parent = await this.#groupOf(cut);
+      const inFlight = await sale.inFlight();
+      const { code, err } = await this.#cli('group', 'split', String(parent), '--plain-key', cut, '--yes');
+      if (code !== 0) throw new Error(`the split at ${cut} exited with code ${code}: ${err}`);
+      // Routes show a split only some time after it is done.
+      await this.#until(`routes show the split at ${cut}`, async () => (await this.#groupOf(cut)) !== parent);
+      say(`split group ${parent} at ${cut}, with ${inFlight} passengers in flight`);
+    }
+  }
+
+  async #groupOf(name: string): Promise<number | undefined> {
+    const key = plainKey(name);
+    const routes = await this.stage.railkv.cluster.routes({ keys: [key] }, { timeoutMs: 30_000 });
+    return routes.find(({ range }) => inRange(key, range.start, range.end))?.group;
+  }
+
+  async #check(when: string): Promise<void> {
+    const seen = readSeen((await this.stage.auditOrders()).seen);
+    const [keys, buyers] = await Promise.all([this.#keys.check(), checkBuyers(this.old, seen)]);
+    const wrong = [...keys.wrong, ...buyers];
+    const verdict = wrong.length === 0 ? 'nothing is missing' : `${wrong.length} differences`;
+    say(`${when}: order, list and contact of ${seen.length} passengers read, ${keys.summary}: ${verdict}`);
+    for (const line of wrong.slice(0, 20)) say(`WRONG: ${line}`);
+    this.#wrong.push(...wrong);
+  }
+
+  /** Runs the `railkv` command of this build. */
+  #cli(...args: string[]) {
+    const { directory } = this.stage.options;
+    return railkv(args, { cwd: directory, env: { RAILKV_CLUSTER: this.stage.nodes.seeds.join() } }).ended;
+  }
+
+  async #status(): Promise<Status> {
+    const { code, out, err } = await this.#cli('status', '-o', 'json');
+    if (code !== 0 && code !== 5) throw new Error(`railkv status exited with code ${code}: ${out}${err}`);
+    return JSON.parse(out) as Status;
+  }
+
+  async #until(what: string, holds: (status: Status) => boolean | Promise<boolean>): Promise<void> {
+    const deadlineMs = Date.now() + START_MS_MAX;
+    for (let status = await this.#status(); !(await holds(status)); status = await this.#status()) {
+      if (Date.now() > deadlineMs)
+        throw new Error(`timed out waiting until ${what}: ${JSON.stringify(status)}`);
+      await sleep(250);
+    }
+  }
+}
+
+const directory = mkdtempSync(join(tmpdir(), 'railkv-upgrade-'));
+let stage: Stage | undefined;
+let good = false;
+try {
+  const services = ['orders,payments,notifications', 'orders,payments,notifications'];
+  stage = await Stage.start({
+    directory,
+    dist,
+    cache: flags.cache,
+    services,
+    trouble: 0,
+    queue: false,
+    days: 2,
+  });
+  const { connect } = await sdkOf(dist);
+  good = await new Upgrade(stage, await connect({ seeds: stage.nodes.seeds, caller: 'counter' })).play();
+} catch (error) {
+  say(`FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+} finally {
+  await stage?.end();
+  if (good && !flags.keep) rmSync(directory, { recursive: true });
+  else say(`everything is kept in ${directory}`);
+}
+say(good ? 'demo: passed' : 'demo: FAILED');
+process.exit(good ? 0 : 1); // after a failure, clients may still be retrying
