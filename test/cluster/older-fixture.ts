@@ -1,0 +1,116 @@
+/** Opens the files that a released commit wrote, and replays the commands that it answered. See the README in each `written-by-*` folder. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import { runCli } from '../../src/cli/program.js';
+import { processTerminal, type Terminal } from '../../src/cli/terminal.js';
+import { connect } from '../../src/client/index.js';
+import { RAILKV } from './faults/command-line.js';
+import { NodeProcesses } from './node-processes.js';
+import { projectRoot } from './project-root.js';
+
+export interface Step {
+  readonly command: string;
+  readonly code: number;
+  readonly json: unknown;
+}
+
+const folderOf = (commit: string): string => join(projectRoot, `test/cluster/written-by-${commit}`);
+
+export const scriptOf = (commit: string): unknown =>
+  JSON.parse(readFileSync(join(folderOf(commit), 'script.json'), 'utf8'));
+
+/** Fields that tell of the moment or the machine, or are words for people: only their type is promised. */
+export const PASSING = [
+  ...['index', 'ageMs', 'seconds', 'revision', 'clusterId', 'version', 'level', 'incarnation'],
+  ...['clientAddress', 'peerAddress', 'dataDirectory', 'diskFreeBytes', 'diskTotalBytes', 'rssBytes'],
+  ...['uptimeMs', 'silentMs', 'cpuSeconds', 'commandsPerSecond', 'groupsAsleep', 'copies', 'leads'],
+  ...['message', 'next', 'waitsFor'],
+];
+/** Words of a command that name a file. */
+const FILES = /^(feed|layout\.yaml|cluster\.yaml|\.\/.+)$/;
+
+/** An old answer as a pattern, in which passing fields match any value of their type. */
+function patternOf(old: unknown, passing: readonly string[], name = ''): unknown {
+  if (old === null) return null;
+  // The doctor may check more than it did.
+  if (Array.isArray(old) && name === 'checks')
+    return expect.arrayContaining(old.map((each: object): unknown => expect.objectContaining(each)));
+  if (Array.isArray(old)) return old.map((each: unknown) => patternOf(each, passing, name));
+  if (typeof old === 'object')
+    return Object.fromEntries(Object.entries(old).map(([key, each]) => [key, patternOf(each, passing, key)]));
+  return passing.includes(name) ? expect.any(typeof old === 'number' ? Number : String) : old;
+}
+
+/** A cluster of one node in a temporary directory. Both are removed when the test finishes. */
+export class OlderFixture {
+  private constructor(
+    readonly directory: string,
+    readonly cluster: NodeProcesses,
+  ) {}
+
+  /** @param names the entries of the commit's `files.tar.gz` to unpack */
+  static async unpack(commit: string, ...names: string[]): Promise<OlderFixture> {
+    const directory = mkdtempSync(join(tmpdir(), 'railkv-older-'));
+    const cluster = await NodeProcesses.create({
+      directory,
+      nodes: 1,
+      replicas: 1,
+      ackQuorum: 1,
+      made: () => {},
+    });
+    onTestFinished(async () => {
+      await cluster.endAll('SIGKILL');
+      rmSync(directory, { recursive: true, force: true });
+    });
+    execFileSync('tar', ['-xzf', join(folderOf(commit), 'files.tar.gz'), '-C', directory, ...names]);
+    return new OlderFixture(directory, cluster);
+  }
+
+  async serve(): Promise<void> {
+    this.cluster.startAll();
+    await this.cluster.ready();
+  }
+
+  async restoreSnapshot(): Promise<void> {
+    await this.done('snapshot verify ./snapshot');
+    await this.done('snapshot restore ./snapshot --config cluster.yaml');
+  }
+
+  async stopAndAudit(): Promise<void> {
+    expect(await this.cluster.end('n1', 'SIGTERM')).toBe(0);
+    expect(await this.done('store audit ./data/n1')).toMatchObject({ problems: 0 });
+  }
+
+  /** In this process: one of its own for each command would take minutes. */
+  async run(command: string): Promise<Step> {
+    let out = '';
+    const terminal: Terminal = {
+      ...processTerminal(),
+      out: (text) => {
+        out += typeof text === 'string' ? text : Buffer.from(text).toString();
+      },
+      err: () => {},
+      errIsTty: false,
+      env: { RAILKV_CLUSTER: this.cluster.seeds.join() },
+    };
+    const host = { terminal, connect, defaultCaller: () => 'counter', version: 'test', main: RAILKV };
+    const words = command.split(' ').map((word) => (FILES.test(word) ? join(this.directory, word) : word));
+    const code = await runCli([...words, '-o', 'json'], host, () => {});
+    return { command, code, json: out === '' ? undefined : JSON.parse(out) };
+  }
+
+  async done(command: string): Promise<unknown> {
+    const { code, json } = await this.run(command);
+    expect(code, `${command}: ${JSON.stringify(json)}`).toBe(0);
+    return json;
+  }
+
+  async replay(steps: readonly Step[], passing: readonly string[] = PASSING): Promise<void> {
+    expect(steps).not.toEqual([]);
+    for (const { command, code, json } of steps)
+      expect.soft(await this.run(command), command).toMatchObject({ code, json: patternOf(json, passing) });
+  }
+}

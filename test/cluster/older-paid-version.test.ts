@@ -1,0 +1,118 @@
+/** Opens what commit 1eea501 wrote: paid orders, pending messages, holds, buyers' lists and contacts, and plain keys in hash buckets. */
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { VERSIONS } from '../../src/proto/versions.js';
+import { START_MS_MAX } from './node-processes.js';
+import { OlderFixture, type Step, scriptOf } from './older-fixture.js';
+import type { Beside } from './orders/beside.js';
+import { readReceived } from './orders/received.js';
+import { Stage } from './orders/stage.js';
+import { shiftedDate, shiftedEnvironment } from './shifted-clock.js';
+
+const COMMIT = '1eea501';
+const script = scriptOf(COMMIT) as Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
+const RUN = 'jinghu/G1/2090-05-01';
+const HOLD = 'hold --train G1 --date 2090-05-01 --from 北京南 --to 上海虹桥 --class second';
+const BULK = Array.from({ length: 1_500 }, (_, at) => `bulk/${String(at).padStart(4, '0')}=${at}`);
+const POLL = { timeout: START_MS_MAX, interval: 250 };
+
+function useRealClock(): void {
+  vi.unstubAllGlobals();
+  vi.unstubAllEnvs();
+}
+afterEach(useRealClock);
+
+/** Sets the clock of this process, and of the processes that it starts from here on. */
+function setClock(nowMs: number): void {
+  useRealClock();
+  const shiftMs = nowMs - Date.now();
+  vi.stubGlobal('Date', shiftedDate(shiftMs));
+  for (const [name, value] of Object.entries(shiftedEnvironment(shiftMs))) vi.stubEnv(name, value);
+}
+
+async function start(...processes: Beside[]): Promise<void> {
+  for (const each of processes) each.start();
+  for (const each of processes) await each.untilReady();
+}
+
+/** Repeats the key commands that had a request id. Each must get its first answer and change nothing. */
+async function expectKeys(old: OlderFixture, { railkv }: Stage): Promise<void> {
+  const repeated = script.writes.filter(({ command }) => /^kv .* --request-id /.test(command));
+  await old.replay(repeated, ['message', 'next']);
+  await old.replay(script.reads.filter(({ command }) => command.startsWith('kv ')));
+  const bulk: string[] = [];
+  for await (const { key, value } of railkv.kv.scan({ to: 'c', timeoutMs: POLL.timeout }))
+    bulk.push(`${key}=${Buffer.from(value).toString()}`);
+  expect(bulk).toEqual(BULK);
+}
+
+async function expectOrdersGoOn(old: OlderFixture): Promise<void> {
+  // One order id of the checkpoint and one of the log. Each finds its order.
+  for (const { command } of script.writes.filter((step) => /--request-id (party|last) /.test(step.command)))
+    expect(await old.done(command)).toMatchObject({ order: { state: 'sold' } });
+  expect(await old.run(`${HOLD} --passenger A1 --as carol`)).toMatchObject({
+    json: { error: { reason: 'PASSENGER_HOLDS_TRAIN' } },
+  });
+  expect(await old.done(`pay ${RUN}/waiting --as alice`)).toMatchObject({ order: { state: 'sold' } });
+  await old.done(`${HOLD} --passenger A3 --request-id next --as alice`);
+  expect(await old.done('orders --as alice')).toMatchObject({
+    orders: ['next', 'waiting', 'returned', 'party'].map((orderId) => ({ orderId })),
+  });
+}
+
+/** A message is named by its order's revision: 3 is the sale, 4 the refund, and 5 the arrival of the refunded money. */
+async function expectMessages({ receiving, railkv }: Stage): Promise<void> {
+  const received = () => new Set(readReceived(receiving.ledger).map(({ id }) => /(\w+#\d+)/.exec(id)?.[1]));
+  await expect.poll(async () => (await railkv.ledger.owed()).waiting, POLL).toBe(0);
+  expect(received()).toEqual(
+    new Set(['party#3', 'returned#3', 'returned#4', 'returned#5', 'last#3', 'waiting#3']),
+  );
+}
+
+async function expectWhole(old: OlderFixture): Promise<void> {
+  await old.serve();
+  const services = ['orders,payments', 'notifications'];
+  const stage = await Stage.around(old.cluster, {
+    directory: old.directory,
+    services,
+    trouble: 0,
+    queue: false,
+  });
+  onTestFinished(() => stage.end());
+  await expectKeys(old, stage);
+  await expect
+    .poll(async () => (await old.run('status')).json, POLL)
+    .toMatchObject({ level: VERSIONS.level, migratingGroups: [] });
+  await expectKeys(old, stage);
+  await old.cluster.end('n1', 'SIGKILL');
+  await old.serve();
+  await expectKeys(old, stage);
+
+  await start(stage.bank, stage.receivers, stage.services[0]!);
+  await old.replay(script.reads);
+  await expectOrdersGoOn(old);
+  await start(stage.services[1]!);
+  await expectMessages(stage);
+
+  for (const each of stage.services) await each.end();
+  await old.stopAndAudit();
+  setClock(script.endedMs + 3_600_000);
+  await old.serve();
+  await expect
+    .poll(() => old.done(`order ${RUN}/open --as bob`), POLL)
+    .toMatchObject({ order: { state: 'expired' } });
+  await old.stopAndAudit();
+}
+
+describe('of commit 1eea501', () => {
+  it('the directory of a node that was killed opens, migrates its keys and loses nothing', async () => {
+    setClock(script.endedMs);
+    await expectWhole(await OlderFixture.unpack(COMMIT, 'data'));
+  });
+
+  it('a snapshot is restored, migrates its keys and loses nothing', async () => {
+    setClock(script.endedMs);
+    const old = await OlderFixture.unpack(COMMIT, 'snapshot');
+    await old.restoreSnapshot();
+    await expectWhole(old);
+  });
+});
