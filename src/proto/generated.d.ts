@@ -11781,6 +11781,9 @@ export namespace railkv {
             /** GroupFigures step. */
             step?: (railkv.v1.StepReport.$Properties|null);
 
+            /** GroupFigures keyReadsPerSecond. */
+            keyReadsPerSecond: number;
+
             /**
              * Creates a new GroupFigures instance using the specified properties.
              * @param [properties] Properties to set
@@ -11839,6 +11842,9 @@ export namespace railkv {
 
                 /** GroupFigures step */
                 step?: (railkv.v1.StepReport.$Properties|null);
+
+                /** GroupFigures keyReadsPerSecond */
+                keyReadsPerSecond?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

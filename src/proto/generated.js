@@ -29812,6 +29812,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [commandsPerSecond] GroupFigures commandsPerSecond
              * @property {Uint8Array|null} [splitKey] GroupFigures splitKey
              * @property {railkv.v1.StepReport.$Properties|null} [step] GroupFigures step
+             * @property {number|null} [keyReadsPerSecond] GroupFigures keyReadsPerSecond
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -29917,6 +29918,14 @@ export const railkv = $root.railkv = (() => {
             GroupFigures.prototype.step = null;
 
             /**
+             * GroupFigures keyReadsPerSecond.
+             * @member {number} keyReadsPerSecond
+             * @memberof railkv.v1.GroupFigures
+             * @instance
+             */
+            GroupFigures.prototype.keyReadsPerSecond = 0;
+
+            /**
              * Creates a new GroupFigures instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GroupFigures
@@ -29966,6 +29975,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.splitKey);
                 if (message.step != null)
                     $root.railkv.v1.StepReport.encode(message.step, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                if (message.keyReadsPerSecond != null && !$Object.is(message.keyReadsPerSecond, 0))
+                    writer.uint32(/* id 10, wireType 1 =*/81).double(message.keyReadsPerSecond);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30091,6 +30102,15 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.step = $root.railkv.v1.StepReport.decode(reader, reader.size(), $undefined, _depth + 1, message.step);
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.keyReadsPerSecond = value;
+                            else
+                                delete message.keyReadsPerSecond;
                             continue;
                         }
                     }

@@ -121,7 +121,7 @@ describe('a split', () => {
       );
     };
     expect(await refused(0, at('G5'))).toBe('SPLIT_IMPOSSIBLE');
-    expect(await refused(1, plainKey('m'))).toBe('SPLIT_KEY_INVALID');
+    expect(await refused(1, plainKey(''))).toBe('SPLIT_KEY_INVALID');
     expect(await refused(group, plainKey('m'))).toBe('SPLIT_KEY_INVALID');
     expect(await refused(group, trainKey('another', 'G5'))).toBe('SPLIT_KEY_INVALID');
     expect(await refused(group, at('G5').subarray(0, 10))).toBe('SPLIT_KEY_INVALID');

@@ -54,6 +54,8 @@ export interface PictureGroup {
   /** Nodes on which placement began a learner. */
   readonly begun: readonly string[];
   readonly commandsPerSecond: number;
+  /** Linearizable reads of plain keys, which its leader serves. */
+  readonly keyReadsPerSecond: number;
   /** Empty: none proposed. */
   readonly splitKey: Uint8Array;
   readonly operator: PictureOperator | undefined;
@@ -164,7 +166,10 @@ export class ClusterPicture {
   }
 
   /** Notes figures of a group on which no sum depends. */
-  noteLoad(id: GroupId, load: Pick<PictureGroup, 'commandsPerSecond' | 'splitKey'>): void {
+  noteLoad(
+    id: GroupId,
+    load: Pick<PictureGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey'>,
+  ): void {
     const held = this.#groups.get(id);
     if (held !== undefined) this.#groups.set(id, { ...held, ...load });
   }

@@ -1,11 +1,15 @@
 /** Splits a group that has had too many commands for a while, at a key that has half of them on either side. The group's leader
- *  proposes the key. There is none when a single run gets most commands: a split does not help then. */
+ *  proposes the key. There is none when a single run or plain key gets most commands, because a split does not help then. */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
 import { couldMove } from './could-move.js';
 import { blocked, fine, type Word, waits, wants } from './word.js';
+
+/** The load that is compared with `splitCommandsPerSecond`. Linearizable reads of plain keys count as commands, because they all
+ *  go to the leader too, and the services make several for each order. */
+export const splitLoad = (group: PictureGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
 
 /** @param hotForMs for how long it has been above the threshold */
 export function checkSplit(
@@ -15,19 +19,17 @@ export function checkSplit(
   hotForMs: number,
 ): Word {
   const { splitCommandsPerSecond: most, splitAfterMs } = settings;
-  const load = Math.round(group.commandsPerSecond);
-  if (group.group === PLACEMENT_GROUP || load <= most)
-    return fine(`${load} commands a second, and it is split above ${most}`);
+  const load = Math.round(splitLoad(group));
+  const rate = `${load} commands${group.keyReadsPerSecond > 0 ? ' and linearizable reads' : ''} a second`;
+  if (group.group === PLACEMENT_GROUP || load <= most) return fine(`${rate}, and it is split above ${most}`);
   if (hotForMs < splitAfterMs)
-    return waits(
-      `${load} commands a second: it is split once that has lasted ${Math.round(splitAfterMs / 1_000)} s`,
-    );
+    return waits(`${rate}: it is split once that has lasted ${Math.round(splitAfterMs / 1_000)} s`);
   if (group.splitKey.length === 0)
     return blocked(
-      `${load} commands a second, but its leader knows no key with half of them on either side: one run alone cannot be split`,
+      `${rate}, but its leader knows no key with half of them on either side: one run, one plain key or ascending keys cannot be split, and no plain keys can while the cluster is being upgraded`,
     );
   const steps = [{ kind: 'split', key: group.splitKey, child: 0 }] as const;
   const why = couldMove(picture, { kind: 'split', steps }, settings);
   if (why !== '') return waits(why);
-  return wants('split', group, steps, `${load} commands a second for ${Math.round(hotForMs / 1_000)} s`);
+  return wants('split', group, steps, `${rate} for ${Math.round(hotForMs / 1_000)} s`);
 }

@@ -1,5 +1,6 @@
 /** Keeps the picture up to date with group 0's state and with what nodes report, and notes on the agenda which groups have to
  *  be checked again. */
+
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { OperatorBook } from '../operator-book.js';
@@ -14,6 +15,7 @@ import {
   type PictureOperator,
 } from './cluster-picture.js';
 import type { Hearing } from './hearing.js';
+import { splitLoad } from './hot-split.js';
 import { pictureGroup, pictureNode, pictureOperator } from './picture-parts.js';
 import { Agenda } from './round.js';
 
@@ -138,8 +140,8 @@ export class LivePicture {
   #noteHeat(groups: ReadonlySet<GroupId>, nowMs: number): void {
     const { splitCommandsPerSecond } = this.facts.settings;
     for (const id of groups) {
-      const load = this.picture.group(id)?.commandsPerSecond ?? 0;
-      if (load <= splitCommandsPerSecond) this.agenda.hot.delete(id);
+      const group = this.picture.group(id);
+      if (group === undefined || splitLoad(group) <= splitCommandsPerSecond) this.agenda.hot.delete(id);
       else if (!this.agenda.hot.has(id)) this.agenda.hot.set(id, nowMs);
     }
   }

@@ -65,6 +65,7 @@ export function pictureGroup(
     joint: figures?.joint === true && (figures.confVersion ?? 0) >= placed.epoch.confVersion,
     begun: placed.placementLearners,
     commandsPerSecond: figures?.commandsPerSecond ?? 0,
+    keyReadsPerSecond: figures?.keyReadsPerSecond ?? 0,
     splitKey: figures?.splitKey ?? NO_KEY,
     operator,
   };

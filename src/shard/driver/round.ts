@@ -8,7 +8,7 @@ import { balanceLeaders } from './balance-leaders.js';
 import { balanceReplicas } from './balance-replicas.js';
 import { firstWord } from './check-group.js';
 import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
-import { checkSplit } from './hot-split.js';
+import { checkSplit, splitLoad } from './hot-split.js';
 import type { Proposal } from './word.js';
 
 export interface RoundLimits {
@@ -169,7 +169,7 @@ function splitHot(
 ): void {
   for (const [id, sinceMs] of agenda.hot) {
     const group = picture.group(id);
-    if (group === undefined || group.commandsPerSecond <= settings.splitCommandsPerSecond) {
+    if (group === undefined || splitLoad(group) <= settings.splitCommandsPerSecond) {
       agenda.hot.delete(id);
       continue;
     }

@@ -45,6 +45,7 @@ export function simGroup(
     joint: false,
     begun: [],
     commandsPerSecond: 0,
+    keyReadsPerSecond: 0,
     splitKey: new Uint8Array(0),
     operator: undefined,
     ...rest,

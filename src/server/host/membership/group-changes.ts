@@ -4,10 +4,11 @@
 
 import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
-import { inRange } from '../../../proto/keys.js';
+import { inRange, isPlainSpace } from '../../../proto/keys.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import { reservedChild } from '../../../shard/split-placement.js';
+import type { TicketReplica } from '../commands/proposals.js';
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
@@ -28,6 +29,7 @@ import type { SplitPicture } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {
   readonly versions: PeerVersions;
+  readonly roster: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
   /** What placement has ordered: a person's word goes before it. */
   readonly orders: { overrule(group: GroupId, person: GroupChange): void };
 }
@@ -100,6 +102,15 @@ export class GroupChanges {
     if (change?.kind !== 'splitGroup' || change.child !== 0) return undefined;
     const { range } = meta;
     return inRange(change.key, range.start, range.end) ? change.key : undefined;
+  }
+
+  /** Whether a split at `key` would be ordered without waiting for an upgrade or a migration. */
+  canSplitAt(group: GroupId, key: Uint8Array): boolean {
+    return !isPlainSpace(key) || (this.node.view.level >= LEVEL_OF.keyRanges && !this.#isMigrating(group));
+  }
+
+  #isMigrating(group: GroupId): boolean {
+    return this.node.roster.tickets(group)?.replica.machine.canSplitKeys === false;
   }
 
   /** How many voters placement should want of a group by a person's word, until it does; 0: no wish. */
@@ -294,7 +305,10 @@ export class GroupChanges {
       },
       isLeaderless: (start) => beginningAt(host.replicas(), start)?.leader === 0,
       splitting: others.length,
-      tooOld: versions.lacking(LEVEL_OF.splits, view, 'a split'),
+      tooOld: isPlainSpace(key)
+        ? versions.lacking(LEVEL_OF.keyRanges, view, 'a split of plain keys')
+        : versions.lacking(LEVEL_OF.splits, view, 'a split'),
+      migrating: isPlainSpace(key) && this.#isMigrating(group),
     };
   }
 

@@ -16,6 +16,7 @@ const picture = (over: Partial<SplitPicture> = {}): SplitPicture => ({
   holderOf: () => ({ group: 2, start: lineKey('jinghu') }),
   isLeaderless: () => false,
   tooOld: undefined,
+  migrating: false,
   splitting: 0,
   ...over,
 });
@@ -44,13 +45,23 @@ describe('a split', () => {
     });
   });
 
-  it('is refused outside the range, at what is no boundary, and of plain keys', () => {
+  it('is refused outside the range, and at a key that is no boundary', () => {
     const elsewhere = trainKey('huning', 'G5');
     for (const key of [elsewhere, plainKey('k'), AT.subarray(0, AT.length - 2)])
       expect(plan({ holderOf: () => undefined }, key)).toMatchObject({
         kind: 'refused',
         reason: 'SPLIT_KEY_INVALID',
       });
+  });
+
+  it('of plain keys waits until they are migrated', () => {
+    const range = { start: plainKey('a'), end: plainKey('z') };
+    const keys = { range, holderOf: () => ({ group: 2, start: range.start }) };
+    expect(plan({ ...keys, migrating: true }, plainKey('m'))).toEqual({
+      kind: 'wait',
+      doing: expect.stringContaining('is migrating its plain keys') as string,
+    });
+    expect(plan(keys, plainKey('m'))).toMatchObject({ kind: 'splitGroup', key: plainKey('m') });
   });
 
   it('is refused at what is no date: nothing would ever lie between, and no group is merged again', () => {

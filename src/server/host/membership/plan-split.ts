@@ -2,7 +2,7 @@
  *  whoever leads next goes on where things stand. Only one split of an epoch takes effect, and none begins before placement
  *  knows of the last one: placement's map would not know whose the keys between are. */
 import { boundaryOf, describeKey } from '../../../proto/boundary.js';
-import { compareKeys, inRange, SPACE_LINES } from '../../../proto/keys.js';
+import { compareKeys, inRange } from '../../../proto/keys.js';
 import type { KeyRange } from '../../../proto/range-map.js';
 import { isDate } from '../../../store/tickets/field-rules.js';
 import type { Refused, Step } from './plan-change.js';
@@ -20,6 +20,8 @@ export interface SplitPicture {
   readonly isLeaderless: (start: Uint8Array) => boolean;
   /** Why no split may be ordered while nodes of an older version are there. */
   readonly tooOld: string | undefined;
+  /** The group's plain keys are still being migrated from hash buckets, which cannot be divided by key. */
+  readonly migrating: boolean;
   /** Other groups that this node is splitting. */
   readonly splitting: number;
 }
@@ -62,6 +64,7 @@ export function planSplit(
       reason: 'SPLIT_IMPOSSIBLE',
       message: `the cluster has ${picture.groups} groups already, the most it can have`,
     };
+  if (picture.migrating) return wait(`group ${group} is migrating its plain keys to the new storage format`);
   if (picture.splitting >= SPLITS_AT_ONCE_MAX)
     return wait(`this node splits ${picture.splitting} other groups, the most at once`);
   const given = child === 0 ? placed.reserved : child;
@@ -70,11 +73,9 @@ export function planSplit(
 }
 
 function wrongKey(key: Uint8Array): string | undefined {
-  if (key[0] !== SPACE_LINES)
-    return 'plain keys lie hashed over all of their space and cannot be split: split a line, a train or a date';
   const boundary = boundaryOf(key);
   if (boundary === undefined)
-    return 'a group is split between two lines, two trains of a line or two dates of a train: name one of these';
+    return 'a group is split between two lines, two trains of a line, two dates of a train or two plain keys: name one of these';
   // No run is ever published on such a day, and groups are never merged again.
   if ('date' in boundary && boundary.date !== undefined && !isDate(boundary.date))
     return `${boundary.date} is no date: write it as 2026-12-01`;

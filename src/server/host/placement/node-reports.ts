@@ -39,8 +39,16 @@ const RATE_NEWS = 0.1;
 interface Known {
   readonly figures: pb.GroupFigures.$Properties;
   readonly key: string;
-  readonly commands: number;
-  readonly rate: number;
+  readonly commands: Rate;
+  readonly keyReads: Rate;
+}
+
+interface Rate {
+  /** The counter at the last regular look. */
+  readonly count: number;
+  readonly perSecond: number;
+  /** As last reported: it follows `perSecond` in steps, so that small changes are not news. */
+  readonly shown: number;
 }
 
 interface News {
@@ -108,7 +116,12 @@ export class NodeReports {
       const report = reports.length < REPORTS_PER_ENTRY_MAX ? this.#newsOf(replica) : undefined;
       if (report !== undefined) reports.push(report);
       // Nothing changes in its sleep.
-      if (known !== undefined && replica.asleep && !asked && known.rate === 0) {
+      if (
+        known !== undefined &&
+        replica.asleep &&
+        !asked &&
+        known.commands.perSecond + known.keyReads.perSecond === 0
+      ) {
         if (whole) figures.push(known.figures);
         continue;
       }
@@ -145,10 +158,8 @@ export class NodeReports {
   #measure(replica: HostedReplica, known: Known | undefined, elapsedMs: number): Known {
     const { group, id, term, meta } = replica;
     const proposals = this.node.roster.tickets(group);
-    const commands = proposals?.commandsTaken ?? 0;
-    const rate = rateOf(known, commands, elapsedMs);
-    const told = known?.figures.commandsPerSecond ?? 0;
-    const shown = Math.abs(rate - told) > Math.max(1, told) * RATE_NEWS || rate === 0 ? rate : told;
+    const commands = rateOf(known?.commands, proposals?.commandsTaken ?? 0, elapsedMs);
+    const keyReads = rateOf(known?.keyReads, proposals?.load.keyReads ?? 0, elapsedMs);
     const answer = this.node.orders.answer(group);
     const splitKey = proposals?.load.splitKey();
     const figures: pb.GroupFigures.$Properties = {
@@ -158,21 +169,23 @@ export class NodeReports {
       confVersion: meta.epoch.confVersion,
       joint: meta.configuration.votersOutgoing.length > 0,
       notCaughtUp: behind(replica),
-      commandsPerSecond: shown,
-      ...(splitKey === undefined ? {} : { splitKey }),
+      commandsPerSecond: commands.shown,
+      ...(keyReads.shown === 0 ? {} : { keyReadsPerSecond: keyReads.shown }),
+      ...(splitKey !== undefined && this.node.changes.canSplitAt(group, splitKey) ? { splitKey } : {}),
       ...(answer === undefined ? {} : { step: { ...answer } }),
     };
-    const keep = elapsedMs > 0 || known === undefined;
-    return { figures, key: keyOf(figures), commands: keep ? commands : known.commands, rate };
+    return { figures, key: keyOf(figures), commands, keyReads };
   }
 }
 
-function rateOf(known: Known | undefined, commands: number, elapsedMs: number): number {
-  if (known === undefined) return 0;
-  if (elapsedMs === 0) return known.rate;
-  const seen = (Math.max(0, commands - known.commands) * 1_000) / elapsedMs;
-  const rate = known.rate + (seen - known.rate) * RATE_WEIGHT;
-  return rate < 0.1 ? 0 : rate;
+function rateOf(last: Rate | undefined, count: number, elapsedMs: number): Rate {
+  if (last === undefined) return { count, perSecond: 0, shown: 0 };
+  if (elapsedMs === 0) return last;
+  const seen = (Math.max(0, count - last.count) * 1_000) / elapsedMs;
+  const perSecond = last.perSecond + (seen - last.perSecond) * RATE_WEIGHT;
+  if (perSecond < 0.1) return { count, perSecond: 0, shown: 0 };
+  const hasMoved = Math.abs(perSecond - last.shown) > Math.max(1, last.shown) * RATE_NEWS;
+  return { count, perSecond, shown: hasMoved ? perSecond : last.shown };
 }
 
 function keyOf({ splitKey, ...figures }: pb.GroupFigures.$Properties): string {

@@ -35,6 +35,24 @@ describe('the load of a group', () => {
     );
   });
 
+  it('of plain keys counts linearizable reads beside commands', () => {
+    const sample = new LoadSample();
+    for (let turn = 0; turn < 400; turn += 1) {
+      for (let n = 0; n < 8; n += 1) sample.note('railkv/orders/alice/0');
+      for (let n = 0; n < 8; n += 1) sample.noteLinearizableRead('railkv/contact/alice');
+    }
+    expect(said(sample)).toBe('plain key "railkv/o"');
+    expect(sample.keyReads).toBe(3_200);
+  });
+
+  it('of ascending plain keys is not cut, wherever the sample has wrapped around', () => {
+    const sample = new LoadSample();
+    for (let n = 0; n < 6_000; n += 1) {
+      sample.note(`log/${String(n).padStart(6, '0')}`);
+      if (n % 100 === 0) expect(sample.splitKey()).toBeUndefined();
+    }
+  });
+
   it('is not judged by a handful of commands', () => {
     const sample = new LoadSample();
     for (let n = 0; n < 100; n += 1) sample.note({ line: 'jinghu', train: `G${n}`, date: 'd1' });

@@ -1,7 +1,8 @@
-/** Which runs a group's commands are about, by a bounded sample of the last ones, and where its range would have to be cut for
- *  half of them to lie on either side. Pure; cheap enough for every command of a sale. */
+/** A bounded sample of the runs or plain keys that a group's last requests were about, and the key at which its range would have
+ *  to be cut for half of them to lie on either side. Pure, and cheap enough for every command of a sale. */
 import { boundaryKey } from '../../../proto/boundary.js';
 import { runBucket, trainRouteKey } from '../../../store/tickets/buckets.js';
+import { cutPlainKeys } from './plain-key-cut.js';
 
 export interface SampledRun {
   readonly line: string;
@@ -9,8 +10,8 @@ export interface SampledRun {
   readonly date: string;
 }
 
-/** Commands per sample, and samples kept: the last two thousand commands or so. */
-const COMMANDS_PER_SAMPLE = 8;
+/** Requests per sample, and samples kept: the last two thousand requests or so. */
+const REQUESTS_PER_SAMPLE = 8;
 const SAMPLES_MAX = 256;
 /** Fewer say nothing. */
 const SAMPLES_MIN = 32;
@@ -18,7 +19,7 @@ const SAMPLES_MIN = 32;
 const LARGER_HALF_MAX = 0.75;
 
 export type SplitAdvice =
-  | { readonly kind: 'cut'; readonly key: Uint8Array; readonly left: number }
+  | { readonly kind: 'cut'; readonly key: Uint8Array }
   /** @param why for people */
   | { readonly kind: 'none'; readonly why: string };
 
@@ -28,34 +29,35 @@ interface Weighed {
 }
 
 export class LoadSample {
-  readonly #samples: SampledRun[] = [];
-  #commands = 0;
+  /** A ring whose oldest sample is at `#next`. A group holds either runs or plain keys, never both. */
+  readonly #samples: (SampledRun | string)[] = [];
+  #requests = 0;
   #next = 0;
+  /** Linearizable reads of plain keys that this replica has served as the leader, since the start. */
+  keyReads = 0;
 
-  note(run: SampledRun): void {
-    this.#commands += 1;
-    if (this.#commands % COMMANDS_PER_SAMPLE !== 0) return;
-    this.#samples[this.#next] = run;
+  /** @param subject the run or the plain key of a command */
+  note(subject: SampledRun | string): void {
+    this.#requests += 1;
+    if (this.#requests % REQUESTS_PER_SAMPLE !== 0) return;
+    this.#samples[this.#next] = subject;
     this.#next = (this.#next + 1) % SAMPLES_MAX;
   }
 
-  /** Before a train where that halves the load well enough, else before a date of one. */
+  /** Other reads do not count, because any replica serves them and a split would not spread them further. */
+  noteLinearizableRead(key: string): void {
+    this.keyReads += 1;
+    this.note(key);
+  }
+
   advice(): SplitAdvice {
-    const total = this.#samples.length;
-    if (total < SAMPLES_MIN)
+    if (this.#samples.length < SAMPLES_MIN)
       return { kind: 'none', why: 'too few commands were seen to say where its load lies' };
-    const runs = weigh(this.#samples);
-    const cut =
-      best(runs, total, (left, right) => left.line !== right.line || left.train !== right.train) ??
-      best(runs, total, () => true);
-    if (cut !== undefined) return cut;
-    const [hottest] = [...runs].sort((a, b) => b.count - a.count);
-    const { line, train, date } = hottest?.run ?? { line: '', train: '', date: '' };
-    const share = Math.round((100 * (hottest?.count ?? 0)) / total);
-    return {
-      kind: 'none',
-      why: `${share} % of its commands are about train ${train} of ${line} on ${date}: one run cannot be split`,
-    };
+    const samples = [...this.#samples.slice(this.#next), ...this.#samples.slice(0, this.#next)];
+    const runs = samples.filter((sample) => typeof sample !== 'string');
+    return runs.length > 0
+      ? adviceOnRuns(runs)
+      : adviceOnKeys(samples.filter((sample) => typeof sample === 'string'));
   }
 
   /** @returns undefined where no cut would help */
@@ -63,6 +65,29 @@ export class LoadSample {
     const advice = this.advice();
     return advice.kind === 'cut' ? advice.key : undefined;
   }
+}
+
+function adviceOnKeys(samples: readonly string[]): SplitAdvice {
+  const key = cutPlainKeys(samples, LARGER_HALF_MAX);
+  if (key === undefined) return { kind: 'none', why: 'no plain key has half of its load on either side' };
+  return { kind: 'cut', key: boundaryKey({ key }) };
+}
+
+/** Before a train where that halves the load well enough, else before a date of one. */
+function adviceOnRuns(samples: readonly SampledRun[]): SplitAdvice {
+  const total = samples.length;
+  const runs = weigh(samples);
+  const cut =
+    best(runs, total, (left, right) => left.line !== right.line || left.train !== right.train) ??
+    best(runs, total, () => true);
+  if (cut !== undefined) return cut;
+  const [hottest] = [...runs].sort((a, b) => b.count - a.count);
+  const { line, train, date } = hottest?.run ?? { line: '', train: '', date: '' };
+  const share = Math.round((100 * (hottest?.count ?? 0)) / total);
+  return {
+    kind: 'none',
+    why: `${share} % of its commands are about train ${train} of ${line} on ${date}: one run cannot be split`,
+  };
 }
 
 /** Runs in key order, with how often each was seen. */
@@ -87,7 +112,6 @@ function best(
         readonly right: SampledRun;
         readonly left: SampledRun;
         readonly larger: number;
-        readonly before: number;
       }
     | undefined;
   for (const [at, { run: right }] of runs.entries()) {
@@ -96,10 +120,10 @@ function best(
     before += previous.count;
     const larger = Math.max(before, total - before);
     if (may(previous.run, right) && (found === undefined || larger < found.larger))
-      found = { left: previous.run, right, larger, before };
+      found = { left: previous.run, right, larger };
   }
   if (found === undefined || found.larger > total * LARGER_HALF_MAX) return undefined;
-  return { kind: 'cut', key: keyBetween(found.left, found.right), left: found.before / total };
+  return { kind: 'cut', key: keyBetween(found.left, found.right) };
 }
 
 /** The coarsest boundary between two runs. */

@@ -1,7 +1,8 @@
 /** The entry that orders a split, and the two groups that each replica makes of it. Pure. The entry names everything, so that all
  *  replicas make the same groups, whatever else they know. */
 import { pb } from '../../../proto/index.js';
-import { ROWS_FORMAT, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { isPlainSpace } from '../../../proto/keys.js';
+import { KEY_RANGES_ENTRY_FORMAT, ROWS_FORMAT, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { replicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
 import {
@@ -32,7 +33,8 @@ export function encodeSplitEntry(
     ...meta.epoch,
     replicas: encodeMembers(replicas),
   };
-  return pb.CommandEntry.encode({ format: SPLIT_ENTRY_FORMAT, timeMs, split }).finish();
+  const format = isPlainSpace(order.key) ? KEY_RANGES_ENTRY_FORMAT : SPLIT_ENTRY_FORMAT;
+  return pb.CommandEntry.encode({ format, timeMs, split }).finish();
 }
 
 export interface Halves {

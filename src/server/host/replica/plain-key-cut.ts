@@ -1,0 +1,62 @@
+/** Chooses the plain key at which a busy group is split, from a sample of the keys that it was asked for. Pure. */
+import { boundaryKey, boundaryOf } from '../../../proto/boundary.js';
+import { compareKeys, isServiceKey, plainKey } from '../../../proto/keys.js';
+
+/** A cut that leaves at most this share of the load on one side is as good as an exact half. */
+const NEARLY_HALF = 0.6;
+
+interface Cut {
+  readonly key: string;
+  /** The share of the load on the busier side. */
+  readonly larger: number;
+}
+
+/**
+ * The older and the newer half of the sample must each be divided by the cut. Otherwise keys that are written in ascending
+ * order, such as timestamps, would be split again and again while all their load stays on the last group.
+ *
+ * Of the cuts that divide the load nearly evenly, the shortest is taken, because every caller can read it in the routes.
+ *
+ * @param samples oldest first
+ * @param largerMax the largest share of the load that may stay on one side
+ * @returns undefined when no cut would help
+ */
+export function cutPlainKeys(samples: readonly string[], largerMax: number): string | undefined {
+  const older = Math.floor(samples.length / 2);
+  const newer = samples.length - older;
+  const sorted = samples
+    .map((key, at) => ({ key, encoded: plainKey(key), isOlder: at < older }))
+    .sort((a, b) => compareKeys(a.encoded, b.encoded));
+  const cuts: Cut[] = [];
+  let olderBelow = 0;
+  for (const [at, { key: left, isOlder }] of sorted.entries()) {
+    if (isOlder) olderBelow += 1;
+    const right = sorted[at + 1]?.key ?? left;
+    const larger = Math.max(largerShare(olderBelow, older), largerShare(at + 1 - olderBelow, newer));
+    if (right === left || larger > largerMax) continue;
+    const key = shortestSeparator(left, right);
+    if (!namesBuyer(key, right) && boundaryOf(boundaryKey({ key })) !== undefined) cuts.push({ key, larger });
+  }
+  const even = cuts.filter(({ larger }) => larger <= NEARLY_HALF);
+  const [best] = (even.length > 0 ? even : cuts).sort(
+    (a, b) => a.key.length - b.key.length || a.larger - b.larger,
+  );
+  return best?.key;
+}
+
+const largerShare = (below: number, total: number): number => Math.max(below, total - below) / total;
+
+/** The shortest prefix of `right` that sorts after `left`, in whole characters. */
+function shortestSeparator(left: string, right: string): string {
+  let prefix = '';
+  for (const character of right) {
+    prefix += character;
+    if (!left.startsWith(prefix)) break;
+  }
+  return prefix;
+}
+
+/** Whether a prefix of `railkv/contact/BUYER` or `railkv/orders/BUYER/PAGE` contains the buyer's whole name. */
+function namesBuyer(prefix: string, key: string): boolean {
+  return isServiceKey(key) && prefix.length >= key.replace(/\/\d+$/, '').length;
+}
