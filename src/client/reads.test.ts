@@ -132,6 +132,35 @@ describe('a session read', () => {
     await run(railkv.kv.get('b', { read: 'stale' }));
     expect(readOptions(client).at(-1)?.level).toBe(pb.ReadLevel.READ_LEVEL_STALE);
   });
+
+  test('is the leader’s to answer when a scan by an older route reaches keys that were written after a split', async () => {
+    const { cluster, railkv, run } = await withKeys();
+    const whole = cluster.group(1).route;
+    const cut = { confVersion: 1, rangeVersion: 2 };
+    cluster.addGroup(9, plainKey('m'), Uint8Array.of(SPACE_PLAIN + 1), 'n1');
+    cluster.group(9).route.epoch = cut;
+    cluster.group(1).route = {
+      ...whole,
+      range: { start: whole.range?.start ?? null, end: plainKey('m') },
+      epoch: cut,
+    };
+    await run(railkv.kv.put('m', 'w'));
+    cluster.groups.delete(9);
+    cluster.group(1).route = whole;
+    const asOf = { position: { group: 1, index: 11 } };
+    cluster.answer(KV.get, ({ routed }) => {
+      if (routed?.group === 9) throw new RailkvError('GROUP_NOT_FOUND', 'it is not here');
+      return { found: false, asOf };
+    });
+    await run(railkv.kv.get('m', { read: 'stale' })); // replaces the newer route with the older one
+    const levels: unknown[] = [];
+    cluster.answer(KV.scan, ({ read }) => {
+      levels.push(read?.level);
+      return { asOf };
+    });
+    await run(railkv.kv.scan({ from: 'a', read: 'session' })[Symbol.asyncIterator]().next());
+    expect(levels).toEqual([pb.ReadLevel.READ_LEVEL_LINEARIZABLE]);
+  });
 });
 
 describe('a linearizable read', () => {

@@ -51,7 +51,7 @@ export class Reads {
       choose: async (tried) => {
         const located = await this.router.located(key, deadline);
         const { route } = located;
-        const asked = level === 'session' && this.session.isBefore(key, route) ? 'linearizable' : level;
+        const asked = level === 'session' && this.session.isBefore(route) ? 'linearizable' : level;
         const address = this.#replica(located, asked, attempts > 0, tried);
         attempts += 1;
         const { group, epoch } = route;

@@ -1,6 +1,6 @@
 /** What this client has seen, so that a session read never shows older data: the highest log position of each group, and which
  *  ranges came from splits. Pure. */
-import { inRange } from '../proto/keys.js';
+import { overlaps } from '../proto/range-map.js';
 import type { Route } from './cluster-types.js';
 
 /** The version of a range that was never split and did not come from a split. */
@@ -33,14 +33,14 @@ export class Session {
       this.#cut.set(`${group} ${epoch.rangeVersion}`, { group, range, epoch });
   }
 
-  /** Whether this client has read `key` from a group that came of a later split than `route` knows. A replica that is asked by
-   *  that route may not have applied the split yet, and no log position of its own group shows it. Nodes that learn of ranges
-   *  late hand out such routes. After a recovery from lost quorum the older route may be the right one, so the leader is
-   *  asked. */
-  isBefore(key: Uint8Array, route: Route): boolean {
+  /** Whether this client has seen keys of `route` in a group that came of a later split than `route` knows. The whole range
+   *  counts, because a scan returns more than the key that it is routed by. A replica that is asked by that route may not have
+   *  applied the split yet, and no log position of its own group shows it. Nodes that learn of ranges late hand out such
+   *  routes. After a recovery from lost quorum the older route may be the right one, so the leader is asked. */
+  isBefore(route: Route): boolean {
     for (const { group, range, epoch } of this.#cut.values()) {
       const isNewer = epoch.rangeVersion > route.epoch.rangeVersion;
-      if (isNewer && this.seen(group) > 0 && inRange(key, range.start, range.end)) return true;
+      if (isNewer && this.seen(group) > 0 && overlaps(range, route.range)) return true;
     }
     return false;
   }
