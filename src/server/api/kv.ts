@@ -1,5 +1,5 @@
 /** Reads of plain keys. */
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { kvScan, missingKvScan } from '../../store/tickets/keys/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
@@ -10,9 +10,15 @@ export class NodeKvService implements KvService {
   constructor(private readonly node: NodeRef) {}
 
   async get(request: pb.KvGetRequest.$Properties, deadlineMs: number): Promise<pb.KvGetResponse.$Properties> {
-    return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+    const { core } = this.node;
+    return readResponse(core, request, deadlineMs, ({ machine, group, isLeader }) => ({
       missing: () => missingKvGet(machine, request),
-      read: () => kvGet(machine, request),
+      read: () => {
+        const response = kvGet(machine, request);
+        if (isLeader && request.read?.level === pb.ReadLevel.READ_LEVEL_LINEARIZABLE)
+          core.roster.tickets(group)?.load.noteLinearizableRead(request.key ?? '');
+        return response;
+      },
     }));
   }
 

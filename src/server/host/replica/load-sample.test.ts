@@ -53,6 +53,12 @@ describe('the load of a group', () => {
     }
   });
 
+  it.each([2, 4, 8, 16])('is seen whole when %i clients take turns', (clients) => {
+    const sample = new LoadSample();
+    for (let n = 0; n < 4_000; n += 1) sample.note(n % clients < clients / 2 ? 'left' : 'right');
+    expect(said(sample)).toBe('plain key "r"');
+  });
+
   it('is not judged by a handful of commands', () => {
     const sample = new LoadSample();
     for (let n = 0; n < 100; n += 1) sample.note({ line: 'jinghu', train: `G${n}`, date: 'd1' });

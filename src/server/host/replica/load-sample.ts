@@ -13,6 +13,9 @@ export interface SampledRun {
 /** Requests per sample, and samples kept: the last two thousand requests or so. */
 const REQUESTS_PER_SAMPLE = 8;
 const SAMPLES_MAX = 256;
+/** 2^32 divided by the golden ratio. Its multiples pick requests at uneven intervals, because a fixed interval would see the same
+ *  key every time when clients take turns. */
+const GOLDEN_STEP = 0x9e3779b9;
 /** Fewer say nothing. */
 const SAMPLES_MIN = 32;
 /** The larger half may have so much of the load, or the cut is not worth it. */
@@ -39,7 +42,7 @@ export class LoadSample {
   /** @param subject the run or the plain key of a command */
   note(subject: SampledRun | string): void {
     this.#requests += 1;
-    if (this.#requests % REQUESTS_PER_SAMPLE !== 0) return;
+    if (Math.imul(this.#requests, GOLDEN_STEP) >>> 0 >= 2 ** 32 / REQUESTS_PER_SAMPLE) return;
     this.#samples[this.#next] = subject;
     this.#next = (this.#next + 1) % SAMPLES_MAX;
   }
