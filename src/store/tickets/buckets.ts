@@ -121,6 +121,9 @@ export const ROW_INDEX_HEAD: RowKey = 'h';
 export const indexPageRow = (number: number): RowKey => `p${fourBytes(number)}`;
 
 export const plainRow = (key: string): RowKey => `k${component(key)}`;
+/** The inverse of `plainRow`. Unlike `rowComponents` it keeps a leading byte order mark, which is part of the key. */
+export const plainKeyOfRow = (row: RowKey): string =>
+  Buffer.from(row.slice(1, -2).replaceAll('\0\xff', '\0'), 'latin1').toString('utf8');
 /** In a hash bucket: of a command on this key. */
 export const plainRequestRow = (key: string, caller: string, requestId: string): RowKey =>
   `r${component(key)}${component(caller)}${component(requestId)}`;

@@ -1,10 +1,11 @@
 /** A scan of a group's plain keys in key order, one page at a time. */
+import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS } from '../../../proto/keys.js';
 import type { BucketId, RowKey } from '../../bucket.js';
 import { componentEnd } from '../../physical-key.js';
 import type { RowsView } from '../../rows-view.js';
-import { plainRouteKey, plainRow, rowComponents } from '../buckets.js';
+import { plainKeyOfRow, plainRouteKey, plainRow } from '../buckets.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
 import { limitOf } from '../reads.js';
 import type { TicketMachine } from '../ticket-machine.js';
@@ -19,9 +20,12 @@ const SERVICE_ROWS: Stretch = { from: plainRow(SERVICE_KEYS.from), to: plainRow(
 
 /** @throws RailkvError EPOCH_STALE */
 export function missingKvScan(
-  { state }: TicketMachine,
+  { state, splitOrdered }: TicketMachine,
   request: pb.KvScanRequest.$Properties,
 ): readonly BucketId[] {
+  // The tree is cut before the replica has its new epoch. A caller with the old route would take the cut for the end of the old
+  // range, and skip every key of the new group.
+  if (splitOrdered !== undefined) throw new RailkvError('EPOCH_STALE', 'the group is being split');
   state.refuseForeign(plainRouteKey(request.from ?? ''));
   return state.missingResident();
 }
@@ -49,7 +53,7 @@ export async function kvScan(
     pages.push(await scanHashBuckets(view(buckets), buckets, stretches, limit));
   }
   const { found, more } = merge(pages, limit);
-  return { pairs: found.map(({ row, value }) => ({ key: rowComponents(row)[0] ?? '', value })), more };
+  return { pairs: found.map(({ row, value }) => ({ key: plainKeyOfRow(row), value })), more };
 }
 
 /** The parts before and after the service keys. */
