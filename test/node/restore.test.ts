@@ -1,6 +1,7 @@
 /** A snapshot of a cluster that sells, and a new cluster made of it: every sale answered before the save is there. */
 import { afterEach, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
+import { plainKey } from '../../src/proto/keys.js';
 import { replicaId } from '../../src/raft/ids.js';
 import {
   groupsOfRows,
@@ -17,8 +18,10 @@ import {
   SNAPSHOT_FILE_MARK,
 } from '../../src/store/snapshot-file.js';
 import { testEnv } from '../../src/store/testing/world.js';
+import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry, purchase, RUN } from '../sim/sample-commands.js';
+import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
 let cluster: Cluster;
@@ -72,20 +75,13 @@ async function withTrain(): Promise<number> {
   return made.group;
 }
 
-it('a new cluster has every sale answered before the save, sells on, and gives no seat twice', async () => {
-  const line = await withTrain();
-  const seats = new Map<string, string>();
-  for (let at = 0; at < 9; at += 1) seats.set(`order-${at}`, await buy(cluster, line, `order-${at}`));
-  const files = new Map<number, Buffer>();
-  for (const group of [0, 1, line]) {
-    files.set(group, await save(group));
-    await buy(cluster, line, `meanwhile-${group}`);
-  }
+/** A new cluster of five nodes, made of the files of all groups. */
+async function restore(files: ReadonlyMap<number, Buffer>): Promise<{ next: Cluster; metas: GroupMeta[] }> {
   const rows = new Map<string, Uint8Array>();
   const metas: GroupMeta[] = [];
   for (const [group, bytes] of files)
     metas.push(await metaOf(group, bytes, (chunk) => group === 0 && takePlacementRows(rows, chunk)));
-  expect(groupsOfRows(rows).map(({ group }) => group)).toEqual([0, 1, line]);
+  expect(groupsOfRows(rows).map(({ group }) => group)).toEqual([...files.keys()]);
 
   const next = new Cluster({ seed: 4, nodes: 5 });
   restored = next;
@@ -107,7 +103,41 @@ it('a new cluster has every sale answered before the save, sells on, and gives n
     await next.finish(fill());
   }
   for (const node of next.nodes) await next.finish(node.start());
-  for (const group of [0, 1, line]) await next.waitForLeader(group);
+  for (const group of files.keys()) await next.waitForLeader(group);
+  return { next, metas };
+}
+
+it('a new cluster has the plain keys of every group that they were split into', async () => {
+  cluster = await Cluster.start({ seed: 3 });
+  const writer = await connect(cluster, 'writer');
+  const keys = [...'abcxyz'];
+  await cluster.finish(Promise.all(keys.map((key) => writer.kv.put(key, key))));
+  const { child } = await changeGroup(cluster, 1, { splitGroup: { key: plainKey('m') } });
+  await cluster.run(2_000);
+  const files = new Map<number, Buffer>();
+  for (const group of [0, 1, child?.group ?? 0]) files.set(group, await save(group));
+  const { next } = await restore(files);
+  const { kv } = await connect(next, 'reader');
+  await next.finish(Promise.all([kv.put('d', 'd'), kv.put('w', 'w')]));
+  const found: string[] = [];
+  const scan = async (): Promise<void> => {
+    for await (const { value } of kv.scan({ read: 'linearizable' }))
+      found.push(Buffer.from(value).toString());
+  };
+  await next.finish(scan());
+  expect(found.join('')).toBe('abcdwxyz');
+});
+
+it('a new cluster has every sale answered before the save, sells on, and gives no seat twice', async () => {
+  const line = await withTrain();
+  const seats = new Map<string, string>();
+  for (let at = 0; at < 9; at += 1) seats.set(`order-${at}`, await buy(cluster, line, `order-${at}`));
+  const files = new Map<number, Buffer>();
+  for (const group of [0, 1, line]) {
+    files.set(group, await save(group));
+    await buy(cluster, line, `meanwhile-${group}`);
+  }
+  const { next, metas } = await restore(files);
   const leader = next.leaderOf(line)!;
   const { meta } = leader.replica(line)!;
   expect(meta.recoveryEpoch).toBe(1);

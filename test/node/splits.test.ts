@@ -101,6 +101,34 @@ describe('a split', () => {
     expect(found.offers.map(({ run }) => run.train)).toEqual(TRAINS);
   });
 
+  it('hides no run from a list or a search while a replica is writing it to its disk', async () => {
+    const made = await onSale();
+    cluster = made.cluster;
+    const { tickets } = await connect(cluster, 'reader');
+    await cluster.run(1_000);
+    for (const { store } of cluster.nodes) store.weather = { syncMsMin: 100, syncMsMax: 200, readMsMax: 0 };
+    const listed = async (): Promise<number> => {
+      const runs: unknown[] = [];
+      for await (const run of tickets.runs(LINE, { date: DATES[0]! })) runs.push(run);
+      return runs.length;
+    };
+    const found = async (): Promise<number> =>
+      (await tickets.search({ from: 'VNP', to: 'AOH', date: DATES[0]! })).offers.length;
+    let splitting = true;
+    const watch = async (count: () => Promise<number>): Promise<number[]> => {
+      const counts = new Set<number>();
+      while (splitting) {
+        counts.add(await count());
+        await new Promise<void>((resume) => cluster.time.at(cluster.time.nowMs + 10, resume));
+      }
+      return [...counts];
+    };
+    const watching = Promise.all([watch(listed), watch(found)]);
+    await split(made.group, at('G5'));
+    splitting = false;
+    expect(await cluster.finish(watching)).toEqual([[TRAINS.length], [TRAINS.length]]);
+  });
+
   it('is safe to repeat: where a group begins already, nothing is done', async () => {
     const { group, crowd, client } = await selling(1);
     const child = await split(group, at('G5'));
