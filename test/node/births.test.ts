@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Message } from '../../src/raft/message.js';
 import { formatDigest } from '../../src/store/digest.js';
-import { runBucket } from '../../src/store/tickets/buckets.js';
+import { lineBucket } from '../../src/store/tickets/buckets.js';
 import { askChange, changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -95,7 +95,7 @@ describe('the child of a split', () => {
     });
     const leader = await cluster.waitForLeader(child);
     const run = runOf('G7');
-    const bucket = runBucket(run.line ?? '', run.train ?? '', run.date ?? '');
+    const bucket = lineBucket(run.line ?? '');
     const buy = (id: string) => cluster.execute(child, purchase(cluster.time.nowMs, id, { run }));
     expect((await buy('order-1')).answer?.order?.tickets).toHaveLength(1);
     await cluster.run(1_100); // the other one has applied it

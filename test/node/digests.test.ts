@@ -1,7 +1,7 @@
 /** Replicas compare what their rows came to: one that a majority contradicts stops, and the group goes on without it. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
-import { runBucket } from '../../src/store/tickets/buckets.js';
+import { lineBucket } from '../../src/store/tickets/buckets.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
@@ -23,8 +23,7 @@ const buy = (group: number, id: string): Promise<pb.Outcome.$Properties> =>
 
 /** A row that no entry wrote, as a bit that flipped in memory would leave it. */
 function plant(node: SimNode, group: number, row = 'planted'): void {
-  const bucket = runBucket(RUN.line ?? '', RUN.train ?? '', RUN.date ?? '');
-  node.replica(group)!.state.put(bucket, row, new TextEncoder().encode(row));
+  node.replica(group)!.state.put(lineBucket(RUN.line ?? ''), row, new TextEncoder().encode(row));
 }
 
 const damage = (node: SimNode, group: number): string => node.running.core.damaged.get(group) ?? '';

@@ -3,6 +3,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { formatsOf, SHARED_ROWS_ENTRY_FORMAT, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
+import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
 import { LINE, purchase } from '../sim/sample-commands.js';
@@ -134,9 +135,12 @@ describe('orders of a run', () => {
     const crowd = new Crowd(cluster, [await connect(cluster, 'c0'), await connect(cluster, 'c1')]);
     const kinds = (): string[] =>
       cluster.live().map((node) => {
-        const replica = node.replica(made.group);
-        replica?.machine.flush();
-        const rows = [...(replica?.state.bucket(BUCKET)?.rowHashes().keys() ?? [])];
+        const machine = node.replica(made.group)?.machine as TicketMachine | undefined;
+        const run = machine?.state.runs.open(BUCKET, 'orders');
+        const rows = [
+          ...(run?.seatRows.keys() ?? []),
+          ...(run?.requests.rowsWith(() => true) ?? []).map(({ key }) => key),
+        ];
         return [...new Set(rows.map((row) => row[0]))].sort().join('');
       });
     await cluster.run(2_000);
