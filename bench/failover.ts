@@ -8,7 +8,7 @@ import { BenchCluster } from './cluster/bench-cluster.js';
 import { ownDist } from './cluster/builds.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
 import { leaderOf, publishTrain, purchase, soldOn } from './cluster/trains.js';
-import { markdown } from './peers/table.js';
+import { markdown } from './markdown.js';
 
 const { lines, atOnce, kills, seconds, output } = developmentCommand('bench --failover')
   .description('Kills the leader of a line in a sale, and tells for how long each line sold nothing.')

@@ -15,7 +15,7 @@ import { publishTrain, soldOn } from './cluster/trains.js';
 import { percentile } from './load/latencies.js';
 import { cpuUsOf, residentMb } from './load/process-usage.js';
 import type { CallerLoad, CallerResult, StreamLoad } from './load/stream-load.js';
-import { markdown } from './peers/table.js';
+import { markdown } from './markdown.js';
 import { median, spreadOf } from './statistics.js';
 
 const { seconds, times, turns, every, against, output } = developmentCommand('bench --overload')

@@ -26,4 +26,20 @@ describe('railkv beside other systems', () => {
     for (const { name } of figures.systems) expect(figures.skipped.join()).not.toContain(`${name}:`);
     expect(readFileSync(page, 'utf8')).toContain('<svg');
   }, 300_000);
+
+  it('pays and notifies as many orders as it counts, and starts only the selected systems', async () => {
+    const rows = ['--works', 'paid-256,paid-sold-out', '--systems', 'PostgreSQL'];
+    const short = ['--seconds', '0.2', '--turns', '1', '--warm', '0', '-o', 'json'];
+    const main = join(projectRoot, 'dist/bench/main.js');
+    const { stdout } = await promisify(execFile)(process.execPath, [main, '--peers', ...rows, ...short]);
+    const { systems, works } = JSON.parse(stdout) as Figures;
+    expect(systems.map(({ name }) => name).filter((name) => name !== 'PostgreSQL')).toEqual([
+      'railkv with services',
+    ]);
+    for (const { ways } of works) {
+      expect(ways[0]?.turns[0]?.serviceUs).toHaveLength(2);
+      for (const { turns } of ways) expect(turns[0]?.answered).toBeGreaterThan(0);
+    }
+    expect(works).toHaveLength(2);
+  }, 300_000);
 });

@@ -7,10 +7,12 @@ import { count, developmentCommand, positive, whole } from '../test/command-line
 import { builtTree, ownDist } from './cluster/builds.js';
 import { page } from './peers/page.js';
 import { railkv } from './peers/railkv.js';
+import { railkvWithServices } from './peers/railkv-services.js';
 import { run } from './peers/run.js';
+import type { System } from './peers/system.js';
 import { PEERS } from './peers/systems.js';
 import { table } from './peers/table.js';
-import { WORKS } from './peers/works.js';
+import { needsServices, WORKS, type Work } from './peers/works.js';
 
 interface Flags {
   readonly against?: string;
@@ -24,7 +26,9 @@ interface Flags {
   readonly page?: string;
 }
 
-const NAMES = PEERS.map(({ name }) => name);
+/** railkv always takes part. It is in the list so that it can be selected alone. */
+const NAMES = ['railkv', ...PEERS.map(({ name }) => name)];
+const WORK_NAMES = WORKS.map(({ name }) => name);
 /** Of each measurement, before what counts. */
 const WARMUP_SHARE = 0.25;
 
@@ -41,10 +45,10 @@ const among =
 
 const flags = developmentCommand('bench --peers')
   .description('railkv beside other systems, three nodes each, turn by turn.')
-  .option('--systems <list>', `only these beside railkv: ${NAMES.join(', ')}`, among(NAMES))
-  .option('--works <list>', 'only these workloads', among(WORKS.map(({ name }) => name)))
+  .option('--systems <list>', `only railkv and these: ${NAMES.join(', ')}`, among(NAMES))
+  .option('--works <list>', `only these workloads: ${WORK_NAMES.join(', ')}`, among(WORK_NAMES))
   .option('--against <tree>', 'another built tree of railkv too', builtTree)
-  .option('--seconds <s>', 'of each measurement', positive, 3)
+  .option('--seconds <s>', 'of each measurement; four times as long for paid orders', positive, 3)
   .option('--turns <n>', 'of all systems', count, 3)
   .option(
     '--warm <n>',
@@ -56,7 +60,7 @@ const flags = developmentCommand('bench --peers')
     '--minutes <n>',
     'in which all turns should end: fewer are made where the machine is busy',
     positive,
-    11,
+    25,
   )
   .addOption(new Option('-o, --output <form>', 'what is printed').choices(['table', 'json']).default('table'))
   .option('--page <file>', 'also a page with plots: one HTML file that needs nothing else')
@@ -64,12 +68,24 @@ const flags = developmentCommand('bench --peers')
   .opts<Flags>();
 
 const works = WORKS.filter(({ name }) => flags.works?.includes(name) ?? true);
-const lines = Math.max(1, ...works.map((work) => (work.kind === 'sale' ? work.trains : 1)));
+const linesOf = (some: readonly Work[]): number =>
+  Math.max(...some.map((work) => ('trains' in work ? work.trains : 1)));
+
+/** The clusters of one build that the selected workloads need. */
+function clustersOf(dist: string, suffix: string): System[] {
+  const paid = works.filter(needsServices);
+  const unpaid = works.filter((work) => !needsServices(work));
+  return [
+    ...(unpaid.length > 0 ? [railkv(`railkv${suffix}`, dist, linesOf(unpaid))] : []),
+    ...(paid.length > 0 ? [railkvWithServices(`railkv with services${suffix}`, dist, linesOf(paid))] : []),
+  ];
+}
+
 const measureMs = flags.seconds * 1_000;
 const figures = await run({
   systems: [
-    railkv('railkv', ownDist, lines),
-    ...(flags.against === undefined ? [] : [railkv('railkv, other build', flags.against, lines)]),
+    ...clustersOf(ownDist, ''),
+    ...(flags.against === undefined ? [] : clustersOf(flags.against, ', other build')),
     ...PEERS.filter(({ name }) => flags.systems?.includes(name) ?? true),
   ],
   works,

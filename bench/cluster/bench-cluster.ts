@@ -17,6 +17,9 @@ import { leaderOf, publishTrain, registerLines } from './trains.js';
 
 const NODES = 3;
 
+/** For cluster.yaml: lifts the query rate limit of a caller, which benchmarks would otherwise measure. More limits may be appended. */
+export const UNLIMITED_QUERIES = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
+
 export interface Measured extends Driven {
   readonly commandsPerEntry: number;
   readonly entriesPerSync: number;

@@ -1,4 +1,5 @@
 /** The trains that benchmarks sell, and what the nth buyer wants: the same for every build and every way to ask. */
+import { inParallel } from '../../src/cli/in-parallel.js';
 import type {
   BuyRequest,
   Coach,
@@ -7,7 +8,14 @@ import type {
   RunKey,
   RunPlan,
   StopTime,
+  Trip,
 } from '../../src/client/index.js';
+
+/** Calls in flight while a benchmark is set up or audited. */
+export const SETUP_CONCURRENCY = 32;
+/** For those calls, which may have to wait for hundreds of first elections or for a cold cache. */
+export const PATIENT = { timeoutMs: 60_000 } as const;
+export const PATIENT_READ = { ...PATIENT, read: 'linearizable' } as const;
 
 const STOPS = 33;
 /** What one buyer takes: a seat from a stop to the next. */
@@ -36,6 +44,9 @@ const FULL: readonly Coach[] = Array.from({ length: COACHES }, (_, i) => ({
   windows: 'AF',
   aisles: 'CD',
 }));
+/** Where more lines than this share the buyers, a train has a tenth of the coaches: it still outlasts a measurement. */
+const FULL_TRAINS_MAX = 100;
+const SHORT = FULL.slice(0, COACHES / 10);
 /** One seat: sold out once each leg was bought. */
 const ONE_SEAT: readonly Coach[] = [{ number: 1, class: CLASS, rows: 1, letters: 'A' }];
 
@@ -51,7 +62,10 @@ const planOf = (run: RunKey, coaches: readonly Coach[], dayStartMs: number): Run
 export async function registerLines({ tickets }: RailkvClient, lines: number): Promise<string[]> {
   const names = Array.from({ length: lines }, (_, i) => `bench-${i + 1}`);
   const stations = stops.map(({ station, name }) => ({ code: station, name }));
-  await tickets.registerLines(names.map((line) => ({ line, name: line, stations })));
+  await tickets.registerLines(
+    names.map((line) => ({ line, name: line, stations })),
+    PATIENT,
+  );
   return names;
 }
 
@@ -65,9 +79,10 @@ export async function publishTrain(
   const dayStartMs = (Math.floor(Date.now() / 86_400_000) + 14) * 86_400_000;
   const date = new Date(dayStartMs).toISOString().slice(0, 10);
   const runs = lines.map((line) => ({ line, train, date }));
-  await Promise.all(
-    runs.map((run) => tickets.publish(planOf(run, seats === 'all' ? FULL : ONE_SEAT, dayStartMs))),
-  );
+  const coaches = { one: ONE_SEAT, all: lines.length > FULL_TRAINS_MAX ? SHORT : FULL }[seats];
+  await inParallel(runs, SETUP_CONCURRENCY, async (run) => {
+    await tickets.publish(planOf(run, coaches, dayStartMs), PATIENT);
+  });
   return runs;
 }
 
@@ -78,7 +93,11 @@ export const wanted = (n: number, trains: number): { readonly train: number; rea
 });
 
 /** @param n counts a caller's purchases @param passenger never the same twice */
-export function purchase(runs: readonly RunKey[], n: number, passenger: string): BuyRequest {
+export function purchase(
+  runs: readonly RunKey[],
+  n: number,
+  passenger: string,
+): BuyRequest & { readonly offer: Trip } {
   const { train, leg } = wanted(n, runs.length);
   return {
     offer: {
@@ -93,7 +112,7 @@ export function purchase(runs: readonly RunKey[], n: number, passenger: string):
 
 /** Seats sold on these trains: on one leg each, hence as many as there are orders. */
 export async function soldOn({ tickets }: RailkvClient, runs: readonly RunKey[]): Promise<number> {
-  const details = await Promise.all(runs.map((run) => tickets.run(run, { read: 'linearizable' })));
+  const details = await Promise.all(runs.map((run) => tickets.run(run, PATIENT_READ)));
   return details
     .flatMap(({ inventory }) => inventory.flatMap(({ sold }) => sold))
     .reduce((sum, seats) => sum + seats, 0);

@@ -64,12 +64,16 @@ export const memoryMbOf = (pids: readonly number[]): number[] =>
 
 /** Of one process, without mapped files such as the tables of LevelDB, which the system takes back when it needs the room.
  *  The kernel keeps this count, so that asking often disturbs nobody. */
-export const residentMb = (pid: number): number =>
-  Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1_024;
+export const residentMb = (pid: number): number => readMb(pid, 'status', /^RssAnon:\s+(\d+)/m);
 
-function memoryMb(pid: number): number {
+/** The most memory that one process has had resident, mapped files included. */
+export const peakResidentMb = (pid: number): number => readMb(pid, 'status', /^VmHWM:\s+(\d+)/m);
+
+const memoryMb = (pid: number): number => readMb(pid, 'smaps_rollup', /^Pss:\s+(\d+)/m);
+
+function readMb(pid: number, file: string, kibPattern: RegExp): number {
   try {
-    const kib = /^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1];
+    const kib = kibPattern.exec(readFileSync(`/proc/${pid}/${file}`, 'utf8'))?.[1];
     return Number(kib ?? 0) / 1_024;
   } catch {
     return 0; // it ended meanwhile

@@ -19,19 +19,23 @@ export interface SdkOptions {
 
 export const sdkRequests = join(import.meta.dirname, 'sdk-requests.js');
 
+export const sdkOf = (dist: string): Promise<{ readonly connect: typeof connect }> =>
+  import(pathToFileURL(join(dist, 'src/client/index.js')).href);
+
+/** Rejects unless the purchase is refused as sold out. */
+export async function expectSoldOut(purchased: Promise<unknown>): Promise<void> {
+  const reason = await purchased.then(
+    () => 'SOLD',
+    (error: { readonly reason: string }) => error.reason,
+  );
+  if (reason !== 'SOLD_OUT') throw new Error(`${reason} instead of SOLD_OUT`);
+}
+
 export const open: Open<SdkOptions> = async ({ dist, seeds, tls, work, read, runs }, caller) => {
-  const sdk = (await import(pathToFileURL(join(dist, 'src/client/index.js')).href)) as {
-    connect: typeof connect;
-  };
+  const sdk = await sdkOf(dist);
   const client = await sdk.connect({ seeds, caller, ...(tls && { tls }) });
   const buy = (n: number): Promise<unknown> => client.tickets.buy(purchase(runs, n, `${caller}-${n}`));
-  const refused = async (n: number): Promise<void> => {
-    const reason = await buy(n).then(
-      () => 'SOLD',
-      (error: { readonly reason: string }) => error.reason,
-    );
-    if (reason !== 'SOLD_OUT') throw new Error(`${reason} instead of SOLD_OUT`);
-  };
+  const refused = (n: number): Promise<void> => expectSoldOut(buy(n));
   const query = (n: number): Promise<unknown> => client.tickets.run(runs[n % runs.length]!, { read });
   return { send: { buy, query, 'sold-out': refused }[work], close: () => client.close() };
 };

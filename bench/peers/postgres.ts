@@ -29,7 +29,9 @@ const SCHEMA = `
   CREATE TABLE orders (
     id text PRIMARY KEY, train int NOT NULL, leg int NOT NULL, seat int NOT NULL, passenger text NOT NULL,
     sold_at timestamptz NOT NULL DEFAULT now(), UNIQUE (train, leg, seat)
-  );`;
+  );
+  CREATE TABLE paid_orders (LIKE orders INCLUDING ALL, state text NOT NULL DEFAULT 'held');
+  CREATE TABLE outbox (order_id text PRIMARY KEY, event text NOT NULL);`;
 
 export const postgresql: System = {
   name: 'PostgreSQL',
@@ -88,7 +90,7 @@ export const postgresql: System = {
   },
 };
 
-type SaleOf = Pick<PostgresSaleOptions, 'trains' | 'rows' | 'connections' | 'soldOut'>;
+type SaleOf = Pick<PostgresSaleOptions, 'trains' | 'rows' | 'connections' | 'work'>;
 
 class RunningPostgres implements RunningSystem {
   constructor(
@@ -108,26 +110,34 @@ class RunningPostgres implements RunningSystem {
       name: `PostgreSQL${name}`,
       prepare: () => this.sale(of),
     });
-    if (work.kind === 'sold-out')
-      return [way('', { trains: 1, rows: LEGS, connections: CONNECTIONS, soldOut: true })];
+    const pooled = { rows: LEGS, connections: CONNECTIONS };
+    if (work.kind === 'sold-out' || work.kind === 'paid-sold-out')
+      return [way('', { ...pooled, trains: 1, work: 'sold-out' })];
+    if (work.kind === 'paid')
+      return [way(', three transactions', { ...pooled, trains: work.trains, work: 'paid' })];
     // More buyers than connections wait in any case: nothing else would be measured with a thousand.
     if (work.kind !== 'sale' || work.atOnce > 256) return [];
     const connections = Math.min(CONNECTIONS, work.atOnce);
-    const byLeg = { trains: work.trains, rows: LEGS, connections, soldOut: false };
+    const byLeg = { trains: work.trains, rows: LEGS, connections, work: 'sale' } as const;
     const isCrowd = work.trains === 1 && work.atOnce > 1;
     return isCrowd ? [way('', byLeg), way(', a train in one row', { ...byLeg, rows: 1 })] : [way('', byLeg)];
   }
 
   private async sale(of: SaleOf): Promise<Prepared> {
     const { sql, port, user } = this;
-    const seats = of.soldOut ? 0 : (SEATS * LEGS) / of.rows;
-    await sql`TRUNCATE stock, orders`;
+    const seats = of.work === 'sold-out' ? 0 : (SEATS * LEGS) / of.rows;
+    await sql`TRUNCATE stock, orders, paid_orders, outbox`;
     await sql`
       INSERT INTO stock SELECT train, leg, ${seats}
       FROM generate_series(0, ${of.trains - 1}) train, generate_series(0, ${of.rows - 1}) leg`;
     const options: PostgresSaleOptions = { ...of, port, user };
-    const sold = async (): Promise<number> => Number((await sql`SELECT count(*) FROM orders`)[0]?.['count']);
-    return { load: { module: postgresSale, options }, ...(of.soldOut ? {} : { sold }) };
+    const sold = async (): Promise<number> => {
+      const [row] = await (of.work === 'paid'
+        ? sql`SELECT count(*) FROM paid_orders WHERE state = 'sold' AND id NOT IN (SELECT order_id FROM outbox)`
+        : sql`SELECT count(*) FROM orders`);
+      return Number(row?.['count']);
+    };
+    return { load: { module: postgresSale, options }, ...(of.work === 'sold-out' ? {} : { sold }) };
   }
 
   async stop(): Promise<void> {

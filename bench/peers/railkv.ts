@@ -2,7 +2,7 @@
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
-import { BenchCluster } from '../cluster/bench-cluster.js';
+import { BenchCluster, UNLIMITED_QUERIES } from '../cluster/bench-cluster.js';
 import { LEGS, publishTrain, purchase, registerLines, soldOn } from '../cluster/trains.js';
 import { answerTo, type RepeatedCall } from '../load/h2load.js';
 import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';
@@ -11,8 +11,6 @@ import type { Prepared, RunningSystem, System, Way } from './system.js';
 import { type QueryWork, TRAINS_AN_ANSWER, type Work } from './works.js';
 
 const ACK_QUORUM = 2;
-/** More than a node lets one caller ask for: what is measured is not the rate limit. */
-const LIMITS = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
 const HEADERS = { [CALLER_METADATA]: 'bench' };
 
 /** @param lines that are sold from at once, at most */
@@ -20,7 +18,9 @@ export const railkv = (name: string, dist: string, lines: number): System => ({
   name,
   needs: [],
   start: async (directory) => {
-    const cluster = await BenchCluster.start(directory, dist, lines + 1, ACK_QUORUM, { yaml: LIMITS });
+    const cluster = await BenchCluster.start(directory, dist, lines + 1, ACK_QUORUM, {
+      yaml: UNLIMITED_QUERIES,
+    });
     const client = await cluster.connect();
     const names = await registerLines(client, lines + 1);
     const asked = names.at(-1)!;
@@ -62,6 +62,9 @@ class RunningRailkv implements RunningSystem {
         return way(async () => this.sdk('query', this.cluster.runs.slice(0, -1)));
       case 'sold-out':
         return way(() => this.soldOut());
+      case 'paid':
+      case 'paid-sold-out':
+        return [];
     }
   }
 

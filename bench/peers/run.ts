@@ -26,6 +26,8 @@ export interface Plan {
 }
 
 export interface Turn extends Driven {
+  /** CPU a request of each process in `RunningSystem.servicePids`. */
+  readonly serviceUs?: readonly number[];
   /** Why its figures mean nothing. */
   readonly wrong?: string;
 }
@@ -138,7 +140,7 @@ async function measureAll(
   );
   const canDo = ({ load }: Prepared): boolean => !('path' in load) || canRepeat === undefined;
   await warmUp(plan, steps, canDo);
-  const pids = systems.flatMap((system) => system.pids);
+  const pids = systems.flatMap(processesOf);
   const startMs = performance.now();
   for (let turn = 0; turn < plan.turns; turn += 1) {
     const turnMs = (performance.now() - startMs) / Math.max(1, turn);
@@ -150,9 +152,7 @@ async function measureAll(
       const prepared = await way.prepare();
       if (!canDo(prepared)) continue;
       await quiet(pids);
-      const warmupMs = plan.warmupMs * (turn === 0 ? FIRST_WARMUPS : 1);
-      const loop = { atOnce: work.atOnce, warmupMs, measureMs: plan.measureMs };
-      const figures = await measure(prepared, system.pids, loop);
+      const figures = await measure(prepared, system, loopOf(plan, work, turn === 0 ? FIRST_WARMUPS : 1));
       turns.push(figures);
       const share = (turn + (at + 1) / steps.length) / plan.turns;
       const left = minutes(((performance.now() - startMs) / share) * (1 - share));
@@ -173,12 +173,12 @@ async function warmUp(
   steps: readonly Step[],
   canDo: (prepared: Prepared) => boolean,
 ): Promise<void> {
-  const { warmTurns, warmupMs, measureMs } = plan;
+  const { warmTurns } = plan;
   for (let turn = 0; turn < warmTurns; turn += 1)
     for (const { work, system, way } of steps.filter((step) => step.system.warmsUp)) {
       const prepared = await way.prepare();
       if (!canDo(prepared)) continue;
-      const figures = await measure(prepared, system.pids, { atOnce: work.atOnce, warmupMs, measureMs });
+      const figures = await measure(prepared, system, loopOf(plan, work, 1));
       if (figures.wrong !== undefined) throw new Error(`${work.title}: ${way.name}: ${figures.wrong}`);
       const result = `${Math.round(figures.perSecond)} a second`;
       plan.say(`warming up, ${turn + 1} of ${warmTurns}: ${work.title}: ${way.name}: ${result}`);
@@ -187,11 +187,30 @@ async function warmUp(
 
 type Loop = Pick<Load, 'atOnce' | 'warmupMs' | 'measureMs'>;
 
-async function measure({ load, sold }: Prepared, pids: readonly number[], loop: Loop): Promise<Turn> {
-  const driven =
+const loopOf = (
+  { warmupMs, measureMs }: Plan,
+  { atOnce, durationFactor = 1 }: Work,
+  warmups: number,
+): Loop => ({
+  atOnce,
+  warmupMs: warmupMs * warmups * durationFactor,
+  measureMs: measureMs * durationFactor,
+});
+
+const processesOf = ({ pids, servicePids = [] }: RunningSystem): number[] => [...pids, ...servicePids];
+
+async function measure({ load, sold }: Prepared, system: RunningSystem, loop: Loop): Promise<Turn> {
+  const pids = processesOf(system);
+  const all =
     'path' in load
       ? await h2load(load, loop, pids)
       : await drive({ ...load, ...loop, rate: 0 }, Math.min(LOAD_PROCESSES, loop.atOnce), pids);
+  const nodes = system.pids.length;
+  const driven = {
+    ...all,
+    serverUs: all.serverUs.slice(0, nodes),
+    ...(system.servicePids && { serviceUs: all.serverUs.slice(nodes) }),
+  };
   const orders = await sold?.();
   const failed = Object.values(driven.failures).reduce((sum, times) => sum + times, 0);
   if (failed > 0 && driven.answered === 0) return { ...driven, wrong: `all failed: ${failuresOf(driven)}` };

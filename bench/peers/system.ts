@@ -26,6 +26,8 @@ export interface RunningSystem {
   readonly version: string;
   /** The first process of each node. */
   readonly pids: readonly number[];
+  /** Processes besides the nodes that take part in each request. Their CPU is reported separately. */
+  readonly servicePids?: readonly number[];
   /** Its code is compiled while it runs: it does each work for a while before that counts. */
   readonly warmsUp?: boolean;
   /** How the work is done here. What the system cannot do, it leaves out. */

@@ -55,6 +55,13 @@ describe('the table of a run', () => {
     expect(aloneRow?.[6]).toBe('x1.50');
   });
 
+  it('shows the CPU of services between that of the servers and that of the load', () => {
+    const ways = [{ name: 'railkv', turns: [{ ...turn(500, 9, 200), serviceUs: [300, 100] }] }];
+    expect(table({ ...figures, works: [{ work: hot, ways }] })).toMatch(
+      /\| railkv +\|.*\| 80 \+ 400 \+ 200 /,
+    );
+  });
+
   it('marks what its load generator may have held back', () => {
     const [hotRow, aloneRow] = cellsOf('other');
     expect([hotRow?.[2], aloneRow?.[2]]).toEqual(['other <1> *', 'other <1>']);

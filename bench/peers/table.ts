@@ -1,4 +1,5 @@
 /** A run's figures as a table in Markdown, made to be read in a terminal and to be pasted into docs/performance.md. */
+import { markdown, whole } from '../markdown.js';
 import { ratioOf, type Spread, spreadOf } from '../statistics.js';
 import { type Figures, failuresOf, type Turn, type WayFigures, type WorkFigures } from './run.js';
 
@@ -10,12 +11,10 @@ const HEADINGS = [
   'system',
   'a second',
   'p50, ms',
-  'CPU, us: servers + load',
+  'CPU, us: servers (+ services and bank) + load',
   'railkv to it',
 ] as const;
 
-const whole = (number: number): string =>
-  Number.isFinite(number) ? Math.round(number).toLocaleString('en-US') : '-';
 const tenths = (number: number): string => (Number.isFinite(number) ? number.toFixed(1) : '-');
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
 
@@ -26,8 +25,8 @@ export const shownSpread = ({ median, lowest, highest }: Spread, show: (number: 
 /** Whether the system could have done more, had it been asked more. */
 export const isLimitedByLoad = ({ turns }: WayFigures): boolean =>
   turns.some(
-    ({ clientUs, serverUs, perSecond }) =>
-      sum(clientUs) > sum(serverUs) || clientUs.some((us) => (us * perSecond) / 1e6 > BUSY),
+    ({ clientUs, serverUs, serviceUs = [], perSecond }) =>
+      sum(clientUs) > sum(serverUs) + sum(serviceUs) || clientUs.some((us) => (us * perSecond) / 1e6 > BUSY),
   );
 
 /** The first way of a work against another: above 1 is faster where a second counts, slower where waiting does.
@@ -52,18 +51,12 @@ function cells(figures: WorkFigures, way: WayFigures): string[] {
       whole,
     ),
     tenths(spread(({ p50Ms }) => p50Ms).median),
-    `${whole(spread(({ serverUs }) => sum(serverUs)).median)} + ${whole(spread(({ clientUs }) => sum(clientUs)).median)}`,
+    (['serverUs', 'serviceUs', 'clientUs'] as const)
+      .filter((part) => way.turns.some((turn) => turn[part] !== undefined))
+      .map((part) => whole(spread((turn) => sum(turn[part] ?? [])).median))
+      .join(' + '),
     ratio === undefined ? '' : `x${shownSpread(ratio, (number) => number.toFixed(2))}`,
   ];
-}
-
-export function markdown(rows: readonly (readonly string[])[]): string {
-  const [headings = []] = rows;
-  const widths = headings.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const line = (row: readonly string[]): string =>
-    `| ${widths.map((width, column) => (row[column] ?? '').padEnd(width)).join(' | ')} |`;
-  const rule = `|${widths.map((width) => '-'.repeat(width + 2)).join('|')}|`;
-  return [line(headings), rule, ...rows.slice(1).map(line)].join('\n');
 }
 
 export function table({ systems, skipped, works }: Figures): string {

@@ -9,6 +9,8 @@ interface WorkOf<Kind extends string> {
   readonly atOnce: number;
   /** What systems are compared by. */
   readonly by: 'perSecond' | 'p50Ms';
+  /** Its measurements last this many times `--seconds`, because a single request may take seconds. */
+  readonly durationFactor?: number;
 }
 
 /** A seat on one leg of a train: counted down, an order written, no seat given twice; answered once a quorum has it on disk. */
@@ -31,7 +33,27 @@ export type SdkQueryWork = WorkOf<'sdk-query'>;
 /** A seat where none is left. */
 export type SoldOutWork = WorkOf<'sold-out'>;
 
-export type Work = SaleWork | PlainSaleWork | QueryWork | SdkQueryWork | SoldOutWork;
+/** An order that is placed, paid and notified: at least three durable writes, one after the other. */
+export interface PaidWork extends WorkOf<'paid'> {
+  /** Each on a line of its own. */
+  readonly trains: number;
+}
+
+/** An order that the order service refuses because no seat is left. */
+export type PaidSoldOutWork = WorkOf<'paid-sold-out'>;
+
+export type Work =
+  | SaleWork
+  | PlainSaleWork
+  | QueryWork
+  | SdkQueryWork
+  | SoldOutWork
+  | PaidWork
+  | PaidSoldOutWork;
+
+export const needsServices = ({ kind }: Work): boolean => kind === 'paid' || kind === 'paid-sold-out';
+
+const PAID = { kind: 'paid', by: 'perSecond', durationFactor: 4 } as const;
 
 /** Trains of an answer to a query. */
 export const TRAINS_AN_ANSWER = 16;
@@ -58,6 +80,14 @@ export const WORKS: readonly Work[] = [
     title: '40 lines, 256 buyers at once',
     kind: 'sale',
     trains: 40,
+    atOnce: 256,
+    by: 'perSecond',
+  },
+  {
+    name: 'lines-400',
+    title: '400 lines, 256 buyers at once',
+    kind: 'sale',
+    trains: 400,
     atOnce: 256,
     by: 'perSecond',
   },
@@ -99,4 +129,20 @@ export const WORKS: readonly Work[] = [
     by: 'perSecond',
   },
   { name: 'alone', title: 'one buyer alone', kind: 'sale', trains: 1, atOnce: 1, by: 'p50Ms' },
+  { ...PAID, name: 'paid-256', title: 'paid and notified, hot train, 256 at once', trains: 1, atOnce: 256 },
+  {
+    ...PAID,
+    name: 'paid-1000',
+    title: 'paid and notified, hot train, 1,000 at once',
+    trains: 1,
+    atOnce: 1_000,
+  },
+  { ...PAID, name: 'paid-lines', title: 'paid and notified, 40 lines, 256 at once', trains: 40, atOnce: 256 },
+  {
+    name: 'paid-sold-out',
+    title: 'sold out, through the order service, 256 at once',
+    kind: 'paid-sold-out',
+    atOnce: 256,
+    by: 'perSecond',
+  },
 ];

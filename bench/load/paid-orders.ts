@@ -1,0 +1,124 @@
+/** Orders through the order service, each by a buyer of its own. A paid order is placed, paid by card at the sandbox bank, and complete
+ *  when its notification arrives at the buyer's webhook, which this process serves. */
+import { once } from 'node:events';
+import { Agent, createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { inParallel } from '../../src/cli/in-parallel.js';
+import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { newWebhookSecret } from '../cluster/paid-cluster.js';
+import { purchase } from '../cluster/trains.js';
+import type { Open } from './load-process.js';
+import { expectSoldOut, sdkOf } from './sdk-requests.js';
+
+export interface PaidOrderOptions {
+  /** The build whose SDK is used. */
+  readonly dist: string;
+  readonly seeds: readonly string[];
+  /** `sold-out`: the order service must refuse every order. */
+  readonly work: 'paid' | 'sold-out';
+  readonly runs: readonly RunKey[];
+}
+
+export const paidOrders = join(import.meta.dirname, 'paid-orders.js');
+
+/** An order fails if its notification arrives later than this after the payment. */
+const NOTIFICATION_MS_MAX = 10_000;
+const CONTACTS_CONCURRENCY = 64;
+/** Buyers are registered for this many times the orders of the busiest measurement so far. */
+const BUYERS_MARGIN = 1.5;
+
+/** Buyers with a webhook. A buyer registers its contact once, long before it orders, so that is done between measurements. Only when the
+ *  registered buyers run out, as in the first turn of warming up, does an order include the registration. */
+class Buyers {
+  readonly #secret = newWebhookSecret();
+  readonly #registered: string[] = [];
+  readonly #awaited = new Map<string, () => void>();
+  readonly #receiver = createServer({ keepAliveTimeout: 60_000 }, (message, response) => {
+    json(message).then(
+      (event) => {
+        this.#awaited.get((event as { data: { buyer: string } }).data.buyer)?.();
+        response.end();
+      },
+      () => response.destroy(),
+    );
+  });
+  #created = 0;
+  #taken = 0;
+  #takenMax = 0;
+
+  /** Called before each measurement. */
+  async prepare(client: RailkvClient): Promise<void> {
+    if (!this.#receiver.listening) await once(this.#receiver.listen(0, '127.0.0.1'), 'listening');
+    this.#takenMax = Math.max(this.#takenMax, this.#taken);
+    this.#taken = 0;
+    const length = Math.ceil(BUYERS_MARGIN * this.#takenMax) - this.#registered.length;
+    await inParallel(Array.from({ length }), CONTACTS_CONCURRENCY, async () => {
+      this.#registered.push(await this.#register(client));
+    });
+  }
+
+  async take(client: RailkvClient): Promise<string> {
+    this.#taken += 1;
+    return this.#registered.pop() ?? (await this.#register(client));
+  }
+
+  /** Runs `pay`, and resolves once the buyer's notification has arrived, which may be before `pay` resolves. */
+  async notifiedOf(buyer: string, pay: () => Promise<void>): Promise<void> {
+    const arrived = new Promise<void>((resolve) => this.#awaited.set(buyer, resolve));
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      await pay();
+      await new Promise((resolve, reject) => {
+        timer = setTimeout(() => reject(new Error('NOTIFICATION_LATE')), NOTIFICATION_MS_MAX);
+        void arrived.then(resolve);
+      });
+    } finally {
+      clearTimeout(timer);
+      this.#awaited.delete(buyer);
+    }
+  }
+
+  async #register({ orders }: RailkvClient): Promise<string> {
+    this.#created += 1;
+    const buyer = `buyer-${process.pid}-${this.#created}`;
+    const webhook = `http://127.0.0.1:${(this.#receiver.address() as AddressInfo).port}/`;
+    await orders.setContact({ webhook, secret: this.#secret }, { buyer });
+    return buyer;
+  }
+}
+
+/** A load process serves one cluster for all of its measurements. */
+const buyers = new Buyers();
+/** Idle sockets are closed here before the bank closes them, so that no payment is sent on a closing socket. */
+const agent = new Agent({ keepAlive: true, maxSockets: 32, timeout: 4_000 });
+const CARD_FORM = { accept: 'application/json', 'content-type': 'application/x-www-form-urlencoded' };
+
+/** Uses node:http because `fetch` takes several times the CPU, which the servers would lack. */
+function payByCard(url: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    request(url, { agent, method: 'POST', headers: CARD_FORM }, (response) => {
+      response.resume().on('error', reject);
+      if (response.statusCode === 200) resolve();
+      else reject(new Error(`BANK_${response.statusCode}`));
+    })
+      .on('error', reject)
+      .end('card=good');
+  });
+}
+
+export const open: Open<PaidOrderOptions> = async ({ dist, seeds, work, runs }, caller) => {
+  const client = await (await sdkOf(dist)).connect({ seeds, caller: 'shop' });
+  const close = (): Promise<void> => client.close();
+  const place = (n: number, buyer: string) => client.orders.place({ ...purchase(runs, n, buyer), buyer });
+  if (work === 'sold-out') return { send: (n) => expectSoldOut(place(n, `${caller}-${n}`)), close };
+  await buyers.prepare(client);
+  const send = async (n: number): Promise<void> => {
+    const buyer = await buyers.take(client);
+    const { order } = await place(n, buyer);
+    const { url } = await client.orders.pay(order.reference, { buyer });
+    await buyers.notifiedOf(buyer, () => payByCard(url));
+  };
+  return { send, close };
+};
