@@ -1,17 +1,25 @@
-/** The end of the process because going on could break a promise: a write that failed, a broken invariant, an order to stop for
- *  good. */
+/**
+ * Ends the process when continuing could violate a guarantee: after a failed write, a broken invariant, or an instruction to stop
+ * permanently.
+ */
 import type { Env } from './env.js';
 
-/** A simulated process ends by throwing. Whoever calls this has nothing more to do either way, so it never throws itself. */
+/**
+ * Calls `env.fatal` and never throws. A real process exits inside that call. A simulated process throws instead, and the
+ * exception is swallowed here because the caller has nothing left to do in either case.
+ */
 export function endProcess(env: Pick<Env, 'fatal'>, reason: string, cause?: unknown): void {
   try {
     env.fatal(reason, cause);
   } catch {
-    // Told already.
+    // The simulator has already recorded the failure.
   }
 }
 
-/** For who waits for a write that failed: never settles, since he must not be told anything. */
+/**
+ * Ends the process and returns a promise that never settles. Use it for a failed write, because the code that awaits the write
+ * must see neither success nor failure.
+ */
 export function die(env: Pick<Env, 'fatal'>, reason: string, cause: unknown): Promise<never> {
   endProcess(env, reason, cause);
   return new Promise(() => {});

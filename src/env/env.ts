@@ -1,33 +1,35 @@
-/** What a deterministic part of railkv is given instead of reaching for it: time, randomness and a place to log.
- *  The running node passes the machine's; the simulator passes its own, drawn from one seed. */
+/**
+ * The interfaces through which deterministic code gets its clock, randomness and logger, instead of using globals. A running node
+ * passes the real implementations. The simulator passes its own, which are all derived from one seed.
+ */
 
-/** A timer that was set and can be taken back. */
+/** A pending timer. */
 export interface Timer {
   cancel(): void;
-  /** Lets the process end before its time comes; absent where no process could. */
+  /** Allows the process to exit before the timer fires. It is absent on clocks that do not keep a process alive. */
   unref?(): void;
 }
 
 export interface Clock {
-  /** Wall clock in ms since the epoch. May jump. Only for envelopes and for people. */
+  /** Wall-clock time in ms since the epoch. It may jump, so use it only for timestamps in log entries and for display. */
   wallMs(): number;
-  /** Monotonic ms from an arbitrary start. For every duration. */
+  /** Monotonic time in ms since an arbitrary start. Use it to measure every duration. */
   monotonicMs(): number;
   /** Calls `callback` once, `delayMs` from now or later. */
   after(delayMs: number, callback: () => void): Timer;
-  /** Calls `callback` once, after what is running now: how a batch forms from all that is waiting. */
+  /** Calls `callback` once, after the code that is running now. Callers use it to collect all pending work into one batch. */
   soon(callback: () => void): void;
 }
 
 export interface Random {
-  /** Uniform in [0, 1). */
+  /** Returns a number that is uniformly distributed in [0, 1). */
   next(): number;
 }
 
-/** Every line says its own node already: another one is a `peer`, or the key would stand there twice. */
+/** Every log line already has a `node` field for the local node. Log another node as `peer`, or the key would appear twice. */
 type Fields = Readonly<Record<string, unknown>> & { readonly node?: never };
 
-/** pino's shape: object first, constant message second. */
+/** Uses pino's signatures: an object of fields first, then a constant message. */
 export interface Logger {
   debug(fields: Fields, message: string): void;
   info(fields: Fields, message: string): void;
@@ -36,7 +38,7 @@ export interface Logger {
   child(fields: Readonly<Record<string, unknown>>): Logger;
 }
 
-/** Ends the process (or the simulated one) because going on could break a promise. Does not return. */
+/** Ends the real or simulated process, because continuing could violate a guarantee. It does not return. */
 export type Fatal = (reason: string, cause?: unknown) => never;
 
 export interface Env {
@@ -46,7 +48,7 @@ export interface Env {
   readonly fatal: Fatal;
 }
 
-/** A logger for tests and tools that want silence. */
+/** A logger that discards everything, for tests and tools. */
 export const silentLogger: Logger = {
   debug() {},
   info() {},

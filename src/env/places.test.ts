@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Places } from './places.js';
 
-it('holds what came and has not left', () => {
+it('contains the items that were added and not removed', () => {
   const places = new Places<{ readonly name: string }>();
   const [a, b, c] = [{ name: 'a' }, { name: 'b' }, { name: 'c' }];
   const placeOfA = places.add(a);

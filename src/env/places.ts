@@ -1,6 +1,10 @@
-/** A set of what comes and goes by the thousands a second. V8 links each table of a Set or Map to the one that takes its place: once
- *  a table has grown old, those after it, and everything that they ever held, live until the next full garbage collection, and
- *  are copied meanwhile. A place in an array holds nothing of what has left it. */
+/**
+ * A slab: a set, stored in array slots, for items that are added and removed thousands of times a second.
+ *
+ * A Set or Map would hold on to garbage. V8 links each of their hash tables to the table that replaces it. Once one table has
+ * reached the old generation, all later tables, and every item that they ever held, survive and are copied until the next full
+ * garbage collection. An array slot keeps no reference to an item that was removed.
+ */
 export class Places<T extends object> {
   readonly #items: (T | undefined)[] = [];
   readonly #free: number[] = [];
@@ -9,7 +13,7 @@ export class Places<T extends object> {
     return this.#items.length - this.#free.length;
   }
 
-  /** @returns its place, by which it leaves */
+  /** @returns the item's slot, which the caller needs to remove it */
   add(item: T): number {
     const place = this.#free.pop() ?? this.#items.length;
     this.#items[place] = item;
@@ -20,14 +24,14 @@ export class Places<T extends object> {
     return this.#items[place];
   }
 
-  /** Nothing happens where another one has the place by now, or nobody. */
+  /** Removes the item. Does nothing if the slot is empty or has been reused for another item. */
   leave(place: number, item: T): void {
     if (this.#items[place] !== item) return;
     this.#items[place] = undefined;
     this.#free.push(place);
   }
 
-  /** All of them, in no order; they may leave meanwhile. */
+  /** Yields all items in no particular order. Items may be removed during the iteration. */
   *[Symbol.iterator](): Generator<T, void, undefined> {
     for (const item of this.#items) if (item !== undefined) yield item;
   }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ByteLedger, entriesBytes, payloadBytes } from './byte-ledger.js';
 import { entryOf } from './testing/solo.js';
 
-test('bytes are out until their index is reached, batch by batch', () => {
+test('bytes are outstanding until their index is reached, batch by batch', () => {
   const ledger = new ByteLedger();
   ledger.add(5, 100);
   ledger.add(9, 10);
@@ -15,7 +15,7 @@ test('bytes are out until their index is reached, batch by batch', () => {
   expect(ledger.total).toBe(1);
 });
 
-test('a long queue gives its memory back while it runs', () => {
+test('a long queue releases memory while it is in use', () => {
   const ledger = new ByteLedger();
   for (let index = 1; index <= 1_000; index++) {
     ledger.add(index, 1);
@@ -24,13 +24,13 @@ test('a long queue gives its memory back while it runs', () => {
   expect(ledger.total).toBe(3);
 });
 
-test('indexes must rise', () => {
+test('batch indexes must increase', () => {
   const ledger = new ByteLedger();
   ledger.add(5, 1);
   expect(() => ledger.add(5, 1)).toThrow();
 });
 
-test('an empty proposal weighs nothing, an empty entry a little', () => {
+test('an empty proposal has size 0, and an empty entry has a small overhead', () => {
   expect(payloadBytes([new Uint8Array(0)])).toBe(0);
   expect(entriesBytes([entryOf(1, 1)])).toBeGreaterThan(0);
 });

@@ -1,11 +1,13 @@
-/** Bytes that are out until an index is reached: the uncommitted tail of a leader's log, the entries being applied.
- *  A queue of (last index, bytes), one item per batch. */
+/**
+ * Measures entries in bytes, and counts the bytes that are outstanding until the log reaches an index. The core uses such a count
+ * to limit a leader's uncommitted entries and the entries that are being applied.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { LogIndex } from './ids.js';
 import type { Entry } from './message.js';
 
-/** What an entry costs beside its data, in messages and in memory; roughly. */
+/** The approximate size of an entry without its data, in messages and in memory. */
 const ENTRY_OVERHEAD = 16;
 
 export function entryBytes(entry: Entry): number {
@@ -18,30 +20,31 @@ export function entriesBytes(entries: readonly Entry[]): number {
   return bytes;
 }
 
-/** What a proposal weighs: its data alone, so that an empty entry never weighs anything. */
+/** The size of a proposal. Only the data counts, so that an empty entry is never rejected by a size limit. */
 export function payloadBytes(payloads: readonly Uint8Array[]): number {
   let bytes = 0;
   for (const payload of payloads) bytes += payload.length;
   return bytes;
 }
 
+/** A queue with one (last index, bytes) pair for each outstanding batch of entries. */
 export class ByteLedger {
   #indexes: LogIndex[] = [];
   #sizes: number[] = [];
   #head = 0;
-  /** Of all that are out. */
+  /** The sum of the bytes of all outstanding batches. */
   total = 0;
 
   add(last: LogIndex, bytes: number): void {
     const previous = this.#indexes[this.#indexes.length - 1];
     if (previous !== undefined && this.#head !== this.#indexes.length && previous >= last)
-      fail('indexes must rise');
+      fail(`batch index ${last} must be greater than the previous one, ${previous}`);
     this.#indexes.push(last);
     this.#sizes.push(bytes);
     this.total += bytes;
   }
 
-  /** Takes off every batch that ends at or before `index`. */
+  /** Releases every batch that ends at or before `index`. */
   releaseTo(index: LogIndex): void {
     while (this.#head < this.#indexes.length && (this.#indexes[this.#head] as LogIndex) <= index) {
       this.total -= this.#sizes[this.#head] as number;

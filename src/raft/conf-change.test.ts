@@ -18,7 +18,7 @@ function refusal(from: Configuration, change: ConfChange): string {
 const three = configurationOf([1, 2, 3], 2);
 
 describe('learners', () => {
-  test('come and go at once', () => {
+  test('are added and removed without a joint configuration', () => {
     const with4 = changed(three, changeOf('l4'));
     expect(with4).toEqual(configurationOf([1, 2, 3], 2, [4]));
     expect(changed(with4, changeOf('r4'))).toEqual(three);
@@ -60,34 +60,34 @@ describe('voters and the ack quorum', () => {
     }
   });
 
-  test('must fit each other', () => {
-    expect(refusal(three, changeOf('d4'))).toMatch(/does not fit/);
-    expect(refusal(configurationOf([1, 2, 3], 3), changeOf('r3'))).toMatch(/does not fit/);
+  test('require an ack quorum of at most the number of voters', () => {
+    expect(refusal(three, changeOf('d4'))).toMatch(/is not valid for/);
+    expect(refusal(configurationOf([1, 2, 3], 3), changeOf('r3'))).toMatch(/is not valid for/);
     expect(changed(configurationOf([1, 2, 3], 3), changeOf('r3 d2'))).toMatchObject({
       voters: [1, 2],
       ackQuorum: 2,
     });
   });
 
-  test('never come to nothing', () => {
-    expect(refusal(three, changeOf('r1 r2 r3'))).toMatch(/no voter/);
-    expect(refusal(three, changeOf('l1 l2 l3'))).toMatch(/no voter/);
+  test('cannot lose all voters', () => {
+    expect(refusal(three, changeOf('r1 r2 r3'))).toMatch(/remove all voters/);
+    expect(refusal(three, changeOf('l1 l2 l3'))).toMatch(/remove all voters/);
   });
 });
 
 describe('a change', () => {
-  test('of what is so already changes nothing', () => {
+  test('that is already in effect changes nothing', () => {
     expect(changed(three, changeOf('v1'))).toEqual(three);
     expect(changed(three, changeOf('r9'))).toEqual(three);
     expect(changed(three, changeOf('v4 r4'))).toEqual(three);
   });
 
-  test('is refused while another is under way, and a leave when none is', () => {
+  test('is rejected while joint, and leaving is rejected while not joint', () => {
     expect(refusal(changed(three, changeOf('d3')), changeOf('l4'))).toMatch(/joint/);
     expect(refusal(three, LEAVE_JOINT)).toMatch(/not joint/);
   });
 
-  test('must name a replica and a whole ack quorum', () => {
+  test('needs a valid replica id and an integer ack quorum', () => {
     expect(refusal(three, changeOf('v0'))).not.toBe('accepted');
     expect(refusal(three, { ...LEAVE_JOINT, ackQuorum: 1.5 })).not.toBe('accepted');
   });
@@ -112,7 +112,7 @@ test('a configuration that no change could have made ends the process', () => {
   }
 });
 
-test('any sequence of changes keeps the configuration whole, and the halves of a joint one are the old and the new', () => {
+test('any sequence of changes keeps the configuration valid, and a joint one has the old and the new voters as its halves', () => {
   const change = fc.record({
     transition: fc.constantFrom('auto' as const, 'explicit' as const),
     changes: fc.array(
@@ -154,13 +154,13 @@ test('any sequence of changes keeps the configuration whole, and the halves of a
 describe('a recovery', () => {
   const joint = { ...configurationOf([1, 2, 3], 2, [9]), votersOutgoing: [3, 4, 5], ackQuorumOutgoing: 2 };
 
-  test('begins anew with the voters it names, whatever there was', () => {
+  test('replaces any configuration with the given voters', () => {
     const begun = { ok: true, configuration: configurationOf([77], 1) };
     expect(changeConfiguration(configurationOf([1, 2, 3], 3), changeOf('v77 d1', 'recover'))).toEqual(begun);
     expect(changeConfiguration(joint, changeOf('v77 d1', 'recover'))).toEqual(begun);
   });
 
-  test('names voters and nothing else', () => {
+  test('may only add voters', () => {
     for (const text of ['', 'd1', 'l7 d1', 'v7 r1 d1'])
       expect(changeConfiguration(joint, changeOf(text, 'recover')).ok).toBe(false);
   });

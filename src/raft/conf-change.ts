@@ -1,11 +1,16 @@
-/** From one configuration to the next. Pure. Voters and the ack quorum change only through a joint configuration, in which
- *  both halves decide; learners may come and go at once. Every result is checked: sorted, disjoint, 1 <= d <= n. */
+/**
+ * Computes the configuration that results from a configuration change. All functions are pure.
+ *
+ * Voters and the ack quorum change only through a joint configuration (thesis 4.3), in which every decision needs a quorum of
+ * both the outgoing and the incoming voters. Learners can be added and removed directly, because they count in no quorum. Every
+ * result is validated: its lists are sorted, no replica is both voter and learner, and 1 <= ack quorum <= voters.
+ */
 
 import { fail } from '../env/invariant.js';
 import { NO_REPLICA, type ReplicaId } from './ids.js';
 import type { ConfChange, Configuration } from './message.js';
 
-/** Ends a joint configuration. */
+/** The change that leaves a joint configuration. */
 export const LEAVE_JOINT: ConfChange = {
   transition: 'auto',
   changes: [],
@@ -21,31 +26,31 @@ export function isJoint(configuration: Configuration): boolean {
   return configuration.votersOutgoing.length > 0;
 }
 
-/** Voter of either half, or learner. Learners to be are outgoing voters. */
+/** Whether `id` is an incoming voter, an outgoing voter or a learner. This covers `learnersNext`, who are all outgoing voters. */
 export function isMember(configuration: Configuration, id: ReplicaId): boolean {
   const { voters, votersOutgoing, learners } = configuration;
   return voters.includes(id) || votersOutgoing.includes(id) || learners.includes(id);
 }
 
-/** A change of nothing, except perhaps its context, leaves. */
+/** As in etcd-io/raft, an empty change means "leave the joint configuration". It may still carry a context. */
 export function leavesJoint(change: ConfChange): boolean {
   return change.transition === 'auto' && change.changes.length === 0 && change.ackQuorum === 0;
 }
 
 export function changeConfiguration(from: Configuration, change: ConfChange): ChangeResult {
-  if (change.transition === 'recover') return beginAnew(change);
+  if (change.transition === 'recover') return recoverConfiguration(change);
   if (leavesJoint(change)) {
     return isJoint(from)
       ? { ok: true, configuration: leave(from) }
       : refuse('the configuration is not joint');
   }
-  if (isJoint(from)) return refuse('the configuration is joint: it must be left first');
+  if (isJoint(from)) return refuse('the current joint configuration must be left first');
   if (change.ackQuorum < 0 || !Number.isInteger(change.ackQuorum))
-    return refuse('the ack quorum must be a whole number');
+    return refuse('the ack quorum must be a non-negative integer');
 
   const draft = new Draft(from);
   for (const { type, replica } of change.changes) {
-    if (replica === NO_REPLICA) return refuse('0 is not a replica');
+    if (replica === NO_REPLICA) return refuse('0 is not a valid replica id');
     switch (type) {
       case 'addVoter':
         draft.addVoter(replica);
@@ -60,12 +65,12 @@ export function changeConfiguration(from: Configuration, change: ConfChange): Ch
   }
   const voters = sorted(draft.voters);
   const ackQuorum = change.ackQuorum === 0 ? from.ackQuorum : change.ackQuorum;
-  if (voters.length === 0) return refuse('no voter would be left');
+  if (voters.length === 0) return refuse('the change would remove all voters');
   if (ackQuorum > voters.length) {
-    return refuse(`an ack quorum of ${ackQuorum} does not fit ${voters.length} voters`);
+    return refuse(`an ack quorum of ${ackQuorum} is not valid for ${voters.length} voters`);
   }
-  const decides = ackQuorum !== from.ackQuorum || !equalIds(voters, from.voters);
-  const joint = decides || change.transition === 'explicit';
+  const changesQuorums = ackQuorum !== from.ackQuorum || !equalIds(voters, from.voters);
+  const joint = changesQuorums || change.transition === 'explicit';
   const configuration: Configuration = {
     voters,
     ackQuorum,
@@ -79,11 +84,14 @@ export function changeConfiguration(from: Configuration, change: ConfChange): Ch
   return { ok: true, configuration };
 }
 
-/** Who decided before is lost for good: the half that is left of a joint configuration could not leave it either. */
-function beginAnew({ changes, ackQuorum }: ConfChange): ChangeResult {
+/**
+ * Builds the configuration of a group that is recovered after permanently losing its quorum. It skips the joint configuration,
+ * because leaving that would need a quorum of the lost voters.
+ */
+function recoverConfiguration({ changes, ackQuorum }: ConfChange): ChangeResult {
   const voters = changes.map(({ replica }) => replica).sort((a, b) => a - b);
   if (voters.length === 0 || changes.some(({ type }) => type !== 'addVoter'))
-    return refuse('a recovery names the voters to begin with, and nothing else');
+    return refuse('a recovery must add at least one voter and contain no other changes');
   const configuration: Configuration = {
     voters,
     ackQuorum,
@@ -97,7 +105,10 @@ function beginAnew({ changes, ackQuorum }: ConfChange): ChangeResult {
   return { ok: true, configuration };
 }
 
-/** Voters of the old half that are to stay as learners wait in learnersNext: nobody is voter and learner at once. */
+/**
+ * A configuration that is being edited. A voter that is demoted stays in `learnersNext` until the joint configuration is left,
+ * because it is still an outgoing voter and no replica may be voter and learner at the same time.
+ */
 class Draft {
   readonly voters: Set<ReplicaId>;
   readonly learners: Set<ReplicaId>;
@@ -143,7 +154,7 @@ function leave(from: Configuration): Configuration {
   return configuration;
 }
 
-/** @throws InvariantError when it is not one that a change could have made. */
+/** @throws InvariantError if no valid change could have produced the configuration */
 export function checkConfiguration(configuration: Configuration): void {
   const { voters, votersOutgoing, learners, learnersNext } = configuration;
   for (const ids of [voters, votersOutgoing, learners, learnersNext]) checkSorted(ids);
@@ -152,21 +163,22 @@ export function checkConfiguration(configuration: Configuration): void {
     checkQuorum(votersOutgoing, configuration.ackQuorumOutgoing);
   } else {
     if (configuration.ackQuorumOutgoing !== 0) fail('an outgoing ack quorum needs outgoing voters');
-    if (learnersNext.length !== 0) fail('learners wait only while the configuration is joint');
-    if (configuration.autoLeave) fail('only a joint configuration can be left');
+    if (learnersNext.length !== 0) fail('learnersNext must be empty unless the configuration is joint');
+    if (configuration.autoLeave) fail('autoLeave is set although the configuration is not joint');
   }
   for (const id of learners) {
-    if (voters.includes(id) || votersOutgoing.includes(id)) fail('a replica is voter and learner at once');
+    if (voters.includes(id) || votersOutgoing.includes(id))
+      fail(`replica ${id} is both a voter and a learner`);
   }
   for (const id of learnersNext) {
     if (!votersOutgoing.includes(id) || voters.includes(id))
-      fail('a learner waits without being an outgoing voter');
+      fail(`replica ${id} is in learnersNext, so it must be an outgoing voter and not an incoming one`);
   }
 }
 
 function checkQuorum(voters: readonly ReplicaId[], ackQuorum: number): void {
   if (ackQuorum < 1 || ackQuorum > voters.length) {
-    fail(`an ack quorum of ${ackQuorum} does not fit ${voters.length} voters`);
+    fail(`an ack quorum of ${ackQuorum} is not valid for ${voters.length} voters`);
   }
 }
 

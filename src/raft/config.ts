@@ -1,4 +1,4 @@
-/** What one replica's core is given. Numbers say what they buy. */
+/** The parameters of one replica's Raft core, and their validation. */
 
 import { fail } from '../env/invariant.js';
 import type { ReplicaId } from './ids.js';
@@ -9,52 +9,79 @@ import type { TraceEvent } from './trace.js';
 export interface RaftConfig {
   readonly id: ReplicaId;
   readonly storage: RaftStorage;
-  /** Ticks without a leader before a campaign: drawn from [electionTick, 2 * electionTick) each time. 10 at 100 ms finds a
-   *  dead leader in one to two seconds. */
+  /**
+   * The minimum number of ticks without hearing from a leader before a replica campaigns. Each election timeout is drawn from
+   * [electionTick, 2 * electionTick). With 10 ticks of 100 ms, a failed leader is detected in one to two seconds.
+   */
   readonly electionTick: number;
-  /** Ticks between a leader's heartbeats; well below electionTick. */
+  /** The number of ticks between a leader's heartbeats. It should be well below `electionTick`. */
   readonly heartbeatTick: number;
-  /** Uniform in [0, 1). Only spreads election timeouts. */
+  /** Returns a number in [0, 1). It randomizes election timeouts, and the default of `firstReadPosition`. */
   readonly random: () => number;
-  /** Asks before it disturbs: a replica that was cut off returns without deposing the leader. */
+  /**
+   * Enables PreVote (thesis 9.6): a replica checks that it could win before it increments its term. A replica that was
+   * partitioned away therefore rejoins without deposing the leader.
+   */
   readonly preVote: boolean;
-  /** A leader that can't reach its quorum for electionTick steps down; voters that hear a leader ignore other candidates. */
+  /**
+   * Enables CheckQuorum: a leader steps down if it has not heard from a quorum for `electionTick` ticks, and a voter that has
+   * heard from a leader within that time ignores vote requests.
+   */
   readonly checkQuorum: boolean;
-  /** Bytes of entries in one append; one entry at least is sent. */
+  /** The maximum bytes of entries in one append message. A single entry is sent even if it is larger. */
   readonly maxSizePerMessage: number;
-  /** Appends on their way to one follower, by count and by bytes: the bandwidth-delay product of the slowest link. */
+  /**
+   * This field and the next limit the unacknowledged appends to one follower, by count and by bytes. They should cover the
+   * bandwidth-delay product of the slowest link.
+   */
   readonly maxInflightMessages: number;
   readonly maxInflightBytes: number;
-  /** Bytes proposed and not committed; beyond it proposals are refused. One proposal always fits an empty tail. */
+  /**
+   * The maximum bytes of uncommitted entries on a leader. Further proposals are rejected. If there are no uncommitted bytes, a
+   * proposal of any size is accepted.
+   */
   readonly maxUncommittedBytes: number;
-  /** Bytes handed out to be applied and not reported yet. */
+  /** The maximum bytes of entries that the host has been given to apply and has not yet reported as applied. */
   readonly maxApplyBytes: number;
-  /** Who should lead, given equal logs: each point above 0 takes a tick off the random part of the election timeout, each
-   *  point below 0 adds one to it. Never refuses a vote. Default 0. */
+  /**
+   * Makes this replica more or less likely to win an election among replicas with equal logs. Each point above 0 shortens the
+   * random part of the election timeout by one tick, and each point below 0 lengthens the timeout by one tick. Priority never
+   * causes a vote to be rejected. The default is 0.
+   */
   readonly priority?: number;
-  /** A leader that a change removed, or made a learner, steps down when it applies that. */
+  /** If true, a leader steps down when it applies a change that removes it or demotes it to a learner. */
   readonly stepDownOnRemoval: boolean;
-  /** The host's codec for the data of a confChange entry. */
+  /** Encodes the data of a `confChange` entry. The host owns the encoding. */
   readonly encodeConfChange: (change: ConfChange) => Uint8Array;
-  /** Positions of forwarded reads start above this. Must be above all that this replica used before a restart, such as
-   *  incarnation * 2^32; drawn at random when absent. */
+  /**
+   * Reads that this replica forwards to its leader are numbered upwards from this value. It must exceed every read position that
+   * the replica used before a restart, for example incarnation * 2^32. The default is random.
+   */
   readonly firstReadPosition?: number;
-  /** `lean` (default): a commit index alone is not written, it goes with the next entries; and a response that rests on
-   *  nothing unwritten leaves at once. `strict`: etcd's order, each hard state written, each response behind a write. */
+  /**
+   * How eagerly the core asks for writes.
+   * - `lean` (the default): a change of the commit index alone causes no write and is stored with the next append. A response
+   *   that depends on no pending write is sent immediately.
+   * - `strict`: as in etcd-io/raft, every change of the hard state is written, and every vote or append response waits for a
+   *   write.
+   */
   readonly storageOrder?: 'lean' | 'strict';
-  /** For driving it synchronously: hands out committed entries beside the append that makes them durable; the caller then
-   *  appends before it applies. Default false. */
+  /**
+   * If true, a Ready may ask to apply committed entries that its own append has yet to make durable. This suits a synchronous
+   * host, which must then finish the append before it applies. The default is false.
+   */
   readonly appliesUnstable?: boolean;
   readonly trace?: (event: TraceEvent) => void;
 }
 
 export function checkConfig(config: RaftConfig): void {
-  if (config.id <= 0) fail('a replica id lies above 0');
-  if (config.heartbeatTick <= 0) fail('heartbeatTick must lie above 0');
-  if (config.electionTick <= config.heartbeatTick) fail('electionTick must lie above heartbeatTick');
-  if (config.maxInflightMessages <= 0) fail('maxInflightMessages must lie above 0');
-  if (config.maxInflightBytes < config.maxSizePerMessage) fail('maxInflightBytes must hold one message');
-  if (config.maxSizePerMessage < 0) fail('maxSizePerMessage must not lie below 0');
-  if (config.maxUncommittedBytes <= 0) fail('maxUncommittedBytes must lie above 0');
-  if (config.maxApplyBytes <= 0) fail('maxApplyBytes must lie above 0');
+  if (config.id <= 0) fail('the replica id must be greater than 0');
+  if (config.heartbeatTick <= 0) fail('heartbeatTick must be greater than 0');
+  if (config.electionTick <= config.heartbeatTick) fail('electionTick must be greater than heartbeatTick');
+  if (config.maxInflightMessages <= 0) fail('maxInflightMessages must be greater than 0');
+  if (config.maxInflightBytes < config.maxSizePerMessage)
+    fail('maxInflightBytes must be at least maxSizePerMessage');
+  if (config.maxSizePerMessage < 0) fail('maxSizePerMessage must not be negative');
+  if (config.maxUncommittedBytes <= 0) fail('maxUncommittedBytes must be greater than 0');
+  if (config.maxApplyBytes <= 0) fail('maxApplyBytes must be greater than 0');
 }

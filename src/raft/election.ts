@@ -1,4 +1,7 @@
-/** Elections (Raft 5.2, 5.4.1; thesis 9.6 pre-vote, 6.4 check-quorum). Votes count by the ack quorum's election size. */
+/**
+ * Leader election (Raft 5.2 and 5.4.1), with PreVote (thesis 9.6) and the leader lease of CheckQuorum (thesis 4.2.3). The number
+ * of votes needed to win depends on the ack quorum: see quorum-sizes.ts.
+ */
 
 import { fail } from '../env/invariant.js';
 import { entriesBytes } from './byte-ledger.js';
@@ -14,7 +17,7 @@ export type Election = 'preVote' | 'vote' | 'transfer';
 const NO_DATA = new Uint8Array(0);
 const EMPTY: readonly Uint8Array[] = [NO_DATA];
 
-/** Pages of the scan for configuration entries that are committed and not applied. */
+/** The page size for scans over the log, such as the search for committed but unapplied configuration changes. */
 const SCAN_PAGE_BYTES = 1 << 20;
 
 export function campaign(raft: Raft, election: Election): void {
@@ -31,7 +34,7 @@ export function campaign(raft: Raft, election: Election): void {
   const { last } = raft.log;
   for (const id of raft.tracker.voters) {
     if (id === raft.id) {
-      // Its own vote counts when it is durable, not before.
+      // The candidate's vote for itself counts only once it is durable, like any other vote.
       raft.sendWhenDurable(
         outgoing.voteGrant(type === 'vote' ? 'voteResp' : 'preVoteResp', id, id, term, []),
       );
@@ -41,8 +44,11 @@ export function campaign(raft: Raft, election: Election): void {
   }
 }
 
-/** Holds for every kind of campaign. One who does not know of a committed configuration would count the wrong voters, and
- *  could win the same term as another. */
+/**
+ * Returns the reason why this replica must not campaign, if there is one. The checks apply to every kind of campaign, including a
+ * leadership transfer. In particular, a replica with a committed but unapplied configuration change would count the votes of an
+ * outdated set of voters, and could win the same term as another candidate.
+ */
 function campaignRefusal(raft: Raft): CampaignRefusal | undefined {
   if (raft.role === 'leader') return 'alreadyLeader';
   if (!raft.tracker.isVoter(raft.id)) return 'notVoter';
@@ -53,7 +59,8 @@ function campaignRefusal(raft: Raft): CampaignRefusal | undefined {
 
 function becomePreCandidate(raft: Raft): void {
   if (raft.role === 'leader') fail('a leader became a pre-candidate');
-  // Neither term nor vote changes, and the timeout runs on; but it yields no longer than once.
+  // A pre-candidate keeps its term, its vote and its election timeout. The exception is a timeout that was extended to yield to a
+  // longer log, because that extension applies only once.
   if (raft.yielding) {
     raft.yielding = false;
     raft.drawElectionTimeout();
@@ -74,7 +81,7 @@ function becomeCandidate(raft: Raft): void {
 }
 
 function becomeLeader(raft: Raft): void {
-  if (raft.role !== 'candidate') fail('only a candidate becomes leader');
+  if (raft.role !== 'candidate') fail('a replica that is not a candidate tried to become leader');
   raft.succession = undefined;
   raft.reset(raft.term);
   raft.role = 'leader';
@@ -83,22 +90,25 @@ function becomeLeader(raft: Raft): void {
   if (own === undefined) fail('the leader is not in its configuration');
   own.becomeReplicate();
   own.recentActive = true;
-  // There may be a configuration entry in the tail: no new one before all of it is applied.
+  // The inherited entries may include a configuration change. Conservatively allow no new change until all of them are applied.
   raft.pendingConfIndex = raft.log.lastIndex;
-  weighInheritedTail(raft);
+  countInheritedBytes(raft);
   raft.trace({ kind: 'roleChanged', role: raft.role, term: raft.term, leader: raft.id });
   appendEntries(raft, 'normal', EMPTY, 0);
 }
 
-/** The limit on uncommitted bytes holds over elections: else each new leader would add another limit's worth. */
-function weighInheritedTail(raft: Raft): void {
+/**
+ * Counts the uncommitted entries of earlier terms against `maxUncommittedBytes`. Otherwise each new leader could grow the
+ * uncommitted part of the log by the full limit again.
+ */
+function countInheritedBytes(raft: Raft): void {
   const { log } = raft;
   let low = log.committed + 1;
   const end = log.lastIndex + 1;
   while (low < end) {
     const page = log.slice(low, end, SCAN_PAGE_BYTES);
     if (typeof page === 'string') {
-      // Not in memory: as heavy as may be, until it is committed.
+      // The remaining entries are not in memory, so assume that they use up the limit until they are committed.
       raft.uncommitted.add(end - 1, raft.config.maxUncommittedBytes);
       return;
     }
@@ -107,14 +117,14 @@ function weighInheritedTail(raft: Raft): void {
   }
 }
 
-/** A request for a vote or pre-vote whose term is not below ours (and has become ours, if it is a vote). */
+/** Handles a vote or pre-vote request whose term is at least ours. For a real vote, `step` has already adopted that term. */
 export function handleVoteRequest(raft: Raft, message: Message): void {
   const pre = message.type === 'preVote';
   const mayVote =
     raft.vote === message.from ||
     (raft.vote === NO_REPLICA && raft.leader === NO_REPLICA) ||
     (pre && message.term > raft.term);
-  // A learner votes when asked: the candidate may know better that it was promoted.
+  // A learner must vote too, because it may have been promoted by a change that it has not applied yet.
   const granted = mayVote && raft.log.isUpToDate(message.logTerm, message.index);
   if (raft.config.trace !== undefined) {
     raft.trace({ kind: 'voteCast', for: message.from, pre, granted, term: message.term });
@@ -127,21 +137,27 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
     return;
   }
   if (!pre) {
-    // Before the response is queued, so that the response waits for it.
+    // Record the vote before queueing the response, so that the response waits until the vote is durable.
     raft.electionElapsed = 0;
     raft.vote = message.from;
   }
-  // Two that promise each other would both stand and split the votes, which costs another timeout: the lower id goes first.
-  // Once a term, since it may hear nobody and ask more often than the others can answer each other.
+  // If two pre-candidates grant each other's pre-votes, both become candidates and split the vote, which costs another election
+  // timeout. The one with the higher id therefore withdraws. It does so only once per term, because the other replica may be
+  // unable to receive messages, and its repeated requests could then keep the rest from ever finishing an election.
   if (pre && raft.role === 'preCandidate' && message.from < raft.id && raft.withdrewIn !== raft.term) {
     raft.withdrewIn = raft.term;
     raft.becomeFollower(raft.term, NO_REPLICA);
   }
-  // With the term of the request: to a pre-candidate ours would look out of date.
+  // Respond with the term of the request. A pre-vote is for a future term, so the pre-candidate could discard a response with our
+  // own term as stale.
   raft.sendWhenDurable(outgoing.voteGrant(type, message.from, raft.id, message.term, committedEntry(raft)));
 }
 
-/** Below our term: said so, or two replicas could refuse each other for ever (long log, low term; short log, high term). */
+/**
+ * Rejects a pre-vote request from a lower term, so that its sender learns our term. Dropping the request could block elections
+ * forever: a replica with a longer log and a lower term, and one with a shorter log and a higher term, would never elect each
+ * other.
+ */
 export function refuseStalePreVote(raft: Raft, message: Message): void {
   raft.sendWhenDurable(
     outgoing.voteRefusal(
@@ -161,29 +177,37 @@ function committedEntry(raft: Raft): readonly Entry[] {
   return term === undefined ? [] : [{ term, index, type: 'normal', data: NO_DATA }];
 }
 
-/** What somebody knows to be committed is so for ever: whoever holds that entry knows it too. Without this a group could
- *  be stuck: a leader that removed itself has stepped down, and who remains does not know that the change is committed,
- *  still needs its vote, and is refused for its shorter log. */
+/**
+ * Advances the commit index from a vote response, which identifies the last entry that its sender knows to be committed. This is
+ * safe because a committed entry stays committed, and by the Log Matching Property a log that has it also has all earlier
+ * entries.
+ *
+ * Without this a group could get stuck. Suppose that a leader commits its own removal and steps down before the remaining voter
+ * learns of the commit. That voter still needs the old leader's vote, and never gets it if its own log is shorter.
+ */
 export function learnCommitted(raft: Raft, message: Message): void {
   const known = message.entries[0];
   if (known === undefined || raft.role === 'leader' || known.index <= raft.log.committed) return;
   if (!raft.log.matches(known.index, known.term)) return;
   raft.log.commitTo(known.index);
   raft.trace({ kind: 'committed', index: known.index });
-  // As for every campaign: not with a configuration that may be over.
+  // As in `campaignRefusal`, a replica must not campaign with a configuration that may be outdated.
   if (raft.role !== 'follower' && raft.log.unappliedConfChange(SCAN_PAGE_BYTES) !== false) {
     raft.becomeFollower(raft.term, NO_REPLICA);
   }
 }
 
-/** While a leader was heard within electionTick, others are not listened to, unless the leader itself sent them. */
+/**
+ * Whether this replica has heard from a leader within the last `electionTick` ticks. It then ignores vote requests, except those
+ * of a leadership transfer.
+ */
 export function inLease(raft: Raft): boolean {
   return (
     raft.config.checkQuorum && raft.leader !== NO_REPLICA && raft.electionElapsed < raft.config.electionTick
   );
 }
 
-/** An answer to our own candidacy of this kind and term. */
+/** Handles a vote response on a candidate, or a pre-vote response on a pre-candidate. */
 export function handleVoteResponse(raft: Raft, message: Message): void {
   const pre = message.type === 'preVoteResp';
   if (raft.config.trace !== undefined) {
@@ -191,10 +215,10 @@ export function handleVoteResponse(raft: Raft, message: Message): void {
   }
   const { votes } = raft.tracker;
   if (!raft.tracker.isVoter(message.from)) return;
-  // A promise for another term than the one asked for is left over from an earlier round.
+  // A pre-vote that was granted for any term other than our next one belongs to an earlier campaign.
   if (pre && !message.reject && message.term !== raft.term + 1) return;
   if (pre && message.reject) yieldToLongerLog(raft, message);
-  // The first answer counts: a repeated one is the network's.
+  // Only a voter's first response counts, because the network may duplicate messages.
   if (!votes.has(message.from)) votes.set(message.from, !message.reject);
   const outcome = raft.tracker.quorum.votes(votes);
   switch (outcome) {
@@ -204,8 +228,8 @@ export function handleVoteResponse(raft: Raft, message: Message): void {
       if (raft.role === 'preCandidate') {
         campaign(raft, 'vote');
       } else if (votes.has(raft.id)) {
-        // Not before its own vote is durable, however many others it has: after a crash it would win the same term again,
-        // and write other entries into it.
+        // The candidate waits until its own vote is durable, even if the other votes are enough. Otherwise it could forget the
+        // term in a crash, win the same term again, and write different entries with the same term and index.
         becomeLeader(raft);
         broadcastAppend(raft);
       }
@@ -221,8 +245,10 @@ export function handleVoteResponse(raft: Raft, message: Message): void {
   }
 }
 
-/** Where one refusal may spoil an election, whoever has the longer log should have the first try: the other waits one
- *  electionTick more, once. */
+/**
+ * Lets a replica with a more up-to-date log campaign first, by extending this replica's election timeout once by `electionTick`.
+ * This applies only if an election needs more than a majority, because then a single rejection may be enough to lose it.
+ */
 export function yieldToLongerLog(raft: Raft, refusal: Message): void {
   if (raft.yielding || raft.role === 'leader' || raft.role === 'candidate') return;
   const { last } = raft.log;

@@ -1,4 +1,4 @@
-/** What a follower does with what its leader sends: appends, heartbeats, snapshots (Raft figure 2, figure 13). */
+/** How a follower handles the appends, heartbeats and snapshots that its leader sends (Raft figures 2 and 13). */
 
 import { fail } from '../env/invariant.js';
 import { isMember } from './conf-change.js';
@@ -14,11 +14,12 @@ export function handleAppend(raft: Raft, message: Message): void {
   }
   const last = log.maybeAppend(message.index, message.logTerm, message.entries, message.commit);
   if (last !== undefined) {
-    // Up to the last entry of this message, not of this log: what follows may not be the leader's.
+    // Acknowledge only up to the end of this message, because later entries in this log may differ from the leader's.
     raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, last));
     return;
   }
-  // All that the leader holds before its entry has a term no higher: entries of ours with a higher one can't match.
+  // Reject the append, with a hint at where the logs may match. Terms never decrease along a log, so the leader's entries up to
+  // `message.index` have terms of at most `message.logTerm`. Our entries with a higher term cannot match and are skipped.
   const hint = log.findConflictByTerm(Math.min(message.index, log.lastIndex), message.logTerm);
   raft.sendWhenDurable(outgoing.appReject(message.from, raft.id, raft.term, message.index, hint));
 }
@@ -26,33 +27,34 @@ export function handleAppend(raft: Raft, message: Message): void {
 export function handleHeartbeat(raft: Raft, message: Message): void {
   raft.log.commitTo(message.commit);
   raft.forwardedReads.heardLeader();
-  // Promises nothing that a restart could break: it only says that no higher term was heard of until now.
+  // This response need not wait for a write. It only confirms that we have seen no higher term so far, which a restart cannot
+  // undo.
   raft.send(outgoing.heartbeatResp(message.from, raft.id, raft.term, message.readPosition));
 }
 
 export function handleSnapshot(raft: Raft, message: Message): void {
   const { snapshot } = message;
   if (snapshot === undefined) {
-    raft.trace({ kind: 'messageIgnored', message, why: 'it names no snapshot' });
+    raft.trace({ kind: 'messageIgnored', message, why: 'it contains no snapshot metadata' });
     return;
   }
   const index = restore(raft, snapshot) ? raft.log.lastIndex : raft.log.committed;
   raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, index));
 }
 
-/** @returns whether the snapshot replaces the log */
+/** @returns true if the snapshot replaces the log, false if it is ignored */
 function restore(raft: Raft, snapshot: SnapshotMetadata): boolean {
   const { log } = raft;
   const { index, term, configuration } = snapshot;
-  if (index <= log.committed) return ignore(raft, index, 'it holds nothing new');
-  if (raft.role !== 'follower') fail('only a follower is sent snapshots');
+  if (index <= log.committed) return ignore(raft, index, 'it is not ahead of the commit index');
+  if (raft.role !== 'follower') fail('a replica that is not a follower tried to restore a snapshot');
   if (!isMember(configuration, raft.id)) {
     return ignore(raft, index, 'this replica is not in its configuration');
   }
   if (log.matches(index, term)) {
-    // Nothing is missing here but the news that it is committed.
+    // The log already has every entry that the snapshot covers, so it is enough to advance the commit index.
     log.commitTo(index);
-    return ignore(raft, index, 'the log holds all of it');
+    return ignore(raft, index, 'the log already contains its last entry');
   }
   log.restore(snapshot);
   raft.tracker.switchTo(configuration, log.lastIndex + 1);

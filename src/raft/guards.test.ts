@@ -21,7 +21,7 @@ function logOf(storage: MemoryStorage, commit = 1): RaftLog {
   return new RaftLog(storage, { commit, applied: 1 }, 1 << 20, false);
 }
 
-describe('an answer of a replica that is no member', () => {
+describe('a response from a replica that is not a member', () => {
   test.each(['appResp', 'heartbeatResp', 'voteResp', 'preVoteResp'] as const)(
     'as %s with a higher term deposes no leader',
     (type) => {
@@ -35,7 +35,7 @@ describe('an answer of a replica that is no member', () => {
 });
 
 describe('a transfer of leadership', () => {
-  test('to one that a change removes ends when that change is applied', () => {
+  test('is aborted when a change that removes its target is applied', () => {
     const network = new Network({ voters: 4, ackQuorum: 2 });
     network.elect(1);
     network.partition([1, 3, 4]);
@@ -48,7 +48,7 @@ describe('a transfer of leadership', () => {
 });
 
 describe('a recovery', () => {
-  test('is written by the person who recovers a group, and no leader proposes one', () => {
+  test('cannot be proposed by a leader', () => {
     const solo = new Solo();
     solo.lead();
     const before = solo.node.lastIndex;
@@ -74,7 +74,7 @@ describe('the log', () => {
     expect(log.slice(2, 2, 100)).toEqual([]);
   });
 
-  test('notices a storage that holds less than it said', () => {
+  test('detects a storage that has fewer entries than it reported', () => {
     const storage = storageOf(3);
     storage.entries = () => [];
     expect(() => logOf(storage).slice(2, 4, 100)).toThrow('storage holds no entry 2');
@@ -100,7 +100,7 @@ describe('the log', () => {
     expect(log.applied).toBe(9);
   });
 
-  test('is not applied backwards', () => {
+  test('never lowers the applied index', () => {
     const log = logOf(storageOf(3), 3);
     log.takeNextApply();
     log.appliedTo(3);
@@ -122,7 +122,7 @@ test('a snapshot that is replaced while it is installed leaves the newer configu
   expect(solo.node.appliedIndex).toBe(9);
 });
 
-test('a word of a snapshot that names none is ignored', () => {
+test('a snapshot message without metadata is ignored', () => {
   const solo = new Solo();
   solo.step('snap', 2);
   expect(solo.sent()).toEqual([]);
@@ -143,7 +143,7 @@ test('only a leader takes a change of the configuration', () => {
   expect(new Solo().node.proposeConfChange(changeOf('v4'))).toMatchObject({ result: 'notLeader' });
 });
 
-test('one that sleeps may be told to sleep again', () => {
+test('a quiesced replica can be asked to quiesce again', () => {
   const network = new Network({ voters: 3 });
   network.elect(1);
   expect(network.node(1).quiesce()).toBe(true);
@@ -158,9 +158,9 @@ test('the id of a replica holds its recovery epoch above its counter', () => {
 });
 
 describe('storage in memory', () => {
-  test('keeps to what it holds', () => {
+  test('rejects reads and writes outside its log', () => {
     const storage = storageOf(5);
-    expect(() => storage.entries(2, 9, 100)).toThrow('the last is 5');
+    expect(() => storage.entries(2, 9, 100)).toThrow('the last index is 5');
     expect(() => storage.checkpoint(9, THREE)).toThrow('outside the log');
     storage.checkpoint(4, THREE);
     storage.checkpoint(3, THREE);
@@ -169,12 +169,12 @@ describe('storage in memory', () => {
     expect(storage.entries(2, 4, 100)).toBe('compacted');
     expect(() =>
       storage.write({ hardState: HARD_STATE, entries: [entryOf(3, 1)], snapshot: undefined }),
-    ).toThrow('lies before the log');
+    ).toThrow('is before the start of the log');
   });
 });
 
-describe('a candidate that leads a term it can still forget', () => {
-  test('would win it again after a crash, and write other entries into it: it waits for its own vote', () => {
+describe('a candidate whose term is not durable yet', () => {
+  test('waits for its own vote, because after a crash it could win the same term again', () => {
     const solo = new Solo(THREE, { preVote: false });
     solo.node.campaign();
     solo.replica.pump();
@@ -187,7 +187,7 @@ describe('a candidate that leads a term it can still forget', () => {
   });
 });
 
-test('who remains when a leader removed itself and stepped down would never hear that this is committed: the refusal of its vote says so', () => {
+test('a vote rejection tells the remaining voter that the leader’s removal is committed', () => {
   const solo = new Solo(configurationOf([1, 2], 2), { preVote: false, checkQuorum: false }, 2);
   const entries = [changeOf('r1 d1', 'explicit'), changeOf('', 'auto')].map((change, i) => ({
     ...entryOf(i + 2, 1, '', 'confChange'),
@@ -210,7 +210,7 @@ test('who remains when a leader removed itself and stepped down would never hear
   expect(solo.node.role).toBe('leader');
 });
 
-test('what a voter knows to be committed is learned only by who holds that very entry', () => {
+test('a candidate adopts a voter’s commit index only if it has that same entry', () => {
   const solo = new Solo(THREE, { preVote: false, checkQuorum: false });
   solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1)] });
   solo.settle();
@@ -232,7 +232,7 @@ test('the vote of a learner counts for nothing, though it may be asked', () => {
   expect(solo.node.role).toBe('leader');
 });
 
-test('a stranger that will not sleep keeps nobody awake', () => {
+test('a quiesce rejection from a non-member keeps no replica awake', () => {
   const solo = new Solo();
   solo.lead();
   solo.step('quiesce', 9, { reject: true });

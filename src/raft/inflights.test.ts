@@ -32,7 +32,7 @@ test('an acknowledgement frees all that lies at or below it', () => {
   expect(window.count).toBe(0);
 });
 
-test('behaves as a list that is cut at its front', () => {
+test('behaves like a list from which items are removed at the front', () => {
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 1, max: 5 }) }),
     fc.record({ free: fc.integer({ min: 0, max: 6 }) }),

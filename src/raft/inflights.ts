@@ -1,5 +1,8 @@
-/** The appends on their way to one follower: a ring of (last index, bytes), bounded by count and, softly, by bytes (one
- *  message may overshoot). Grows on demand, since a node hosts hundreds of groups. */
+/**
+ * The flow-control window of a leader for one follower: a ring buffer with the last index and size of each unacknowledged append.
+ * The limit on the count is strict. The limit on bytes is soft, in that the last message may exceed it. The buffer grows on
+ * demand, because a node hosts hundreds of groups.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { LogIndex } from './ids.js';
@@ -30,9 +33,9 @@ export class Inflights {
     return this.#count === this.#maxCount || this.#bytes >= this.#maxBytes;
   }
 
-  /** @param last the last index of the message; rises from call to call */
+  /** @param last the index of the message's last entry, which must increase from call to call */
   add(last: LogIndex, bytes: number): void {
-    if (this.full) fail('an append was sent although the window is full');
+    if (this.full) fail('an append was sent although the in-flight window is full');
     if (this.#count === this.#indexes.length) this.#grow();
     const slot = (this.#start + this.#count) % this.#indexes.length;
     this.#indexes[slot] = last;
@@ -41,7 +44,7 @@ export class Inflights {
     this.#bytes += bytes;
   }
 
-  /** Frees what lies at or below an acknowledged index. */
+  /** Frees the appends that end at or before the acknowledged `index`. */
   freeTo(index: LogIndex): void {
     while (this.#count > 0 && (this.#indexes[this.#start] as LogIndex) <= index) {
       this.#bytes -= this.#sizes[this.#start] as number;

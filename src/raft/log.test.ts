@@ -23,12 +23,12 @@ const indexes = (entries: readonly Entry[] | string | undefined) =>
   typeof entries === 'object' ? entries.map(({ index }) => index) : entries;
 
 describe('opening', () => {
-  test('takes what is applied for committed, even if the commit index was written earlier', () => {
+  test('treats applied entries as committed, even if the stored commit index is lower', () => {
     const { storage } = logOf([1, 1, 1]);
     expect(new RaftLog(storage, { commit: 2, applied: 3 }, 1, false).committed).toBe(3);
   });
 
-  test('refuses a commit index behind the log', () => {
+  test('rejects a commit index beyond the end of the log', () => {
     const { storage } = logOf([1, 1, 1]);
     expect(() => new RaftLog(storage, { commit: 9, applied: 1 }, 1, false)).toThrow(/lost/);
   });
@@ -40,7 +40,7 @@ describe('opening', () => {
 });
 
 describe('appending what a leader sent', () => {
-  test('refuses what does not follow its own entries', () => {
+  test('rejects entries whose predecessor is not in the log', () => {
     const { log } = logOf([1, 1]);
     expect(log.maybeAppend(3, 2, [], 9)).toBeUndefined();
     expect(log.maybeAppend(7, 1, [], 9)).toBeUndefined();
@@ -69,7 +69,7 @@ describe('appending what a leader sent', () => {
 });
 
 describe('writing', () => {
-  test('hands each entry out once, and again when it was replaced', () => {
+  test('returns each entry for writing once, and again if it was replaced', () => {
     const { log } = logOf([1, 1, 1, 1], 3);
     expect(indexes(log.takeUnwritten().entries)).toEqual([4, 5]);
     expect(log.hasUnwritten).toBe(false);
@@ -83,7 +83,7 @@ describe('writing', () => {
     expect(indexes(handedOut.entries)).toEqual([6]);
   });
 
-  test('goes on behind what is durable, and below it when that is replaced', () => {
+  test('continues after the durable index, or below it if durable entries are replaced', () => {
     const { log, storage } = logOf([1, 1, 1, 1], 3);
     const { entries } = log.takeUnwritten();
     storage.write({ hardState: storage.hardState, entries, snapshot: undefined });
@@ -96,7 +96,7 @@ describe('writing', () => {
     expect(indexes(log.takeUnwritten().entries)).toEqual([3, 4]);
   });
 
-  test('does not believe a report of an entry that was replaced or is gone', () => {
+  test('ignores a durability report for an entry that was replaced or removed', () => {
     const { log } = logOf([1, 1, 1], 2);
     log.append([entryOf(3, 2)]);
     log.stableTo(3, 1);
@@ -105,7 +105,7 @@ describe('writing', () => {
     expect(log.isDurable).toBe(false);
   });
 
-  test('hands a snapshot out once, in place of every entry', () => {
+  test('returns a snapshot for writing once, in place of all entries', () => {
     const { log } = logOf([1, 1], 2);
     log.restore({ index: 20, term: 3, configuration: configurationOf([1], 1) });
     expect([log.term(3), log.term(20)]).toEqual([undefined, 3]);
@@ -123,14 +123,14 @@ describe('writing', () => {
 });
 
 describe('committing', () => {
-  test('counts copies only for entries of the given term', () => {
+  test('commits by counting replicas only for entries of the given term', () => {
     const { log } = logOf([1, 2]);
     expect(log.maybeCommit(2, 2)).toBe(false);
     expect(log.maybeCommit(3, 2)).toBe(true);
     expect(log.committed).toBe(3);
   });
 
-  test('never falls', () => {
+  test('never lowers the commit index', () => {
     const { log } = logOf([1, 1], 3, 3);
     log.commitTo(2);
     expect(log.committed).toBe(3);
@@ -154,7 +154,7 @@ test('a hint names the highest index whose term is no higher', () => {
 });
 
 describe('reading', () => {
-  test('joins what is stored and what is not yet, within the bytes', () => {
+  test('joins stored and unstable entries within the byte limit', () => {
     const { log } = logOf([1, 1, 1, 1], 3);
     expect(indexes(log.entries(2, 1 << 20))).toEqual([2, 3, 4, 5]);
     expect(indexes(log.entries(2, 0))).toEqual([2]);
@@ -179,7 +179,7 @@ describe('reading', () => {
 });
 
 describe('applying', () => {
-  test('hands out only what is durable here', () => {
+  test('returns only entries that are durable locally', () => {
     const { log, storage } = logOf([1, 1, 1], 3);
     log.commitTo(4);
     expect(indexes(log.takeNextApply())).toEqual([2, 3]);
@@ -207,12 +207,12 @@ describe('applying', () => {
     expect(indexes(log.takeNextApply())).toEqual([2, 3, 4]);
   });
 
-  test('takes no report of what was never handed out', () => {
+  test('rejects a report for entries that it never returned', () => {
     const { log } = logOf([1, 1], 3, 3);
     expect(() => log.appliedTo(2)).toThrow();
   });
 
-  test('hands out nothing while a snapshot is being installed, then goes on behind it', () => {
+  test('returns nothing while a snapshot is being installed, then continues after it', () => {
     const { log } = logOf([1, 1], 3, 2);
     log.restore({ index: 8, term: 2, configuration: configurationOf([1], 1) });
     expect(log.hasNextApply).toBe(false);
@@ -224,7 +224,7 @@ describe('applying', () => {
   });
 });
 
-test('a report of a write that storage does not hold ends everything', () => {
+test('a durability report for an entry that storage lacks fails an assertion', () => {
   const { log } = logOf([1, 1, 1], 3);
   expect(() => log.stableTo(4, 1)).toThrow(/storage does not hold/);
 });

@@ -1,6 +1,10 @@
-/** The log of one replica: what storage holds durably; behind it the tail, which is not known to be durable, part of it being
- *  written; and how far all of it is committed and applied. applied <= applying <= committed <= last. Reads memory only: older
- *  entries are 'unavailable' until the host has them. */
+/**
+ * The Raft log of one replica. It consists of the durable entries in storage, followed by an in-memory tail that is not yet known
+ * to be durable (etcd-io/raft's "unstable"). Part of the tail may be in the process of being written. The log also tracks the
+ * commit and apply positions, with the invariant applied <= applying <= committed <= lastIndex.
+ *
+ * The log never reads from disk. Entries that are not in memory are 'unavailable' until the host has fetched them.
+ */
 
 import { fail } from '../env/invariant.js';
 import { ByteLedger, entriesBytes, entryBytes } from './byte-ledger.js';
@@ -10,41 +14,43 @@ import type { RaftStorage } from './storage.js';
 
 export interface EntryId {
   readonly index: LogIndex;
-  /** 0: not known. */
+  /** 0 if the term is unknown. */
   readonly term: Term;
 }
 
-/** What is to be written next. */
+/** The entries and the snapshot that the next append must write. */
 interface Unwritten {
   readonly entries: readonly Entry[];
   readonly snapshot: SnapshotMetadata | undefined;
-  /** The last entry that is not known to be durable, written now or before. */
+  /** The last entry that is not yet known to be durable, whether this append or an earlier one writes it. */
   readonly last: EntryId | undefined;
 }
 
 const NONE: readonly Entry[] = [];
 
-/** Others have it as a `Readonly<RaftLog>`. */
+/** Other modules hold it as a `Readonly<RaftLog>`, so only its own methods assign the public fields. */
 export class RaftLog {
   lastIndex: LogIndex;
   committed: LogIndex;
   applied: LogIndex;
-  /** Highest index that this replica itself holds durably, or that of the snapshot. The tail begins behind it, and replaces what
-   *  storage has there. */
+  /**
+   * The highest index that is durable on this replica, or the index of the pending snapshot. The tail starts at the next index,
+   * and takes precedence over any entries that storage still has from there on.
+   */
   durable: LogIndex;
-  /** It replaces the log, and is not installed and durable yet. */
+  /** A received snapshot that replaces the log but is not yet installed and durable. */
   snapshot: SnapshotMetadata | undefined;
 
   readonly #storage: RaftStorage;
   readonly #maxApplyBytes: number;
   readonly #appliesUnstable: boolean;
   #tail: Entry[] = [];
-  /** Up to here entries were handed out to be written. durable <= written <= last. */
+  /** The last index that was given to the host for writing. Invariant: durable <= written <= lastIndex. */
   #written: LogIndex;
   #snapshotWritten = false;
   #applying: LogIndex;
-  /** Handed out to be applied and not reported yet. */
-  readonly #applyLedger = new ByteLedger();
+  /** The bytes that were given to the host to apply and are not yet reported as applied. */
+  readonly #applyingBytes = new ByteLedger();
   #applyPaused = false;
   #applyAwaitsEntries = false;
 
@@ -59,12 +65,13 @@ export class RaftLog {
     this.#appliesUnstable = appliesUnstable;
     const first = storage.firstIndex();
     const last = storage.lastIndex();
-    // A commit index is written with the next entries, a checkpoint without any: what is applied was committed.
+    // The stored commit index may lag behind a checkpoint, because it is only written with the next append. Every applied entry
+    // was committed, so take the higher index.
     const committed = Math.max(start.commit, start.applied);
     if (start.applied < first - 1)
-      fail(`applied ${start.applied} lies before the log, which starts at ${first}`);
+      fail(`applied index ${start.applied} is before the start of the log at index ${first}`);
     if (committed > last)
-      fail(`commit ${committed} lies behind the log, which ends at ${last}: was it truncated or lost?`);
+      fail(`commit index ${committed} is beyond the last log index ${last}: was the log truncated or lost?`);
     this.lastIndex = last;
     this.durable = last;
     this.#written = last;
@@ -84,7 +91,7 @@ export class RaftLog {
     return { index, term };
   }
 
-  /** `undefined` when compacted or behind the end. Known from firstIndex - 1 on. */
+  /** Returns the term of the entry at `index`, or undefined if `index` is outside [firstIndex - 1, lastIndex]. */
   term(index: LogIndex): Term | undefined {
     if (index > this.durable) return this.#tail[index - this.durable - 1]?.term;
     if (this.snapshot === undefined) return this.#storage.term(index);
@@ -95,40 +102,43 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Raft 5.4.1: whether a log that ends so may lead. */
+  /** Whether a log that ends with the given term and index is at least as up-to-date as this one (Raft 5.4.1). */
   isUpToDate(term: Term, index: LogIndex): boolean {
     const { last } = this;
     return term > last.term || (term === last.term && index >= last.index);
   }
 
-  /** From `low` to the end, at least one, then what fits `bytesMax`. */
+  /** Returns the entries from `low` on, limited to `bytesMax`. The first entry is returned even if it exceeds the limit. */
   entries(low: LogIndex, bytesMax: number): readonly Entry[] | 'compacted' | 'unavailable' {
     const end = this.lastIndex + 1;
     return low >= end ? NONE : this.slice(low, end, bytesMax);
   }
 
-  /** At least one entry of [low, high), then what fits `bytesMax`. */
+  /** Returns the entries in [low, high), limited to `bytesMax`. The first entry is returned even if it exceeds the limit. */
   slice(low: LogIndex, high: LogIndex, bytesMax: number): readonly Entry[] | 'compacted' | 'unavailable' {
     if (low > high || high > this.lastIndex + 1)
       fail(`[${low}, ${high}) is outside the log, which ends at ${this.lastIndex}`);
     if (low === high) return NONE;
-    const behind = this.durable + 1;
-    if (low >= behind) return prefix(this.#tail.slice(low - behind, high - behind), bytesMax);
+    const tailStart = this.durable + 1;
+    if (low >= tailStart) return prefix(this.#tail.slice(low - tailStart, high - tailStart), bytesMax);
     if (this.snapshot !== undefined) return 'compacted';
-    const cut = Math.min(high, behind);
+    const cut = Math.min(high, tailStart);
     const stored = this.#storage.entries(low, cut, bytesMax);
     if (typeof stored === 'string') return stored;
     const first = stored[0];
     if (first === undefined || first.index !== low)
-      fail(`storage holds no entry ${low} although it reaches to ${cut - 1}`);
+      fail(`storage holds no entry ${low} although it should have all entries up to ${cut - 1}`);
     if (stored.length < cut - low || cut === high) return stored;
-    const room = bytesMax - entriesBytes(stored);
-    // "At least one" was met by storage's part.
-    if (room < entryBytes(this.#tail[0] as Entry)) return stored;
-    return stored.concat(prefix(this.#tail.slice(0, high - behind), room));
+    const bytesLeft = bytesMax - entriesBytes(stored);
+    // Storage has already supplied the one entry that may exceed the limit, so the tail's first entry has to fit.
+    if (bytesLeft < entryBytes(this.#tail[0] as Entry)) return stored;
+    return stored.concat(prefix(this.#tail.slice(0, high - tailStart), bytesLeft));
   }
 
-  /** Raft figure 2, AppendEntries 2 to 5. The last index of the new entries, or undefined when the log does not match. */
+  /**
+   * Implements steps 2 to 5 of the AppendEntries receiver (Raft figure 2).
+   * @returns the index of the last new entry, or undefined if the log has no entry at `previous` with `previousTerm`
+   */
   maybeAppend(
     previous: LogIndex,
     previousTerm: Term,
@@ -143,12 +153,12 @@ export class RaftLog {
         fail(`entry ${conflict} conflicts with a committed one (commit ${this.committed})`);
       this.append(conflict === previous + 1 ? entries : entries.slice(conflict - previous - 1));
     }
-    // Not beyond the last new entry: what follows it here may not be the leader's.
+    // Do not commit beyond the last new entry, because later entries in this log may differ from the leader's.
     this.commitTo(Math.min(leaderCommit, last));
     return last;
   }
 
-  /** Replaces the log from entries[0].index on. */
+  /** Appends the entries, replacing any existing entries from `entries[0].index` on. */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     const last = entries[entries.length - 1];
@@ -156,7 +166,7 @@ export class RaftLog {
     if (first.index <= this.committed)
       fail(`append at ${first.index} would replace a committed entry (commit ${this.committed})`);
     if (first.index > this.lastIndex + 1)
-      fail(`append at ${first.index} leaves a gap behind ${this.lastIndex}`);
+      fail(`append at ${first.index} leaves a gap after index ${this.lastIndex}`);
     this.durable = Math.min(this.durable, first.index - 1);
     this.#written = Math.min(this.#written, first.index - 1);
     this.#tail.length = first.index - this.durable - 1;
@@ -164,8 +174,11 @@ export class RaftLog {
     this.lastIndex = last.index;
   }
 
-  /** Where another log may still match this one, if it holds `term` at `index`: the highest index with a term no higher.
-   *  The term is 0 when compacted or not stored here. */
+  /**
+   * Finds the last position at which this log may match another log that has `term` at `index`. That is the highest index, up to
+   * `index`, whose term is at most `term`. If the search reaches an entry that is compacted or missing, it returns that index
+   * with term 0.
+   */
   findConflictByTerm(index: LogIndex, term: Term): EntryId {
     for (let i = index; i > 0; i--) {
       const ours = this.term(i);
@@ -178,11 +191,16 @@ export class RaftLog {
   commitTo(index: LogIndex): void {
     if (index <= this.committed) return;
     if (index > this.lastIndex)
-      fail(`commit ${index} lies behind the log, which ends at ${this.lastIndex}: was it truncated or lost?`);
+      fail(
+        `commit index ${index} is beyond the last log index ${this.lastIndex}: was the log truncated or lost?`,
+      );
     this.committed = index;
   }
 
-  /** Raft 5.4.2: counting copies commits only entries of the leader's own term. */
+  /**
+   * Commits up to `index` if that entry is from `term`. A leader commits only entries of its own term by counting replicas (Raft
+   * 5.4.2).
+   */
   maybeCommit(index: LogIndex, term: Term): boolean {
     if (index <= this.committed || !this.matches(index, term)) return false;
     this.commitTo(index);
@@ -209,7 +227,7 @@ export class RaftLog {
     return this.lastIndex > this.#written || (this.snapshot !== undefined && !this.#snapshotWritten);
   }
 
-  /** Each entry once, unless it is replaced. */
+  /** Returns the entries and the snapshot that have not been given to the host for writing yet, and marks them as given. */
   takeUnwritten(): Unwritten {
     const entries = this.lastIndex > this.#written ? this.#tail.slice(this.#written - this.durable) : NONE;
     const snapshot = this.#snapshotWritten ? undefined : this.snapshot;
@@ -218,25 +236,30 @@ export class RaftLog {
     return { entries, snapshot, last: this.#tail.length > 0 ? this.last : undefined };
   }
 
-  /** Entries up to (index, term) are durable, and no write under way can overwrite them. Of no meaning when that one has been
-   *  replaced meanwhile. */
+  /**
+   * Marks the entries up to (index, term) as durable. The caller guarantees that no write in progress can overwrite them. Does
+   * nothing if that entry has been replaced in the meantime.
+   */
   stableTo(index: LogIndex, term: Term): void {
     if (index <= this.durable || this.term(index) !== term) return;
     this.#tail = this.#tail.slice(index - this.durable);
     this.durable = index;
     this.#written = Math.max(this.#written, index);
-    // In pairs: before the write by the caller, after it here.
+    // This is a paired assertion: the host checks the entries before it writes them, and the log checks storage afterwards.
     if (this.#storage.lastIndex() < index || this.#storage.term(index) !== term) {
       fail(`entry ${index} of term ${term} was reported durable, but storage does not hold it`);
     }
   }
 
-  /** @returns the snapshot, which counts as applied; undefined when a later one has replaced it */
+  /**
+   * Records that the snapshot at `index` is installed, which also counts as applying it.
+   * @returns the snapshot, or undefined if a later snapshot has replaced it
+   */
   snapshotInstalled(index: LogIndex): SnapshotMetadata | undefined {
     const { snapshot } = this;
     if (snapshot?.index !== index) return undefined;
     this.snapshot = undefined;
-    this.#applyLedger.clear();
+    this.#applyingBytes.clear();
     this.#applyPaused = false;
     this.applied = Math.max(this.applied, index);
     this.#applying = Math.max(this.#applying, index);
@@ -252,40 +275,45 @@ export class RaftLog {
     );
   }
 
-  /** Committed entries to apply next, counted as being applied. Durable here, every one of them. */
+  /**
+   * Returns the next committed entries to apply and marks them as being applied. They are durable here, unless `appliesUnstable`
+   * is set.
+   */
   takeNextApply(): readonly Entry[] | undefined {
     if (!this.hasNextApply) return undefined;
     const high = this.#appliable();
-    const entries = this.slice(this.#applying + 1, high + 1, this.#maxApplyBytes - this.#applyLedger.total);
+    const entries = this.slice(this.#applying + 1, high + 1, this.#maxApplyBytes - this.#applyingBytes.total);
     if (entries === 'unavailable') {
       this.#applyAwaitsEntries = true;
       return undefined;
     }
     if (entries === 'compacted') fail(`entry ${this.#applying + 1} was compacted before it was applied`);
     const last = entries[entries.length - 1];
-    if (last === undefined) fail('an apply holds at least one entry');
+    if (last === undefined) fail('the batch of entries to apply is empty');
     this.#applying = last.index;
-    this.#applyLedger.add(last.index, entriesBytes(entries));
-    // Cut short means that the next entry would not fit.
-    this.#applyPaused = this.#applyLedger.total >= this.#maxApplyBytes || last.index < high;
+    this.#applyingBytes.add(last.index, entriesBytes(entries));
+    // If the slice ended early, the next entry would have exceeded the limit.
+    this.#applyPaused = this.#applyingBytes.total >= this.#maxApplyBytes || last.index < high;
     return entries;
   }
 
   appliedTo(index: LogIndex): void {
     if (index > this.#applying)
-      fail(`applied ${index}, but only entries up to ${this.#applying} were handed out`);
-    // A snapshot may have overtaken what was being applied.
+      fail(
+        `index ${index} was reported as applied, but the host was only given entries up to ${this.#applying}`,
+      );
+    // A snapshot may have advanced `applied` past these entries while they were being applied.
     if (index > this.applied) this.applied = index;
-    this.#applyLedger.releaseTo(index);
-    this.#applyPaused = this.#applyLedger.total >= this.#maxApplyBytes;
+    this.#applyingBytes.releaseTo(index);
+    this.#applyPaused = this.#applyingBytes.total >= this.#maxApplyBytes;
   }
 
-  /** What storage answered 'unavailable' for may be there now. */
+  /** Allows apply to retry entries that storage reported as 'unavailable'. */
   entriesFetched(): void {
     this.#applyAwaitsEntries = false;
   }
 
-  /** Whether a committed entry that changes the configuration is not applied yet; 'unknown' when that can't be read now. */
+  /** Whether a committed configuration change has not been applied yet. Returns 'unknown' if the entries cannot be read right now. */
   unappliedConfChange(pageBytes: number): boolean | 'unknown' {
     let low = this.applied + 1;
     const end = this.committed + 1;
@@ -303,7 +331,7 @@ export class RaftLog {
     return this.#appliesUnstable ? this.committed : Math.min(this.committed, this.durable);
   }
 
-  /** The first entry that is not in the log as it is: conflicting or new. */
+  /** Returns the index of the first of `entries` that conflicts with this log or is missing from it. */
   #findConflict(entries: readonly Entry[]): LogIndex | undefined {
     for (const { index, term } of entries) if (!this.matches(index, term)) return index;
     return undefined;

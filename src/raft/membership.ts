@@ -1,5 +1,10 @@
-/** Changing who votes and how many must hold a sale (thesis 4.3). In effect when applied, one change at a time. A leader
- *  leaves a joint configuration only when d of the incoming voters durably hold the entry that entered it, or all that are left. */
+/**
+ * Proposes and applies changes to the voters, the learners and the ack quorum, using joint consensus (thesis 4.3).
+ *
+ * As in etcd-io/raft, a change takes effect when it is applied, and only one change may be pending at a time. Unlike there, a
+ * leader leaves a joint configuration only when the entry that entered it is durable on an ack quorum of the incoming voters. All
+ * earlier entries are then as durable as the new configuration promises. `leaveJointWithout` is the one exception.
+ */
 
 import { fail } from '../env/invariant.js';
 import { changeConfiguration, isJoint, LEAVE_JOINT, leavesJoint } from './conf-change.js';
@@ -14,13 +19,13 @@ import { abortTransfer } from './transfer.js';
 export type ConfChangeRefusal =
   | 'notLeader'
   | 'transferring'
-  /** Another one is in the log and not applied, or may be. */
+  /** The log contains, or may contain, another change that has not been applied. */
   | 'changePending'
-  /** Ongaro 2015: a new leader commits an entry of its own term first. */
+  /** A new leader must commit an entry of its own term before it changes the configuration (Ongaro, raft-dev, 2015). */
   | 'termNotCommitted'
-  /** Too few incoming voters hold the entry that entered the joint configuration. */
+  /** The entry that entered the joint configuration is not yet durable on an ack quorum of the incoming voters. */
   | 'enteringNotDurable'
-  /** The change does not fit the configuration; `why` says how. */
+  /** The change is not valid for the current configuration. `why` gives the reason. */
   | 'invalid';
 
 export type ConfChangeResult =
@@ -29,36 +34,43 @@ export type ConfChangeResult =
 
 export function proposeConfChange(raft: Raft, change: ConfChange): ConfChangeResult {
   if (raft.role !== 'leader' || raft.tracker.byId.get(raft.id) === undefined)
-    return refuse('notLeader', 'this replica does not lead');
-  if (change.transition === 'recover') return refuse('invalid', 'a recovery is never proposed');
+    return refuse('notLeader', 'this replica is not the leader');
+  if (change.transition === 'recover') return refuse('invalid', 'a recovery change cannot be proposed');
   if (raft.leadTransferee !== NO_REPLICA) return refuse('transferring', 'leadership is being transferred');
   if (raft.pendingConfIndex > raft.log.applied) {
     return refuse(
       'changePending',
-      `a change may wait at ${raft.pendingConfIndex}, applied is ${raft.log.applied}`,
+      `a change may be pending at index ${raft.pendingConfIndex}, and the applied index is ${raft.log.applied}`,
     );
   }
   if (!raft.committedInTerm) return refuse('termNotCommitted', 'no entry of this term is committed yet');
   const changed = changeConfiguration(raft.tracker.configuration, change);
   if (!changed.ok) return refuse('invalid', changed.why);
   if (leavesJoint(change) && !enteringIsDurable(raft)) {
-    return refuse('enteringNotDurable', 'too few incoming voters hold the change that is to be left');
+    return refuse(
+      'enteringNotDurable',
+      'too few incoming voters have stored the entry that entered the joint configuration',
+    );
   }
   return { result: 'ok', index: append(raft, change), term: raft.term };
 }
 
-/** The host applies a configuration entry. Every replica gets the same answer. Entries that were handed out before a
- *  snapshot arrived may still be applied: what that snapshot says stays in effect. */
+/**
+ * Applies a committed configuration change. The result is the same on every replica.
+ *
+ * The host may still be applying older entries after a snapshot has arrived. The snapshot's configuration is newer and then stays
+ * in effect, so only `appliedConfiguration` changes.
+ */
 export function applyConfChange(raft: Raft, change: ConfChange): Configuration {
   const changed = changeConfiguration(raft.appliedConfiguration, change);
-  if (!changed.ok) fail(`a committed configuration change can not be applied: ${changed.why}`);
+  if (!changed.ok) fail(`a committed configuration change cannot be applied: ${changed.why}`);
   raft.appliedConfiguration = changed.configuration;
   if (raft.log.snapshot === undefined) switchTo(raft, changed.configuration);
   return changed.configuration;
 }
 
 function switchTo(raft: Raft, configuration: Configuration): void {
-  // A new replica is probed at the end: it is told how far back to go, or gets a snapshot.
+  // Probe a new replica at the end of the log. Its rejection tells the leader how far to back up, or that it needs a snapshot.
   raft.tracker.switchTo(configuration, Math.max(raft.log.lastIndex, 1));
   raft.trace({ kind: 'configuration', configuration });
   if (raft.role !== 'leader') return;
@@ -74,21 +86,29 @@ function switchTo(raft: Raft, configuration: Configuration): void {
     for (const progress of raft.tracker.all) if (progress.id !== raft.id) sendAppend(raft, progress, false);
   }
   confirmReads(raft);
-  // On its way out it could win, only to step down again.
+  // Abort a transfer to a replica that is being removed or demoted, because it would win only to step down again.
   if (raft.leadTransferee !== NO_REPLICA && !raft.tracker.isIncomingVoter(raft.leadTransferee)) {
     abortTransfer(raft);
   }
 }
 
-/** Called whenever something of it may have changed: applied, a copy, the end of a transfer. Proposes once, since the
- *  proposal itself is then pending; and is never refused for its size. */
+/**
+ * Proposes to leave the joint configuration if that is allowed now. It is called after every event that may allow it: an apply,
+ * an append response, or an aborted transfer. It proposes only once, because the proposal then counts as a pending change. The
+ * proposal is exempt from the limit on uncommitted bytes.
+ */
 export function maybeLeaveJoint(raft: Raft): void {
   if (mayLeave(raft) && enteringIsDurable(raft)) leaveJoint(raft);
 }
 
-/** For a host that knows incoming voters to be lost for good: where those that are left are fewer than d, but enough to commit,
- *  they would wait for ever. All of them hold the entry that entered, so whoever is elected afterwards, or survives what
- *  survives of them, holds all that was answered before; and no answer comes from fewer than d. */
+/**
+ * Leaves a joint configuration although some incoming voters are permanently lost, as reported by `isGone`. If the survivors are
+ * enough to commit but fewer than the ack quorum, `maybeLeaveJoint` would wait forever.
+ *
+ * This function waits instead until every survivor has the entry that entered the joint configuration. That is safe because any
+ * later leader, and any replica that survives further losses, then has every entry that was acknowledged to a client. New entries
+ * are still acknowledged only by a full ack quorum.
+ */
 export function leaveJointWithout(raft: Raft, isGone: (id: ReplicaId) => boolean): void {
   const { voters, ackQuorum } = raft.tracker.configuration;
   const left = voters.filter((id) => !isGone(id));
@@ -112,7 +132,10 @@ function leaveJoint(raft: Raft): void {
   raft.trace({ kind: 'leaveProposed', index: append(raft, LEAVE_JOINT) });
 }
 
-/** The entry that entered lies at or below pendingConfIndex, for the leader that proposed it and for every later one. */
+/**
+ * Whether an ack quorum of the incoming voters has the entry that entered the joint configuration. That entry is at or below
+ * `pendingConfIndex`, both on the leader that proposed it and on every later leader.
+ */
 function enteringIsDurable(raft: Raft): boolean {
   return isJoint(raft.tracker.configuration) && raft.tracker.quorum.answerable() >= raft.pendingConfIndex;
 }

@@ -1,5 +1,7 @@
-/** A RaftStorage in memory, for tests, transcripts and benchmarks. What is written is durable at once: whoever wants
- *  writes that take time, or get lost, delays or drops the calls of `write`. */
+/**
+ * An in-memory `RaftStorage` for tests, transcripts and benchmarks. A write is durable immediately. To simulate slow or lost
+ * writes, the caller delays or drops its calls to `write`.
+ */
 
 import { fail } from '../env/invariant.js';
 import { entryBytes } from './byte-ledger.js';
@@ -15,12 +17,12 @@ export class MemoryStorage implements RaftStorage {
   /** The entry before the first one that is kept. */
   #base: { readonly index: LogIndex; readonly term: Term };
   #entries: Entry[] = [];
-  /** Entries below this are on disk only. */
+  /** Entries below this index are treated as if they were only on disk. */
   #residentFrom: LogIndex = 0;
   #snapshot: SnapshotMetadata | undefined;
   snapshotUnavailable = false;
 
-  /** As every replica of a new group begins: as if a snapshot at (1, 1) had been installed. */
+  /** By default the storage starts like every replica of a new group: as if a snapshot at index 1 and term 1 had been installed. */
   constructor(
     configuration: Configuration,
     base: { readonly index: LogIndex; readonly term: Term } = { index: 1, term: 1 },
@@ -56,7 +58,7 @@ export class MemoryStorage implements RaftStorage {
   entries(low: LogIndex, high: LogIndex, bytesMax: number): readonly Entry[] | 'compacted' | 'unavailable' {
     if (low < this.firstIndex()) return 'compacted';
     if (high > this.lastIndex() + 1)
-      fail(`entries up to ${high - 1} were asked for, the last is ${this.lastIndex()}`);
+      fail(`entries up to ${high - 1} were requested, but the last index is ${this.lastIndex()}`);
     if (low < this.#residentFrom) return 'unavailable';
     const found: Entry[] = [];
     let bytes = 0;
@@ -73,28 +75,29 @@ export class MemoryStorage implements RaftStorage {
     return this.snapshotUnavailable || this.#snapshot === undefined ? 'unavailable' : this.#snapshot;
   }
 
-  /** All that an append asks for, atomically and durably. The responses are the caller's. */
+  /** Performs an append atomically and durably. The caller delivers the append's responses. */
   write(request: Omit<AppendRequest, 'responses'>): void {
     if (request.snapshot !== undefined) this.#install(request.snapshot);
     const first = request.entries[0];
     if (first !== undefined) {
       if (first.index > this.lastIndex() + 1)
-        fail(`a write at ${first.index} leaves a gap behind ${this.lastIndex()}`);
-      if (first.index <= this.#base.index) fail(`a write at ${first.index} lies before the log`);
+        fail(`a write at ${first.index} leaves a gap after index ${this.lastIndex()}`);
+      if (first.index <= this.#base.index) fail(`a write at ${first.index} is before the start of the log`);
       this.#entries.length = first.index - this.firstIndex();
       for (const entry of request.entries) {
-        if (entry.index !== this.lastIndex() + 1) fail('entries of a write must follow each other');
+        if (entry.index !== this.lastIndex() + 1)
+          fail('the entries of a write must have consecutive indexes');
         this.#entries.push(entry);
       }
     }
     this.#hardState = request.hardState;
   }
 
-  /** The state as of `applied`, and the configuration in effect there, are durable: a restart begins there. */
+  /** Records that the state at `applied`, and the configuration in effect there, are durable. A restart resumes from that index. */
   checkpoint(applied: LogIndex, configuration: Configuration): void {
     if (applied < this.#applied) return;
     const term = this.term(applied);
-    if (term === undefined) fail(`a checkpoint at ${applied} lies outside the log`);
+    if (term === undefined) fail(`a checkpoint at ${applied} is outside the log`);
     this.#applied = applied;
     this.#configuration = configuration;
     this.#snapshot = { index: applied, term, configuration };
@@ -103,13 +106,14 @@ export class MemoryStorage implements RaftStorage {
   /** Drops entries up to `index`, which a checkpoint covers. */
   compact(index: LogIndex): void {
     if (index <= this.#base.index) return;
-    if (index > this.#applied) fail(`compacting ${index} beyond the checkpoint at ${this.#applied}`);
+    if (index > this.#applied)
+      fail(`cannot compact up to ${index}, which is beyond the checkpoint at ${this.#applied}`);
     const term = this.term(index) as Term;
     this.#entries.splice(0, index - this.#base.index);
     this.#base = { index, term };
   }
 
-  /** Entries below `index` leave memory until `fetch`. */
+  /** Makes the entries below `index` 'unavailable' until `fetch` is called. */
   evict(index: LogIndex): void {
     this.#residentFrom = index;
   }

@@ -1,5 +1,7 @@
-/** Entries, messages and states: the values that cross the edge of the consensus core.
- *  Every field is always present, so that all messages share one shape on the hot path. */
+/**
+ * The values that the Raft core exchanges with its host: entries, messages, hard states and configurations. Every field is always
+ * present, so that V8 gives all messages the same hidden class on the hot path.
+ */
 import type { LogIndex, ReplicaId, Term } from './ids.js';
 
 export type EntryType = 'normal' | 'confChange';
@@ -8,25 +10,33 @@ export interface Entry {
   readonly term: Term;
   readonly index: LogIndex;
   readonly type: EntryType;
-  /** Empty for the entry that opens a term. */
+  /** Empty in the no-op entry that a new leader appends at the start of its term. */
   readonly data: Uint8Array;
 }
 
-/** Must be durable, with the entries handed out beside it, before anything in the same append's `responses` leaves. */
+/**
+ * The persistent state of a replica. It must be durable, with the entries of its append, before that append's `responses` are
+ * sent.
+ */
 export interface HardState {
   readonly term: Term;
   readonly vote: ReplicaId;
   readonly commit: LogIndex;
 }
 
-/** (voters, ack quorum) as one replicated value; joint while `votersOutgoing` is not empty. Lists are sorted. */
+/**
+ * The members and the ack quorum of a group, replicated as one value. The configuration is joint while `votersOutgoing` is not
+ * empty. All lists are sorted.
+ */
 export interface Configuration {
   readonly voters: readonly ReplicaId[];
   readonly ackQuorum: number;
   readonly votersOutgoing: readonly ReplicaId[];
   readonly ackQuorumOutgoing: number;
   readonly learners: readonly ReplicaId[];
+  /** Outgoing voters that become learners when the joint configuration is left. */
   readonly learnersNext: readonly ReplicaId[];
+  /** If true, the leader proposes to leave the joint configuration without being asked. */
   readonly autoLeave: boolean;
 }
 
@@ -39,13 +49,17 @@ export interface SnapshotMetadata {
 export type ConfChangeType = 'addVoter' | 'remove' | 'addLearner';
 
 export interface ConfChange {
-  /** `recover`: the configuration begins anew with the voters that `changes` adds, whatever there was. Never proposed: only
-   *  the recovery of a group that lost its quorum for good writes it, behind the log that is kept. */
+  /**
+   * - `auto`: use a joint configuration if the voters or the ack quorum change, and leave it automatically.
+   * - `explicit`: always use a joint configuration. The host proposes to leave it.
+   * - `recover`: replace the configuration with the voters that `changes` adds. This is never proposed. Only the recovery of a
+   *   group that has permanently lost its quorum writes it, at the end of the surviving log.
+   */
   readonly transition: 'auto' | 'explicit' | 'recover';
   readonly changes: readonly { readonly type: ConfChangeType; readonly replica: ReplicaId }[];
-  /** 0: unchanged. */
+  /** The new ack quorum, or 0 to keep the current one. */
   readonly ackQuorum: number;
-  /** The host's; opaque here. */
+  /** Data for the host, which the core does not interpret. */
   readonly context: Uint8Array;
 }
 
@@ -68,7 +82,7 @@ export const MESSAGE_TYPES = [
 ] as const;
 export type MessageType = (typeof MESSAGE_TYPES)[number];
 
-/** A message between replicas of one group. Field meanings are etcd-io/raft's `Message`. */
+/** A message between replicas of one group. The fields mean the same as in etcd-io/raft's `Message`. */
 export interface Message {
   readonly type: MessageType;
   readonly to: ReplicaId;
@@ -81,8 +95,11 @@ export interface Message {
   readonly snapshot: SnapshotMetadata | undefined;
   readonly reject: boolean;
   readonly rejectHint: LogIndex;
-  /** Which reads this round confirms: a position that only rises within a term, never the caller's context. */
+  /**
+   * Identifies the reads that this message asks to confirm, or confirms. Where etcd-io/raft sends the caller's context, this is a
+   * counter that only increases within a term: see read-queue.ts.
+   */
   readonly readPosition: number;
-  /** A vote asked for on the leader's word: check-quorum's lease does not refuse it. */
+  /** True in a vote request of a leadership transfer. Voters consider such a request even while they have a current leader. */
   readonly transfer: boolean;
 }

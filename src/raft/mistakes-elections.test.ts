@@ -4,7 +4,7 @@ import { changeOf, configurationOf, encodeConfChange } from './testing/conf-chan
 import { Network } from './testing/network.js';
 import { entryOf, messageOf, Solo } from './testing/solo.js';
 
-describe('who does not know a committed configuration could win the term of another', () => {
+describe('a replica with a committed but unapplied configuration change', () => {
   /** A follower that knows a configuration entry to be committed and has not applied it. */
   function unaware(preVote: boolean): Solo {
     const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote });
@@ -24,7 +24,7 @@ describe('who does not know a committed configuration could win the term of anot
     ['by a timeout without', false, (solo: Solo) => solo.tick(40)],
     ['by the word of the host', true, (solo: Solo) => solo.node.campaign()],
     ['by a transfer of leadership', true, (solo: Solo) => solo.step('timeoutNow', 2)],
-  ])('so it does not campaign %s', (_, preVote, provoke) => {
+  ])('does not campaign %s', (_, preVote, provoke) => {
     const solo = unaware(preVote);
     provoke(solo);
     expect(solo.sent().filter(({ type }) => type === 'vote' || type === 'preVote')).toEqual([]);
@@ -36,7 +36,7 @@ describe('who does not know a committed configuration could win the term of anot
     ).toBeGreaterThan(0);
   });
 
-  test('nor while it can not read whether there is one', () => {
+  test('does not campaign either while it cannot read its log to check for one', () => {
     const solo = unaware(true);
     solo.replica.storage.evict(9);
     solo.node.campaign();
@@ -44,7 +44,7 @@ describe('who does not know a committed configuration could win the term of anot
   });
 });
 
-test('a vote that was not durable would be given twice', () => {
+test('a vote is durable before it is sent, so that it cannot be given twice', () => {
   const solo = new Solo();
   solo.step('vote', 2, { term: 2, index: 1, logTerm: 1 });
   expect(solo.sent()).toEqual([]);
@@ -60,7 +60,7 @@ test('a vote that was not durable would be given twice', () => {
   expect(solo.sent('voteResp')).toMatchObject([{ to: 2, reject: true }]);
 });
 
-test('a candidate whose own vote is not durable would lead a term it can forget', () => {
+test('a candidate does not become leader before its own vote is durable', () => {
   const solo = new Solo(configurationOf([1], 1), { preVote: false });
   solo.node.campaign();
   solo.replica.pump();
@@ -69,7 +69,7 @@ test('a candidate whose own vote is not durable would lead a term it can forget'
   expect(solo.node.role).toBe('leader');
 });
 
-test('a learner that refuses to vote could leave a group that promoted it without a leader', () => {
+test('a learner votes when asked, because it may have been promoted', () => {
   const solo = new Solo(configurationOf([2, 3], 2, [1]));
   solo.step('vote', 2, { term: 5, index: 1, logTerm: 1 });
   solo.settle();
@@ -78,7 +78,7 @@ test('a learner that refuses to vote could leave a group that promoted it withou
   expect(solo.sent()).toEqual([]);
 });
 
-test('votes of the removed would elect a leader the group does not have', () => {
+test('votes of removed replicas do not count', () => {
   const solo = new Solo(configurationOf([1, 2, 3, 4, 5], 3), { preVote: false });
   solo.node.campaign();
   solo.settle();
@@ -90,8 +90,8 @@ test('votes of the removed would elect a leader the group does not have', () => 
   expect(solo.node.role).toBe('leader');
 });
 
-describe('a replica that was cut off or removed would depose the leader', () => {
-  test('so with pre-vote its return changes no term', () => {
+describe('a partitioned or removed replica does not depose the leader', () => {
+  test('with pre-vote, its return changes no term', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     const { term } = network.node(1);
@@ -104,7 +104,7 @@ describe('a replica that was cut off or removed would depose the leader', () => 
     expect(network.node(1).term).toBe(term);
   });
 
-  test('so voters that hear their leader ignore it, whatever its term', () => {
+  test('voters with a current leader ignore it, whatever its term', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     const { term } = network.node(1);
@@ -117,8 +117,8 @@ describe('a replica that was cut off or removed would depose the leader', () => 
   });
 });
 
-describe('a replica with a higher term would never be heard, nor hear', () => {
-  test('so a leader of a lower term is told the higher one', () => {
+describe('a replica with a higher term can rejoin the group', () => {
+  test('a leader of a lower term is told the higher term', () => {
     const solo = new Solo();
     solo.step('vote', 3, { term: 7, index: 1, logTerm: 1 });
     solo.settle();
@@ -128,7 +128,7 @@ describe('a replica with a higher term would never be heard, nor hear', () => {
     expect(solo.sent()).toMatchObject([{ type: 'appResp', to: 2, term: 7 }]);
   });
 
-  test('so a pre-vote of a lower term is refused aloud, with the higher term', () => {
+  test('a pre-vote from a lower term is rejected with the higher term', () => {
     const solo = new Solo();
     solo.step('vote', 3, { term: 7, index: 1, logTerm: 1 });
     solo.settle();
@@ -138,7 +138,7 @@ describe('a replica with a higher term would never be heard, nor hear', () => {
     expect(solo.sent()).toMatchObject([{ type: 'preVoteResp', to: 2, term: 7, reject: true }]);
   });
 
-  test('so a long log with a low term and a short log with a high term still elect somebody', () => {
+  test('a long log with a low term and a short log with a high term still elect a leader', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.partition([1, 2]);
@@ -157,8 +157,8 @@ describe('a replica with a higher term would never be heard, nor hear', () => {
   });
 });
 
-describe('a leader outside its rights would go on serving', () => {
-  test('so one that hears too few steps down', () => {
+describe('CheckQuorum', () => {
+  test('a leader that hears from too few voters steps down', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.partition([1], [2, 3]);
@@ -166,7 +166,7 @@ describe('a leader outside its rights would go on serving', () => {
     expect(network.node(1).role).not.toBe('leader');
   });
 
-  test('yet one whose ack quorum still answers stays, since nobody else can be elected', () => {
+  test('a leader whose ack quorum still responds stays, because no other can be elected', () => {
     const network = new Network({ voters: 5, ackQuorum: 2 });
     network.elect(1);
     network.partition([1, 2], [3, 4, 5]);
@@ -179,7 +179,7 @@ describe('a leader outside its rights would go on serving', () => {
   });
 });
 
-test('where nearly all must agree, a shorter log would spoil every round: it yields', () => {
+test('if an election needs nearly all votes, a shorter log yields to a longer one', () => {
   const solo = new Solo(configurationOf([1, 2, 3, 4, 5], 2));
   const before = solo.node.status().electionTimeout;
   solo.node.campaign();
@@ -192,7 +192,7 @@ test('where nearly all must agree, a shorter log would spoil every round: it yie
   expect(solo.node.status().electionTimeout).toBe(before + 10);
 });
 
-test('an ack quorum above a majority would let two win one term, were elections that much smaller', () => {
+test('an ack quorum above the majority does not let two candidates win one term', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 3), { preVote: false });
   solo.node.campaign();
   solo.settle();
@@ -201,7 +201,7 @@ test('an ack quorum above a majority would let two win one term, were elections 
   expect(solo.node.role).toBe('leader');
 });
 
-test('a promise left over from an earlier round would count in this one', () => {
+test('a pre-vote from an earlier campaign does not count', () => {
   const solo = new Solo();
   solo.step('vote', 2, { term: 6, index: 0, logTerm: 0 });
   solo.settle();
@@ -214,8 +214,8 @@ test('a promise left over from an earlier round would count in this one', () => 
   expect(solo.node.role).toBe('candidate');
 });
 
-describe('two that ask for pre-votes at once', () => {
-  test('the higher withdraws only once a term: the lower may hear nothing, and ask for ever', () => {
+describe('two concurrent pre-candidates', () => {
+  test('the higher id withdraws only once per term, because the lower may be unable to receive', () => {
     const solo = new Solo(undefined, {}, 2);
     const term = solo.node.term + 1;
     const meetsTheLower = (): string => {

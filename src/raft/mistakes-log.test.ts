@@ -5,7 +5,7 @@ import { configurationOf } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';
 import { entryOf, Solo } from './testing/solo.js';
 
-test('an entry of an earlier term, committed by counting, would be lost again (Raft figure 8)', () => {
+test('an entry of an earlier term is not committed by counting replicas (Raft figure 8)', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote: false });
   solo.step('app', 2, { term: 2, index: 1, logTerm: 1, entries: [entryOf(2, 2, 'old')] });
   solo.settle();
@@ -19,8 +19,8 @@ test('an entry of an earlier term, committed by counting, would be lost again (R
   expect(solo.node.commit).toBe(3);
 });
 
-describe('an acknowledgement before the fsync would count a copy that a power cut takes away', () => {
-  test('so a leader does not count itself before its own', () => {
+describe('an entry is not acknowledged before its fsync', () => {
+  test('a leader does not count itself before its own fsync', () => {
     const solo = new Solo(configurationOf([1], 1));
     solo.lead([]);
     const index = solo.propose('a');
@@ -29,7 +29,7 @@ describe('an acknowledgement before the fsync would count a copy that a power cu
     expect(solo.node.commit).toBe(index);
   });
 
-  test('so a new leader does not count what it has not written yet, however it won', () => {
+  test('a new leader does not count entries that it has not written yet', () => {
     const solo = new Solo(configurationOf([1, 2, 3, 4, 5], 2), { preVote: false });
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1)] });
     expect(solo.node.status().durable).toBe(1);
@@ -42,7 +42,7 @@ describe('an acknowledgement before the fsync would count a copy that a power cu
     expect(solo.node.status().progress[0]).toMatchObject({ id: 1, match: 4 });
   });
 
-  test('so a follower acknowledges after its own, and refuses after it', () => {
+  test('a follower acknowledges or rejects only after its own fsync', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1)] });
     solo.step('app', 2, { index: 7, logTerm: 1, entries: [entryOf(8, 1)] });
@@ -55,14 +55,14 @@ describe('an acknowledgement before the fsync would count a copy that a power cu
     ]);
   });
 
-  test('so what rests on nothing unwritten leaves at once', () => {
+  test('a response that depends on no pending write is sent immediately', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1 });
     expect(solo.replica.writes).toEqual([]);
     expect(solo.sent()).toMatchObject([{ type: 'appResp', index: 1 }]);
   });
 
-  test('so an entry is applied only when it is durable here, committed or not', () => {
+  test('a committed entry is applied only when it is durable locally', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1)], commit: 2 });
     expect(solo.node.commit).toBe(2);
@@ -73,7 +73,7 @@ describe('an acknowledgement before the fsync would count a copy that a power cu
   });
 });
 
-test('a commit index durable before its entries would not start again: they are one write', () => {
+test('a commit index is stored in the same write as its entries', () => {
   const solo = new Solo();
   solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1)], commit: 3 });
   expect(solo.replica.writes).toHaveLength(1);
@@ -90,7 +90,7 @@ test('a commit index durable before its entries would not start again: they are 
   }
 });
 
-test('every write of entries holds the whole hard state, or who holds an entry could forget what it knew committed', () => {
+test('every write of entries includes the whole hard state, so that the commit index is not forgotten', () => {
   const network = new Network({ voters: 3 });
   network.elect(1);
   network.propose(1, 'a');
@@ -103,7 +103,7 @@ test('every write of entries holds the whole hard state, or who holds an entry c
   }
 });
 
-test('applied := commit at a restart would skip entries', () => {
+test('a restart resumes at the applied index, not at the commit index', () => {
   const solo = new Solo(configurationOf([1], 1));
   solo.lead([]);
   solo.propose('a');
@@ -118,7 +118,7 @@ test('applied := commit at a restart would skip entries', () => {
   expect(solo.replica.toApply[0]).toMatchObject({ index: 2 });
 });
 
-test('a checkpoint newer than the stored commit index would not start again', () => {
+test('a replica starts from a checkpoint that is newer than the stored commit index', () => {
   const solo = new Solo(configurationOf([1], 1));
   solo.lead([]);
   const index = solo.propose('a');
@@ -130,7 +130,7 @@ test('a checkpoint newer than the stored commit index would not start again', ()
   expect(solo.node.status()).toMatchObject({ commit: index, applied: index });
 });
 
-test('the uncommitted limit would be lost with each election', () => {
+test('the limit on uncommitted bytes holds across elections', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote: false, maxUncommittedBytes: 100 });
   solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1, 'x'.repeat(90))] });
   solo.settle();
@@ -145,8 +145,8 @@ test('the uncommitted limit would be lost with each election', () => {
   expect(solo.node.propose([new Uint8Array(1)])).toEqual({ result: 'tooManyUncommitted' });
 });
 
-describe('a report of a write would be believed although another one overwrites it (ABA)', () => {
-  test('so a report of an earlier term makes nothing stable, and a later one does', () => {
+describe('a write report is not trusted if a pending write may overwrite it (ABA)', () => {
+  test('a report from an earlier term marks nothing as stable, but a later report does', () => {
     const solo = new Solo(configurationOf([1, 2, 3, 4, 5], 3));
     // A, then C, then A again, all writes under way.
     solo.step('app', 2, { term: 2, index: 1, logTerm: 1, entries: [entryOf(2, 2, 'a')] });
@@ -161,7 +161,7 @@ describe('a report of a write would be believed although another one overwrites 
     expect(solo.node.status().durable).toBe(3);
   });
 
-  test('so entries whose report came too late are made stable by the write of the new term', () => {
+  test('entries whose report came too late become stable with the write of the new term', () => {
     const solo = new Solo();
     solo.step('app', 2, { term: 2, index: 1, logTerm: 1, entries: [entryOf(2, 2)] });
     solo.step('vote', 3, { term: 3, index: 9, logTerm: 2, transfer: true });
@@ -172,8 +172,8 @@ describe('a report of a write would be believed although another one overwrites 
   });
 });
 
-describe('commit indexes would run ahead of what matches', () => {
-  test('so a heartbeat carries no more than is known to match', () => {
+describe('a commit index never runs ahead of the matching entries', () => {
+  test('a heartbeat’s commit index is at most the match index', () => {
     const solo = new Solo();
     solo.lead([2]);
     solo.propose('a');
@@ -187,7 +187,7 @@ describe('commit indexes would run ahead of what matches', () => {
     ]);
   });
 
-  test('so a follower commits no further than the last entry of the message', () => {
+  test('a follower commits no further than the last entry of the message', () => {
     const solo = new Solo();
     solo.step('app', 2, {
       term: 2,
@@ -199,13 +199,13 @@ describe('commit indexes would run ahead of what matches', () => {
     expect(solo.node.commit).toBe(2);
   });
 
-  test('so a commit index without its entries ends the process, which has lost its log', () => {
+  test('a commit index beyond the log ends the process, because the log was lost', () => {
     const solo = new Solo();
     expect(() => solo.step('heartbeat', 2, { commit: 9 })).toThrow(/lost/);
   });
 });
 
-test('a message of an older leader would be written into a newer one’s log', () => {
+test('entries from a leader of an earlier term are not appended', () => {
   const solo = new Solo();
   solo.step('app', 2, { term: 3, index: 1, logTerm: 1, entries: [entryOf(2, 3, 'new')] });
   solo.settle();
@@ -216,7 +216,7 @@ test('a message of an older leader would be written into a newer one’s log', (
   expect(solo.sent()).toMatchObject([{ type: 'appResp', to: 3, term: 3, index: 0 }]);
 });
 
-test('a leader that hears of a higher term would go on appending to a term it does not lead', () => {
+test('a leader that sees a higher term stops appending', () => {
   const solo = new Solo();
   solo.lead();
   const { term } = solo.node;

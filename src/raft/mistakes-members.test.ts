@@ -6,7 +6,7 @@ import { changeOf, configurationOf, decodeConfChange } from './testing/conf-chan
 import { Network } from './testing/network.js';
 import { Solo } from './testing/solo.js';
 
-test('a change in a term that has committed nothing would overtake one of an earlier term (Ongaro 2015)', () => {
+test('a change is rejected until an entry of the term is committed (Ongaro 2015)', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote: false });
   solo.node.campaign();
   solo.settle();
@@ -18,7 +18,7 @@ test('a change in a term that has committed nothing would overtake one of an ear
   expect(solo.node.proposeConfChange(changeOf('v4'))).toMatchObject({ result: 'ok' });
 });
 
-test('two changes at once could leave two configurations without a common voter', () => {
+test('a second change is rejected while the first is pending', () => {
   const solo = new Solo();
   solo.lead();
   expect(solo.node.proposeConfChange(changeOf('l4'))).toMatchObject({ result: 'ok' });
@@ -30,7 +30,7 @@ test('two changes at once could leave two configurations without a common voter'
   expect(solo.node.proposeConfChange(changeOf('l5'))).toMatchObject({ result: 'ok' });
 });
 
-test('the ack quorum, changed in one step, would lose answered sales: it goes through a joint configuration', () => {
+test('the ack quorum changes through a joint configuration, so that no acknowledged sale is lost', () => {
   const solo = new Solo();
   solo.lead();
   solo.node.proposeConfChange(changeOf('d1'));
@@ -58,7 +58,7 @@ describe('an automatic leave', () => {
     return solo;
   }
 
-  test('before d incoming voters hold the change would make answers of fewer copies than they promise', () => {
+  test('waits until d incoming voters have the change', () => {
     const solo = entered();
     expect(solo.node.configuration).toMatchObject({ ackQuorum: 3, votersOutgoing: [1, 2, 3] });
     expect(solo.node.status().pendingConfIndex).toBe(3);
@@ -66,7 +66,7 @@ describe('an automatic leave', () => {
     expect(solo.node.status()).toMatchObject({ pendingConfIndex: 4, lastIndex: 4 });
   });
 
-  test('would never come while one of d voters is lost for good', () => {
+  test('happens although one of d voters is permanently lost', () => {
     const solo = entered();
     solo.node.leaveJointWithout(() => false);
     solo.node.leaveJointWithout((id) => id === 2);
@@ -87,7 +87,7 @@ describe('an automatic leave', () => {
     expect(solo.node.answerable).toBeLessThan(index);
   });
 
-  test('would be proposed many times', () => {
+  test('is proposed only once', () => {
     const solo = entered('d1');
     expect(solo.node.lastIndex).toBe(4);
     for (let i = 0; i < 3; i++) {
@@ -98,7 +98,7 @@ describe('an automatic leave', () => {
     expect(solo.node.lastIndex).toBe(4);
   });
 
-  test('would be refused by the limit on uncommitted bytes', () => {
+  test('is exempt from the limit on uncommitted bytes', () => {
     const solo = new Solo(configurationOf([1, 2, 3], 2), { maxUncommittedBytes: 200 });
     solo.lead();
     solo.node.proposeConfChange(changeOf('d1'));
@@ -111,7 +111,7 @@ describe('an automatic leave', () => {
     expect(solo.node.lastIndex).toBe(5);
   });
 
-  test('would be forgotten with the leader that entered', () => {
+  test('is taken over by the next leader', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.passes = ({ to }) => to !== 1;
@@ -129,7 +129,7 @@ describe('an automatic leave', () => {
     }
   });
 
-  test('would never come after a transfer of leadership that failed', () => {
+  test('happens after a failed leadership transfer', () => {
     const solo = entered();
     solo.propose('x');
     solo.settle();
@@ -144,7 +144,7 @@ describe('an automatic leave', () => {
 });
 
 describe('an explicit joint configuration', () => {
-  test('is left by whoever entered it, on the same condition', () => {
+  test('is left by a proposal of the host, on the same condition', () => {
     const solo = new Solo();
     solo.lead();
     solo.node.proposeConfChange(changeOf('d3', 'explicit'));
@@ -160,8 +160,8 @@ describe('an explicit joint configuration', () => {
   });
 });
 
-describe('a leader that removes itself would hang on, or leave the group stuck', () => {
-  test('so it commits without counting itself, and then steps down', () => {
+describe('a leader that removes itself', () => {
+  test('commits without counting itself, and then steps down', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.change(1, changeOf('r1 d2'));
@@ -175,7 +175,7 @@ describe('a leader that removes itself would hang on, or leave the group stuck',
     expect(network.node(2).commit).toBe(network.node(3).commit);
   });
 
-  test('so removing one of two leaves one that leads', () => {
+  test('from two voters leaves the other as leader', () => {
     const network = new Network({ voters: 2 });
     network.elect(1);
     network.change(1, changeOf('r2 d1'));
@@ -188,7 +188,7 @@ describe('a leader that removes itself would hang on, or leave the group stuck',
     expect(network.node(1).answerable).toBe(index);
   });
 
-  test('so a leader made a learner steps down when the joint configuration is left', () => {
+  test('as a voter and stays as a learner steps down when the joint configuration is left', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.change(1, changeOf('l1'));
@@ -201,12 +201,12 @@ describe('a leader that removes itself would hang on, or leave the group stuck',
   });
 });
 
-test('a change that was made of another configuration than it is applied to ends the process', () => {
+test('applying a change that is invalid for the configuration ends the process', () => {
   const solo = new Solo();
-  expect(() => solo.node.applyConfChange(LEAVE_JOINT)).toThrow(/can not be applied/);
+  expect(() => solo.node.applyConfChange(LEAVE_JOINT)).toThrow(/cannot be applied/);
 });
 
-test('a joint configuration would be lost by a restart', () => {
+test('a joint configuration survives a restart', () => {
   const network = new Network({ voters: 3 });
   network.elect(1);
   network.change(1, changeOf('d1', 'explicit'));
@@ -222,7 +222,7 @@ test('a joint configuration would be lost by a restart', () => {
 });
 
 describe('a transfer of leadership', () => {
-  test('that does not come about would refuse proposals for ever: it ends after an election timeout', () => {
+  test('is aborted after an election timeout, and proposals are accepted again', () => {
     const solo = new Solo();
     solo.lead();
     expect(solo.node.transferLeader(2)).toBe('ok');
@@ -234,7 +234,7 @@ describe('a transfer of leadership', () => {
     expect(solo.node.propose([new Uint8Array(1)])).toMatchObject({ result: 'ok' });
   });
 
-  test('to one that lags would elect nobody: first it is brought up to date', () => {
+  test('first brings a lagging target up to date', () => {
     const solo = new Solo();
     solo.lead([2]);
     const index = solo.propose('a');
@@ -247,7 +247,7 @@ describe('a transfer of leadership', () => {
     expect(solo.sent('timeoutNow')).toMatchObject([{ to: 2 }]);
   });
 
-  test('goes through the lease of voters that hear their leader', () => {
+  test('overrides the leader lease of the voters', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     expect(network.node(1).transferLeader(3)).toBe('ok');
@@ -255,7 +255,7 @@ describe('a transfer of leadership', () => {
     expect(network.leader?.id).toBe(3);
   });
 
-  test('whose word arrives in a later term would depose another leader: it is ignored', () => {
+  test('is ignored if its TimeoutNow arrives in a later term', () => {
     const solo = new Solo();
     solo.step('heartbeat', 3, { term: 4 });
     solo.step('timeoutNow', 2, { term: 3 });
@@ -274,7 +274,7 @@ describe('a transfer of leadership', () => {
     expect(solo.node.status().leadTransferee).toBe(0);
   });
 
-  test('is refused by a follower, and twice to the same', () => {
+  test('is rejected by a follower, and if one to the same target is in progress', () => {
     const solo = new Solo();
     expect(solo.node.transferLeader(2)).toBe('notLeader');
     solo.lead();
@@ -283,7 +283,7 @@ describe('a transfer of leadership', () => {
     expect(solo.node.transferLeader(3)).toBe('ok');
   });
 
-  test('to one that is away, or that too few could elect, would leave the group without a leader', () => {
+  test('is rejected if the target is unreachable or too few voters could elect it', () => {
     const solo = new Solo(configurationOf([1, 2, 3, 4, 5], 2));
     solo.lead([2, 3, 4]);
     expect(solo.node.transferLeader(5)).toBe('targetAway');

@@ -4,7 +4,7 @@ import { configurationOf } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';
 import { entryOf, Solo } from './testing/solo.js';
 
-test('a read before an entry of the term is committed would miss what earlier leaders committed: it is held back', () => {
+test('a read is held until an entry of the term is committed, so that it sees the commits of earlier leaders', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote: false });
   solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1, 'sold')] });
   solo.settle();
@@ -23,7 +23,7 @@ test('a read before an entry of the term is committed would miss what earlier le
   expect(solo.replica.answeredReads.get(7)).toBe(3);
 });
 
-test('even a leader of one would read too early after a restart', () => {
+test('a single-voter leader also holds reads after a restart', () => {
   const solo = new Solo(configurationOf([1], 1));
   solo.lead([]);
   const index = solo.propose('a');
@@ -42,8 +42,8 @@ test('even a leader of one would read too early after a restart', () => {
   expect(solo.replica.answeredReads.get(1)).toBeGreaterThan(index);
 });
 
-describe('an acknowledgement keyed by the caller’s id would confirm a later read with the same id', () => {
-  test('so a late answer to an earlier round confirms only that round', () => {
+describe('a stale acknowledgement does not confirm a later read with the same request id', () => {
+  test('a late response to an earlier round confirms only that round', () => {
     const solo = new Solo();
     solo.lead();
     solo.node.readIndex(7);
@@ -60,7 +60,7 @@ describe('an acknowledgement keyed by the caller’s id would confirm a later re
     expect(solo.replica.answeredReads.has(7)).toBe(true);
   });
 
-  test('so an answer to an earlier life of a follower confirms nothing', () => {
+  test('a response to a follower’s earlier process confirms nothing', () => {
     const solo = new Solo();
     solo.step('heartbeat', 2);
     solo.node.readIndex(7);
@@ -74,7 +74,7 @@ describe('an acknowledgement keyed by the caller’s id would confirm a later re
     expect(solo.replica.answeredReads.size).toBe(0);
   });
 
-  test('so an acknowledgement of an earlier term in office confirms nothing', () => {
+  test('an acknowledgement from an earlier term of the same leader confirms nothing', () => {
     const solo = new Solo();
     solo.lead();
     const { term } = solo.node;
@@ -89,7 +89,7 @@ describe('an acknowledgement keyed by the caller’s id would confirm a later re
   });
 });
 
-test('the removed would confirm reads', () => {
+test('a removed replica does not confirm reads', () => {
   const solo = new Solo();
   solo.lead();
   solo.node.readIndex(7);
@@ -98,7 +98,7 @@ test('the removed would confirm reads', () => {
   expect(solo.replica.answeredReads.size).toBe(0);
 });
 
-test('with a commit quorum of one, fewer confirmations than stop an election would be none: one is enough', () => {
+test('with a commit quorum of one, the leader alone confirms a read', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 1));
   solo.lead();
   solo.node.readIndex(7);
@@ -107,7 +107,7 @@ test('with a commit quorum of one, fewer confirmations than stop an election wou
   expect(solo.sent('heartbeat')).toEqual([]);
 });
 
-test('each read would cost a round: one round serves all that wait, the next one those that came meanwhile', () => {
+test('one round serves all waiting reads, and the next round serves those that arrived meanwhile', () => {
   const solo = new Solo();
   solo.lead();
   for (const id of [1, 2, 3]) solo.node.readIndex(id);
@@ -119,7 +119,7 @@ test('each read would cost a round: one round serves all that wait, the next one
   expect(solo.sent('heartbeat')).toMatchObject([{ readPosition: 5 }, { readPosition: 5 }]);
 });
 
-test('a read would wait for ever on a lost round: heartbeats repeat it', () => {
+test('heartbeats repeat a lost round', () => {
   const solo = new Solo();
   solo.lead();
   solo.node.readIndex(1);
@@ -130,8 +130,8 @@ test('a read would wait for ever on a lost round: heartbeats repeat it', () => {
   expect(solo.replica.answeredReads.has(1)).toBe(true);
 });
 
-describe('reads of a leader that is one no more would be served', () => {
-  test('so they are given up, waiting ones and held ones', () => {
+describe('a leader that steps down serves no pending reads', () => {
+  test('it drops both the waiting and the held reads', () => {
     const solo = new Solo();
     solo.lead();
     solo.node.readIndex(1);
@@ -158,7 +158,7 @@ describe('a follower', () => {
     for (const id of ids) expect(network.get(2).answeredReads.get(id)).toBe(index);
   });
 
-  test('asks again when the question was lost', () => {
+  test('repeats a read request that was lost', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.passes = ({ type }) => type !== 'readIndex';

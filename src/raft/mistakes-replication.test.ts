@@ -6,7 +6,7 @@ import { changeOf, configurationOf, encodeConfChange } from './testing/conf-chan
 import { Network } from './testing/network.js';
 import { entryOf, Solo } from './testing/solo.js';
 
-describe('a diverged log would be probed entry by entry', () => {
+describe('a diverged log is not probed entry by entry', () => {
   /** The probes a leader with `own` terms needs to match a follower with `other` terms, from index 2 on. */
   function probes(own: readonly number[], other: readonly number[]): number {
     const network = new Network({ voters: 3, preVote: false });
@@ -36,22 +36,22 @@ describe('a diverged log would be probed entry by entry', () => {
 
   const times = (count: number, term: number): number[] => new Array(count).fill(term);
 
-  test('so the leader skips the terms the follower can not have', () => {
+  test('the leader skips the terms that the follower cannot have', () => {
     expect(probes([1, ...times(50, 3), ...times(50, 5)], [1, 1, 1, 2, 2])).toBeLessThanOrEqual(2);
   });
 
-  test('so the follower skips the terms the leader can not have', () => {
+  test('the follower skips the terms that the leader cannot have', () => {
     expect(
       probes([1, ...times(50, 3), 7], [1, 3, 3, ...times(20, 4), ...times(20, 5), ...times(9, 6)]),
     ).toBeLessThanOrEqual(2);
   });
 
-  test('so a log that is only shorter takes one probe', () => {
+  test('a log that is only shorter takes one probe', () => {
     expect(probes(times(80, 2), times(5, 2))).toBe(1);
   });
 });
 
-test('an append that lies before the commit index would end the process, though it is only late', () => {
+test('a late append below the commit index does not end the process', () => {
   const solo = new Solo();
   solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1)], commit: 3 });
   solo.settle();
@@ -60,7 +60,7 @@ test('an append that lies before the commit index would end the process, though 
   expect(solo.sent()).toMatchObject([{ type: 'appResp', index: 3, reject: false }]);
 });
 
-test('a window of appends that were all lost would stall a follower: a heartbeat’s answer lets a probe through', () => {
+test('if a whole window of appends is lost, a heartbeat response allows another probe', () => {
   const solo = new Solo(configurationOf([1, 2, 3], 2), { maxInflightMessages: 2 });
   solo.lead();
   for (const text of ['a', 'b', 'c']) solo.propose(text);
@@ -73,7 +73,7 @@ test('a window of appends that were all lost would stall a follower: a heartbeat
   expect(solo.sent('app')).toMatchObject([{ to: 2, index: 2 }]);
 });
 
-test('a follower that is caught up would stay in probing for ever', () => {
+test('a follower that is caught up leaves the probe state', () => {
   const solo = new Solo();
   solo.lead();
   solo.node.reportUnreachable(2);
@@ -84,7 +84,7 @@ test('a follower that is caught up would stay in probing for ever', () => {
   expect(solo.node.status().progress[1]).toMatchObject({ id: 2, state: 'replicate' });
 });
 
-test('a late refusal would throw a follower back below what it holds', () => {
+test('a late rejection does not move a follower back below its match index', () => {
   const solo = new Solo();
   solo.lead();
   const { match } = solo.node.status().progress[1] ?? { match: 0 };
@@ -130,7 +130,7 @@ describe('a snapshot', () => {
     return solo;
   }
 
-  test('is offered when the log no longer reaches back, to one that is heard from', () => {
+  test('is offered to an active follower whose next entries are compacted', () => {
     const solo = compacted();
     solo.tick();
     expect(solo.sent('snap')).toEqual([]);
@@ -142,7 +142,7 @@ describe('a snapshot', () => {
     expect(solo.sent('snap')).toEqual([]);
   });
 
-  test('would stop a follower for good if its offer were lost: it is repeated', () => {
+  test('is offered again in case the offer was lost', () => {
     const solo = compacted();
     solo.step('heartbeatResp', 3);
     solo.sent();
@@ -151,7 +151,7 @@ describe('a snapshot', () => {
     expect(solo.sent('snap')).toMatchObject([{ to: 3 }]);
   });
 
-  test('waits while none can be made', () => {
+  test('is not offered while storage has none available', () => {
     const solo = compacted();
     solo.replica.storage.snapshotUnavailable = true;
     solo.step('heartbeatResp', 3);
@@ -161,14 +161,14 @@ describe('a snapshot', () => {
     expect(solo.sent('snap')).toHaveLength(1);
   });
 
-  test('that failed would be counted as installed: its receiver is probed from what it had', () => {
+  test('that failed is not counted as installed, and probing resumes at the match index', () => {
     const solo = compacted();
     solo.step('heartbeatResp', 3);
     solo.node.reportSnapshot(3, false);
     expect(solo.node.status().progress[2]).toMatchObject({ state: 'probe', next: 1, pendingSnapshot: 0 });
   });
 
-  test('that is installed lets the log go on, at whatever index it was', () => {
+  test('that is installed lets replication continue, whatever its index', () => {
     const solo = compacted();
     solo.propose('b');
     solo.settle();
@@ -179,7 +179,7 @@ describe('a snapshot', () => {
     expect(solo.sent('app')).toMatchObject([{ to: 3, index: 3, entries: [{ index: 4 }] }]);
   });
 
-  test('older than the log still would not help: it goes on waiting', () => {
+  test('that is older than the leader’s log leaves the follower in the snapshot state', () => {
     const solo = compacted();
     solo.step('heartbeatResp', 3);
     solo.ack(3, 1);
@@ -190,7 +190,7 @@ describe('a snapshot', () => {
     snapshot: { index, term, configuration: configurationOf(voters, 2) },
   });
 
-  test('of the committed would take entries back: it is ignored', () => {
+  test('at or below the commit index is ignored', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1)], commit: 3 });
     solo.settle();
@@ -201,7 +201,7 @@ describe('a snapshot', () => {
     expect(solo.node.lastIndex).toBe(3);
   });
 
-  test('whose last entry is in the log would throw the rest away: only the commit index moves', () => {
+  test('whose last entry is in the log only advances the commit index', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1), entryOf(4, 1)] });
     solo.settle();
@@ -212,14 +212,14 @@ describe('a snapshot', () => {
     expect(solo.sent()).toMatchObject([{ index: 3 }]);
   });
 
-  test('of a configuration without the receiver would make it a stranger to its own group', () => {
+  test('is ignored if its configuration does not include the receiver', () => {
     const solo = new Solo();
     solo.step('snap', 2, offer(9, 1, [2, 3]));
     solo.settle();
     expect(solo.node.status()).toMatchObject({ commit: 1, lastIndex: 1 });
   });
 
-  test('brings its configuration, is acknowledged when durable, and until then nobody campaigns or applies', () => {
+  test('brings its configuration, is acknowledged when durable, and blocks campaigns and apply until then', () => {
     const solo = new Solo();
     solo.step('snap', 2, { ...offer(9, 1, [1, 2, 4]), term: 1 });
     expect(solo.node.configuration.voters).toEqual([1, 2, 4]);
@@ -233,7 +233,7 @@ describe('a snapshot', () => {
     expect(solo.node.appliedConfiguration.voters).toEqual([1, 2, 4]);
   });
 
-  test('would be undone by a change that was handed out before it and is applied after it', () => {
+  test('keeps its configuration when an older change is applied after it arrives', () => {
     const solo = new Solo();
     const data = encodeConfChange(changeOf('l4'));
     solo.step('app', 2, {
@@ -252,7 +252,7 @@ describe('a snapshot', () => {
     expect(solo.node.appliedConfiguration).toMatchObject({ voters: [1, 2, 5], learners: [] });
   });
 
-  test('of before its receiver was a member is not offered', () => {
+  test('from before the receiver became a member is not offered', () => {
     const solo = compacted();
     solo.node.proposeConfChange({
       transition: 'auto',
@@ -271,7 +271,7 @@ describe('a snapshot', () => {
   });
 });
 
-test('a follower that lacks entries would take itself for up to date: heartbeats name all that is committed', () => {
+test('heartbeats carry the leader’s commit index, so that a follower knows that it is behind', () => {
   const solo = new Solo();
   solo.lead();
   solo.propose('a');

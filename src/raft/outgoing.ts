@@ -1,5 +1,7 @@
-/** The messages the core sends, one maker per kind. Each literal names every field in one order, so that all messages
- *  share one shape. */
+/**
+ * Constructors for the messages that the core sends. All of them start from the same object literal, so that V8 gives all
+ * messages the same hidden class.
+ */
 import type { LogIndex, ReplicaId, Term } from './ids.js';
 import type { Entry, Message, MessageType, SnapshotMetadata } from './message.js';
 
@@ -28,7 +30,7 @@ function blank(
   };
 }
 
-/** A message of which nothing but the kind and the term is said. */
+/** Creates a message that has only a type, a recipient, a sender and a term. */
 export function plain(type: MessageType, to: ReplicaId, from: ReplicaId, term: Term): Message {
   return blank(type, to, from, term);
 }
@@ -56,7 +58,10 @@ export function appResp(to: ReplicaId, from: ReplicaId, term: Term, index: LogIn
   return message;
 }
 
-/** @param rejected the index the refused append followed; the hint is where this log may still match */
+/**
+ * @param rejected the index that preceded the entries of the rejected append (prevLogIndex in the paper)
+ * @param hint the last entry at which the follower's log may still match the leader's
+ */
 export function appReject(
   to: ReplicaId,
   from: ReplicaId,
@@ -78,8 +83,10 @@ export function snap(to: ReplicaId, from: ReplicaId, term: Term, snapshot: Snaps
   return message;
 }
 
-/** @param commit as far as the receiver is known to hold the log
- *  @param committed all that the leader knows to be committed: by it the receiver knows what it lacks */
+/**
+ * @param commit the index that the receiver may commit, which never exceeds its match index
+ * @param committed the leader's own commit index, from which the receiver can tell how far behind it is
+ */
 export function heartbeat(
   to: ReplicaId,
   from: ReplicaId,
@@ -116,8 +123,10 @@ export function voteRequest(
   return message;
 }
 
-/** Every answer to a candidate names the last entry its sender knows to be committed, as an entry without data: a candidate
- *  that lags in this may be counting the voters of a configuration that is over. */
+/**
+ * @param committed the last entry that the sender knows to be committed, without its data. Every vote response carries it,
+ *   because a candidate whose commit index lags may be counting the voters of an outdated configuration (see `learnCommitted`).
+ */
 export function voteGrant(
   type: 'voteResp' | 'preVoteResp',
   to: ReplicaId,
@@ -130,7 +139,10 @@ export function voteGrant(
   return message;
 }
 
-/** A refusal says how long the refuser's log is: where nearly everybody must agree, the shorter log then yields. */
+/**
+ * A rejection also identifies the sender's last entry, so that a pre-candidate with a shorter log can yield (see
+ * `yieldToLongerLog`).
+ */
 export function voteRefusal(
   type: 'voteResp' | 'preVoteResp',
   to: ReplicaId,
@@ -147,7 +159,7 @@ export function voteRefusal(
   return message;
 }
 
-/** A forwarded read belongs to no term: whoever leads may answer it. */
+/** A forwarded read carries term 0, because the leader of any term may serve it. */
 export function readIndex(to: ReplicaId, from: ReplicaId, position: number): Message {
   const message = blank('readIndex', to, from, 0);
   message.readPosition = position;
@@ -184,7 +196,7 @@ export function quiesce(
   return message;
 }
 
-/** A follower that does not agree with the leader's picture stays awake, and says so. */
+/** Tells the leader that this follower has not quiesced, because its log differs from the leader's or it still has work to do. */
 export function quiesceRefusal(to: ReplicaId, from: ReplicaId, term: Term): Message {
   const message = blank('quiesce', to, from, term);
   message.reject = true;

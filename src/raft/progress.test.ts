@@ -15,7 +15,7 @@ describe('probing', () => {
     expect(probed.next).toBe(1);
   });
 
-  test('goes on behind a snapshot that was installed, not behind one that failed', () => {
+  test('resumes after a snapshot that was installed, but not after one that failed', () => {
     const installed = progress(1);
     installed.becomeSnapshot(10);
     installed.becomeProbe();
@@ -54,7 +54,7 @@ describe('replicating', () => {
     expect(replica.paused).toBe(false);
   });
 
-  test('takes no old acknowledgement for news', () => {
+  test('ignores an old acknowledgement', () => {
     const replica = progress(5);
     expect(replica.acked(5)).toBe(false);
     expect(replica.acked(4)).toBe(false);
@@ -92,7 +92,7 @@ describe('waiting for a snapshot', () => {
   });
 });
 
-test('a commit index is told only while it can move something', () => {
+test('a commit index is sent only if it could advance the replica’s', () => {
   const replica = progress(5);
   replica.becomeReplicate();
   replica.sentCommit = 3;

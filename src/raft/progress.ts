@@ -1,35 +1,41 @@
-/** What the leader knows of one replica, and how it may send to it. The transitions are here; when they happen is decided
- *  in replication.ts. Shape and states are etcd-io/raft's `tracker/progress.go`. */
+/**
+ * The leader's record of one replica's log, and the flow control for sending to it. The fields and states follow etcd-io/raft's
+ * `tracker/progress.go`. This file defines the state transitions, and replication.ts decides when they happen.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { LogIndex, ReplicaId } from './ids.js';
 import { Inflights } from './inflights.js';
 
-/** `probe`: one append per heartbeat, until one is answered. `replicate`: optimistic, bounded by the window. `snapshot`:
- *  nothing but heartbeats until a snapshot is installed. */
+/**
+ * - `probe`: the leader is searching for the point where the logs match, and sends one append per heartbeat interval or response.
+ * - `replicate`: the leader sends appends optimistically, without waiting for responses, as far as the in-flight window allows.
+ * - `snapshot`: the replica needs a snapshot, and gets no appends until it has installed one.
+ */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
 export class Progress {
   readonly id: ReplicaId;
   readonly inflights: Inflights;
-  /** Durable there, and equal to the leader's log, up to here. */
+  /** The highest index up to which the replica's log is known to be durable and to match the leader's. */
   match: LogIndex = 0;
-  /** Next entry to send; (match, next) is in flight. match < next, always. */
+  /** The index of the next entry to send. The entries in (match, next) are in flight. Invariant: match < next. */
   next: LogIndex;
-  /** Highest commit index in flight to it. */
+  /** The highest commit index that is in flight to the replica. */
   sentCommit: LogIndex = 0;
   state: ProgressState = 'probe';
-  /** Index of the snapshot that was offered; 0 when none. */
+  /** The index of the snapshot that was offered to the replica, or 0 if there is none. */
   pendingSnapshot: LogIndex = 0;
-  /** Heard from since the last check of the quorum. */
+  /** True if the replica has responded since the last quorum check. */
   recentActive = false;
-  /** Heard from in the interval before that one. */
+  /** True if the replica responded in the interval before the last quorum check. */
   wasActive = false;
-  /** No append until an answer or a heartbeat's answer arrives. */
+  /** While true, no append is sent. A response to an append or to a heartbeat clears it. */
   appendsPaused = false;
-  /** The entries to send are not in memory: nothing is sent until they have been fetched. */
+  /** True while sending waits for the host to fetch entries that are not in memory. */
   awaitingEntries = false;
   learner: boolean;
+  /** The highest read position that the replica has confirmed. */
   readAck = 0;
 
   constructor(
@@ -45,7 +51,7 @@ export class Progress {
     this.inflights = new Inflights(maxInflight, maxInflightBytes);
   }
 
-  /** Forgets everything at a change of term or role. */
+  /** Discards everything known about the replica. It is called when the local term or role changes. */
   reset(next: LogIndex, match: LogIndex): void {
     if (match >= next) fail('match must stay below next');
     this.#enter('probe');
@@ -65,11 +71,14 @@ export class Progress {
     return this.recentActive || this.wasActive;
   }
 
-  /** From `snapshot` it goes on behind the snapshot, unless that failed (pendingSnapshot cleared by the caller). */
+  /**
+   * Coming from the `snapshot` state, probing resumes after the snapshot's index. If the snapshot failed, the caller clears
+   * `pendingSnapshot` first, and probing resumes after `match`.
+   */
   becomeProbe(): void {
-    const behindSnapshot = this.state === 'snapshot' ? this.pendingSnapshot + 1 : 0;
+    const afterSnapshot = this.state === 'snapshot' ? this.pendingSnapshot + 1 : 0;
     this.#enter('probe');
-    this.next = Math.max(this.match + 1, behindSnapshot);
+    this.next = Math.max(this.match + 1, afterSnapshot);
     this.sentCommit = Math.min(this.sentCommit, this.next - 1);
   }
 
@@ -93,23 +102,24 @@ export class Progress {
           this.next += count;
           this.inflights.add(this.next - 1, bytes);
         }
-        // Into a full window only a probe goes, once per heartbeat: should all of it be lost, the answer frees it.
+        // While the window is full, only one empty append is sent per heartbeat. If all in-flight messages were lost, the
+        // response to that append frees the window.
         this.appendsPaused = this.inflights.full;
         return;
       case 'probe':
         if (count > 0) this.appendsPaused = true;
         return;
       case 'snapshot':
-        fail('nothing is appended to a replica that waits for a snapshot');
+        fail('an append was sent to a replica that is waiting for a snapshot');
     }
   }
 
-  /** Whether telling it `commit` could move its commit index, as far as it may have entries. */
+  /** Whether sending `commit` could advance the replica's commit index, given the entries that were sent to it. */
   wantsCommit(commit: LogIndex): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1;
   }
 
-  /** An acknowledgement of everything up to `index`. False when that is no news. */
+  /** Records that the replica has acknowledged all entries up to `index`. Returns false if that was already known. */
   acked(index: LogIndex): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -118,7 +128,12 @@ export class Progress {
     return true;
   }
 
-  /** A refusal of the append that followed `rejected`; `hint` is the highest index that may match. False when stale. */
+  /**
+   * Records that the replica rejected an append, and moves `next` back.
+   * @param rejected the index that preceded the entries of the rejected append
+   * @param hint the highest index at which the logs may match
+   * @returns false if the rejection is stale and was ignored
+   */
   refused(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === 'replicate') {
       if (rejected <= this.match) return false;
@@ -126,7 +141,7 @@ export class Progress {
       this.sentCommit = Math.min(this.sentCommit, this.next - 1);
       return true;
     }
-    // Probes go one at a time: an answer to another one is stale.
+    // Probes are sent one at a time, so a rejection of any other index is stale.
     if (this.next - 1 !== rejected) return false;
     this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
     this.sentCommit = Math.min(this.sentCommit, this.next - 1);

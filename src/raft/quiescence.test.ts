@@ -17,7 +17,7 @@ function quiet(): Network {
 const silent = (...ids: number[]): Hearing => ({ isSilent: (id) => ids.includes(id), leavesSilent: true });
 const asleep = (network: Network) => network.all.filter(({ node }) => node.asleep).map(({ id }) => id);
 
-test('a quiet group sleeps, and costs nothing: no tick changes or sends anything', () => {
+test('an idle group quiesces, and ticks then change and send nothing', () => {
   const network = quiet();
   expect(network.node(1).quiesce()).toBe(true);
   network.settle();
@@ -45,7 +45,7 @@ describe('a leader stays awake', () => {
     expect(solo.node.quiesce()).toBe(true);
   });
 
-  test('while a read waits, a transfer or a joint configuration', () => {
+  test('while a read, a transfer or a joint configuration is pending', () => {
     const solo = new Solo();
     solo.lead();
     solo.node.readIndex(1);
@@ -61,20 +61,20 @@ describe('a leader stays awake', () => {
     expect(joint.node(1).quiesce()).toBe(false);
   });
 
-  test('while those that it does not hear could elect another, though they hold everything', () => {
+  test('while the unresponsive voters could elect another leader, even if they are caught up', () => {
     const { node } = quiet().get(1);
     expect(node.quiesce({ isSilent: (id) => id !== 1, leavesSilent: false })).toBe(false);
     expect(node.quiesce(silent(2, 3))).toBe(false);
     expect(node.quiesce(silent(2))).toBe(true);
   });
 
-  test('or does not lead', () => {
+  test('and a replica that is not the leader cannot quiesce the group', () => {
     expect(quiet().node(2).quiesce()).toBe(false);
   });
 });
 
-describe('a follower sleeps only when its picture is the leader’s', () => {
-  test('else it stays awake, says so, and wakes the leader', () => {
+describe('a follower quiesces only if its log and commit index equal the leader’s', () => {
+  test('otherwise it stays awake, rejects the request and wakes the leader', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1)] });
     solo.settle();
@@ -89,7 +89,7 @@ describe('a follower sleeps only when its picture is the leader’s', () => {
     expect(leader.node.asleep).toBe(false);
   });
 
-  test('and takes the commit index that the word to sleep brings', () => {
+  test('it adopts the commit index of the quiesce request', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1)] });
     solo.settle();
@@ -97,7 +97,7 @@ describe('a follower sleeps only when its picture is the leader’s', () => {
     expect(solo.node).toMatchObject({ asleep: true, commit: 2 });
   });
 
-  test('not while a read of its own is unanswered: asleep nobody would repeat a lost question', () => {
+  test('it stays awake while a forwarded read is pending, because a lost request would not be repeated', () => {
     const solo = new Solo();
     solo.step('heartbeat', 2);
     solo.node.readIndex(1);
@@ -107,7 +107,7 @@ describe('a follower sleeps only when its picture is the leader’s', () => {
     expect(solo.sent('quiesce')).toMatchObject([{ reject: true, to: 2 }]);
   });
 
-  test('not on the word of an old term, or while it writes', () => {
+  test('it stays awake if the request is from an old term or a write is pending', () => {
     const solo = new Solo();
     solo.step('heartbeat', 2, { term: 5 });
     solo.step('quiesce', 3, { term: 4, index: 1, commit: 1 });
@@ -134,7 +134,7 @@ describe('the group wakes', () => {
     expect(network.node(3).commit).toBe(index);
   });
 
-  test('when somebody reads, from a follower too', () => {
+  test('when a read is requested, also on a follower', () => {
     const network = sleeping();
     const id = network.read(3);
     network.settle();
@@ -151,7 +151,7 @@ describe('the group wakes', () => {
     expect([2, 3]).toContain(network.leader?.id);
   });
 
-  test('without deposing its leader, when a follower did not hear that it should sleep', () => {
+  test('without deposing its leader, when a follower missed the quiesce request', () => {
     const network = quiet();
     const { term } = network.node(1);
     network.passes = ({ type, to }) => !(type === 'quiesce' && to === 3);
@@ -163,7 +163,7 @@ describe('the group wakes', () => {
     expect(network.node(1).term).toBe(term);
   });
 
-  test('with a whole election timeout for everybody', () => {
+  test('with a full election timeout for every replica', () => {
     const network = sleeping();
     for (const { node } of network.all) node.wake();
     network.tick(30);
@@ -172,7 +172,7 @@ describe('the group wakes', () => {
   });
 });
 
-test('the late answer to a heartbeat wakes no leader', () => {
+test('a late heartbeat response does not wake a leader', () => {
   const solo = new Solo();
   solo.lead();
   solo.node.quiesce();
@@ -206,13 +206,13 @@ describe('a dead follower', () => {
     expect(node.quiesce(silent(3))).toBe(true);
   });
 
-  test('that is heard is waited for', () => {
+  test('is waited for while the host considers it responsive', () => {
     const solo = leaderWithout3();
     solo.step('heartbeatResp', 3, {});
     expect(solo.node.quiesce(silent(3))).toBe(false);
   });
 
-  test('wakes its leader by whatever it says, and is caught up', () => {
+  test('wakes its leader with any message, and is then caught up', () => {
     const solo = leaderWithout3();
     solo.node.quiesce(silent(3));
     solo.sent();
@@ -223,7 +223,7 @@ describe('a dead follower', () => {
     expect(solo.sent().some(({ type, to }) => type === 'app' && to === 3)).toBe(true);
   });
 
-  test('that hears again and is not heard commits nothing of its own log on the word to sleep', () => {
+  test('that receives but cannot send does not commit its diverged log on a quiesce request', () => {
     const network = quiet();
     network.partition([2, 3]);
     const lost = network.propose(1, 'lost');
@@ -244,7 +244,7 @@ describe('a dead follower', () => {
     expect(network.node(1).commit).toBe(network.leader?.node.lastIndex);
   });
 
-  test('is not left behind when those who remain could be outvoted', () => {
+  test('is not left behind if the remaining voters could be outvoted', () => {
     const solo = new Solo();
     solo.lead([2, 3]);
     for (let i = 0; i < 9; i++) solo.node.tick();

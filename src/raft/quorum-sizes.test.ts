@@ -24,7 +24,7 @@ describe('the sizes of quorums', () => {
     },
   );
 
-  test('let every election quorum meet every commit quorum, and every other election quorum', () => {
+  test('make every election quorum overlap every commit quorum and every other election quorum', () => {
     fc.assert(
       fc.property(group, ({ voters, d }) => {
         const { commit, elect } = quorumSizes(voters, d);
@@ -34,7 +34,7 @@ describe('the sizes of quorums', () => {
     );
   });
 
-  test('let a read be confirmed by exactly as many as stop another election', () => {
+  test('make the read quorum the smallest that overlaps every election quorum', () => {
     fc.assert(
       fc.property(group, ({ voters, d }) => {
         const { confirm, elect } = quorumSizes(voters, d);
@@ -68,7 +68,7 @@ describe('a vote', () => {
   });
 });
 
-test('the k-th largest is what sorting says', () => {
+test('kthLargest agrees with sorting', () => {
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 9 }), fc.nat(), (values, seed) => {
       const k = 1 + (seed % values.length);

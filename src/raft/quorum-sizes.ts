@@ -1,24 +1,36 @@
-/** How many of n voters must hold an entry, grant a vote or confirm a read, for an ack quorum of d.
- *  Pure arithmetic. elect = max(floor(n/2)+1, n-d+1): FlexiRaft (CIDR 2023) section 4; the first term is Raft's own need,
- *  no two leaders of one term, and is easy to forget. */
+/**
+ * Computes how many of n voters must store an entry, grant a vote or confirm a read, given an ack quorum of d.
+ *
+ * An election needs max(majority, n - d + 1) votes. The second term makes every election quorum overlap every commit quorum
+ * (FlexiRaft, CIDR 2023, section 4). The first is needed too, because otherwise two leaders could win the same term.
+ */
 import { fail } from '../env/invariant.js';
 
 export interface QuorumSizes {
   readonly voters: number;
-  /** Copies, the leader's own included, before a sale is answered: d. */
+  /** The number of voters that must have an entry on disk before the client gets a response: d. The leader counts as one. */
   readonly answer: number;
-  /** Copies before an entry is committed: min(d, majority). Above a majority d is a longer wait, not another rule. */
+  /**
+   * The number of voters that must have an entry on disk before it is committed: min(d, majority). A d above the majority only
+   * delays the response to the client and does not change the commit rule.
+   */
   readonly commit: number;
-  /** Votes and pre-votes to lead: meets every commit quorum, and every other election quorum. */
+  /** The number of votes or pre-votes needed to win. Such a quorum overlaps every commit quorum and every other election quorum. */
   readonly elect: number;
-  /** Voters that confirm a read or keep a leader in office: exactly what stops another from being elected. */
+  /**
+   * The number of voters needed to confirm a read or to pass CheckQuorum: the smallest number that overlaps every election
+   * quorum.
+   */
   readonly confirm: number;
 }
 
-/** @param voters n, at least 1; @param ackQuorum d, 1..n */
+/**
+ * @param voters n, at least 1
+ * @param ackQuorum d, in 1..n
+ */
 export function quorumSizes(voters: number, ackQuorum: number): QuorumSizes {
   if (voters < 1) fail('a quorum needs at least one voter');
-  if (ackQuorum < 1 || ackQuorum > voters) fail('the ack quorum must lie in 1..voters');
+  if (ackQuorum < 1 || ackQuorum > voters) fail('the ack quorum must be between 1 and the number of voters');
   const majority = Math.floor(voters / 2) + 1;
   const elect = Math.max(majority, voters - ackQuorum + 1);
   return {
@@ -32,15 +44,18 @@ export function quorumSizes(voters: number, ackQuorum: number): QuorumSizes {
 
 export type VoteOutcome = 'won' | 'pending' | 'lost';
 
-/** Lost as soon as the votes still missing could not help. */
+/** An election is lost as soon as the outstanding votes could no longer win it. */
 export function voteOutcome(sizes: QuorumSizes, granted: number, refused: number): VoteOutcome {
   if (granted >= sizes.elect) return 'won';
   return refused > sizes.voters - sizes.elect ? 'lost' : 'pending';
 }
 
-/** The k-th largest of `values[0..count)`, which are sorted in place (descending): the highest position that k hold. */
+/**
+ * Returns the k-th largest of `values[0..count)`, which is the highest position that k replicas have reached. Sorts them in
+ * place.
+ */
 export function kthLargest(values: number[], count: number, k: number): number {
-  if (k < 1 || k > count) fail('k must lie in 1..count');
+  if (k < 1 || k > count) fail('k must be between 1 and count');
   for (let i = 1; i < count; i++) {
     const value = values[i] as number;
     let j = i - 1;

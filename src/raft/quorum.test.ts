@@ -18,7 +18,7 @@ function quorum(
 
 const votes = (...entries: [number, boolean][]) => new Map(entries);
 
-describe('a settled configuration', () => {
+describe('a configuration that is not joint', () => {
   test('commits what min(d, majority) voters hold', () => {
     const match = { 1: 9, 2: 7, 3: 5, 4: 3, 5: 1 };
     expect(quorum(configurationOf([1, 2, 3, 4, 5], 2), match).committed()).toBe(7);
@@ -26,7 +26,7 @@ describe('a settled configuration', () => {
     expect(quorum(configurationOf([1, 2, 3, 4, 5], 5), match).committed()).toBe(5);
   });
 
-  test('answers what d voters hold, above a majority too', () => {
+  test('makes answerable what d voters have, even if d exceeds the majority', () => {
     const match = { 1: 9, 2: 7, 3: 5 };
     expect(quorum(configurationOf([1, 2, 3], 2), match).answerable()).toBe(7);
     expect(quorum(configurationOf([1, 2, 3], 3), match).answerable()).toBe(5);
@@ -54,7 +54,7 @@ describe('a joint configuration', () => {
     expect(quorum(configuration, { 1: 6, 2: 6, 3: 9, 4: 9 }).committed()).toBe(6);
   });
 
-  test('answers by the incoming ack quorum alone', () => {
+  test('uses only the incoming ack quorum for the answerable index', () => {
     expect(quorum(configuration, { 3: 9, 4: 8 }).answerable()).toBe(8);
   });
 
@@ -71,7 +71,7 @@ describe('a joint configuration', () => {
     expect(quorum(configuration, {}, { 3: 4, 4: 4, 2: 3 }).confirmedReads()).toBe(3);
   });
 
-  test('keeps a leader only while both halves stop an election', () => {
+  test('keeps a leader only while its active voters can block an election in both halves', () => {
     const heard = (...ids: number[]) => quorum(configuration, {}).confirmedBy((id) => ids.includes(id));
     expect(heard(3, 4, 5)).toBe(false);
     expect(heard(3, 4, 1)).toBe(true);
@@ -79,7 +79,7 @@ describe('a joint configuration', () => {
   });
 });
 
-test('whoever confirms a read shares a voter with whoever could elect another leader', () => {
+test('every read quorum shares a voter with every election quorum', () => {
   const anyConfiguration = fc
     .tuple(
       fc.integer({ min: 1, max: 6 }),

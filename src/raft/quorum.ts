@@ -1,6 +1,10 @@
-/** The decisions of a configuration, which is one set of voters, or two while it changes: then both halves must agree.
- *  Pure: reads what the progresses say, changes nothing. Voters are looked up in the configuration of now, so that what a
- *  removed replica once said counts for nothing. */
+/**
+ * Evaluates the quorums of a configuration for commits, elections and reads. A joint configuration has two halves, the incoming
+ * and the outgoing voters, and a decision needs a quorum in each.
+ *
+ * This code only reads the replicas' progress. It considers only the voters of the current configuration, so an earlier
+ * acknowledgement or vote of a removed replica does not count.
+ */
 
 import type { LogIndex, ReplicaId } from './ids.js';
 import type { Configuration } from './message.js';
@@ -9,9 +13,9 @@ import { kthLargest, type QuorumSizes, quorumSizes, type VoteOutcome, voteOutcom
 /** What the leader knows of a voter. */
 export interface VoterAcks {
   readonly id: ReplicaId;
-  /** Highest index known to be durable there and equal to the leader's. */
+  /** The highest index up to which the voter's log is known to be durable and to match the leader's. */
   readonly match: LogIndex;
-  /** Highest read position it has confirmed. */
+  /** The highest read position that the voter has confirmed. */
   readonly readAck: number;
 }
 
@@ -20,7 +24,7 @@ interface Half {
   readonly sizes: QuorumSizes;
 }
 
-// Shared by all groups: the core is synchronous, and this is filled and read within one call.
+// All groups can share this buffer, because the core is synchronous and each call fills it before reading it.
 const scratch: number[] = [];
 
 export class Quorum {
@@ -41,19 +45,22 @@ export class Quorum {
           };
   }
 
-  /** Highest index that a commit quorum of each half holds. The caller checks its term. */
+  /**
+   * Returns the highest index that is stored on a commit quorum of each half. The caller must check the entry's term (Raft
+   * 5.4.2).
+   */
   committed(): LogIndex {
     const incoming = heldBy(this.#incoming, this.#incoming.sizes.commit);
     if (this.#outgoing === undefined) return incoming;
     return Math.min(incoming, heldBy(this.#outgoing, this.#outgoing.sizes.commit));
   }
 
-  /** Highest index that d of the incoming voters hold, d the incoming ack quorum. The caller caps it by the commit. */
+  /** Returns the highest index that is stored on an ack quorum of the incoming voters. It may exceed the commit index. */
   answerable(): LogIndex {
     return heldBy(this.#incoming, this.#incoming.sizes.answer);
   }
 
-  /** Highest read position that a confirming quorum of each half has acknowledged. */
+  /** Returns the highest read position that a confirmation quorum of each half has acknowledged. */
   confirmedReads(): number {
     const incoming = readBy(this.#incoming);
     return this.#outgoing === undefined ? incoming : Math.min(incoming, readBy(this.#outgoing));
@@ -67,7 +74,7 @@ export class Quorum {
     return incoming === 'lost' || outgoing === 'lost' ? 'lost' : 'pending';
   }
 
-  /** Whether the active voters stop anybody else from being elected: what a leader needs to stay one. */
+  /** Whether the active voters are enough to prevent the election of another leader. A leader needs this to remain leader. */
   confirmedBy(active: (id: ReplicaId) => boolean): boolean {
     return (
       count(this.#incoming, active) >= this.#incoming.sizes.confirm &&
@@ -75,7 +82,7 @@ export class Quorum {
     );
   }
 
-  /** Whether the active voters could elect somebody. */
+  /** Whether the active voters are enough to elect a leader. */
   electableBy(active: (id: ReplicaId) => boolean): boolean {
     return (
       count(this.#incoming, active) >= this.#incoming.sizes.elect &&
@@ -83,16 +90,16 @@ export class Quorum {
     );
   }
 
-  /** Whether an election needs more than a majority, so that a single refusal may spoil it. */
+  /** Whether an election needs more than a majority, in which case a single rejection may be enough to lose it. */
   electionIsTight(): boolean {
     return tight(this.#incoming) || (this.#outgoing !== undefined && tight(this.#outgoing));
   }
 }
 
-function heldBy(half: Half, copies: number): LogIndex {
+function heldBy(half: Half, quorumSize: number): LogIndex {
   const { voters } = half;
   for (let i = 0; i < voters.length; i++) scratch[i] = (voters[i] as VoterAcks).match;
-  return kthLargest(scratch, voters.length, copies);
+  return kthLargest(scratch, voters.length, quorumSize);
 }
 
 function readBy(half: Half): number {

@@ -8,7 +8,7 @@ import { entryOf, messageOf, Solo } from './testing/solo.js';
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 describe('a proposal', () => {
-  test('is one entry each, all or none, and says where they are', () => {
+  test('appends one entry per payload, all or none, and returns their position', () => {
     const solo = new Solo(configurationOf([1, 2, 3], 2), { maxUncommittedBytes: 10 });
     solo.lead();
     expect(solo.node.propose([bytes('aa'), bytes('bb'), bytes('cc')])).toEqual({
@@ -30,7 +30,7 @@ describe('a proposal', () => {
     expect(solo.node.status().durable).toBeLessThan(3);
   });
 
-  test('at a follower goes nowhere', () => {
+  test('is rejected by a follower', () => {
     const solo = new Solo();
     solo.step('heartbeat', 2);
     solo.sent();
@@ -39,8 +39,8 @@ describe('a proposal', () => {
   });
 });
 
-describe('an answer', () => {
-  test('may be given when d incoming voters hold the entry, which may be later than the commit', () => {
+describe('the answerable index', () => {
+  test('advances when d incoming voters have the entry, which may be after the commit', () => {
     const solo = new Solo(configurationOf([1, 2, 3], 3));
     solo.lead();
     const index = solo.propose('a');
@@ -69,13 +69,13 @@ describe('an answer', () => {
     expect(solo.node.answerable).toBe(1);
   });
 
-  test('is nothing on a follower', () => {
+  test('is 0 on a follower', () => {
     expect(new Solo().node.answerable).toBe(0);
   });
 });
 
 describe('ready', () => {
-  test('is taken once: nothing is handed out twice', () => {
+  test('returns each piece of work only once', () => {
     const solo = new Solo();
     solo.lead();
     solo.node.propose([bytes('a')]);
@@ -91,7 +91,7 @@ describe('ready', () => {
     });
   });
 
-  test('hands out the next append while one is under way', () => {
+  test('returns the next append while an earlier one is still being written', () => {
     const solo = new Solo();
     solo.lead();
     solo.propose('a');
@@ -101,7 +101,7 @@ describe('ready', () => {
     expect(solo.node.status().durable).toBe(4);
   });
 
-  test('tells the role and the leader when they change', () => {
+  test('reports the role and the leader when they change', () => {
     const solo = new Solo();
     solo.step('heartbeat', 2);
     expect(solo.lastReady?.softState).toEqual({ leader: 2, role: 'follower' });
@@ -120,7 +120,7 @@ describe('ready', () => {
     expect(solo.replica.writes[0]?.hardState.commit).toBe(3);
   });
 
-  test('of a storage that answers unavailable does not spin', () => {
+  test('does not spin while storage reports entries as unavailable', () => {
     const solo = new Solo();
     solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 1), entryOf(3, 1)] });
     solo.settle();
@@ -135,7 +135,7 @@ describe('ready', () => {
 });
 
 describe('a message', () => {
-  test('for another replica, from oneself, or of a kind that only a host may say is ignored', () => {
+  test('is ignored if it is for another replica, from this replica, or of a local-only type', () => {
     const solo = new Solo();
     solo.lead();
     const before = solo.node.status();
@@ -162,7 +162,7 @@ describe('a message', () => {
   });
 });
 
-test('a response for somebody else, or a report that came twice, is the host’s mistake', () => {
+test('a response for another replica, or a duplicate append report, fails an assertion', () => {
   const solo = new Solo();
   expect(() => solo.node.stepResponse({ kind: 'message', message: messageOf('appResp', 1, 2) })).toThrow();
   expect(() =>
@@ -199,7 +199,7 @@ function asksAt(solo: Solo, ticks: number): number[] {
   return asked;
 }
 
-test('a follower whose leader has ended asks for votes soon and often, then like any other', () => {
+test('a follower whose leader has stopped campaigns early and often, then returns to the normal timeout', () => {
   const solo = new Solo();
   solo.step('heartbeat', 2);
   solo.node.succeed(1);
@@ -208,7 +208,7 @@ test('a follower whose leader has ended asks for votes soon and often, then like
   expect(asked[8]! - 50).toBeGreaterThanOrEqual(10);
 });
 
-test('who leaves others a head start does so at each try, also once they have voted for themselves', () => {
+test('a head start applies to every attempt, also after the other replicas have voted for themselves', () => {
   const solo = new Solo();
   solo.step('heartbeat', 2);
   solo.node.succeed(4);
@@ -222,13 +222,13 @@ test('who leaves others a head start does so at each try, also once they have vo
   expect(solo.node.status().electionTimeout).toBeGreaterThanOrEqual(10);
 });
 
-test('a replica that leads, or knows of no leader, succeeds nobody', () => {
+test('succeed does nothing on a leader or on a replica without a leader', () => {
   const solo = new Solo();
   solo.node.succeed(1);
   expect(asksAt(solo, 9)).toEqual([]);
 });
 
-test('a configuration of numbers that can not work is refused', () => {
+test('invalid parameters are rejected', () => {
   for (const wrong of [
     { electionTick: 1 },
     { heartbeatTick: 0 },

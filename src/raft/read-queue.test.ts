@@ -28,7 +28,7 @@ describe('the leader’s queue', () => {
     expect(queue.confirm(1)).toMatchObject([{ token: 10, index: 8 }]);
   });
 
-  test('gives everything up when it is drained, and begins anew', () => {
+  test('drops all reads when it is drained, and restarts its positions', () => {
     const queue = new ReadQueue();
     queue.add({ from: 1, token: 10 }, 5);
     queue.add({ from: 1, token: 11 }, undefined);
@@ -36,7 +36,7 @@ describe('the leader’s queue', () => {
     expect(queue.isEmpty).toBe(true);
   });
 
-  test('does not believe in confirmations of what nobody asked', () => {
+  test('rejects a confirmation of more reads than are waiting', () => {
     const queue = new ReadQueue();
     queue.add({ from: 1, token: 10 }, 5);
     expect(() => queue.confirm(2)).toThrow();
@@ -44,7 +44,7 @@ describe('the leader’s queue', () => {
 });
 
 describe('a follower’s reads', () => {
-  test('share one question, and an answer serves all up to its position', () => {
+  test('share one request, and a response serves all reads up to its position', () => {
     const reads = new ForwardedReads(100);
     reads.add(1);
     reads.add(2);
@@ -56,7 +56,7 @@ describe('a follower’s reads', () => {
     expect(reads.answered(103)).toEqual([3]);
   });
 
-  test('are asked again when the leader speaks and does not answer', () => {
+  test('are sent again if heartbeats arrive but no response does', () => {
     const reads = new ForwardedReads(0);
     reads.add(1);
     reads.send();

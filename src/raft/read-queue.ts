@@ -1,13 +1,18 @@
-/** Reads that wait to be confirmed. Acknowledgements name a position in the queue that only rises, never the caller's id:
- *  so a late answer to an earlier round can't confirm a later read, and one round confirms all that came before it. */
+/**
+ * The queues of ReadIndex requests that wait for confirmation, on a leader and on a follower.
+ *
+ * Messages identify reads by their position in the queue, which only increases, rather than by the caller's request id. A delayed
+ * response to an earlier heartbeat round therefore cannot confirm a later read, and one round confirms all reads queued before
+ * it.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { LogIndex, ReplicaId } from './ids.js';
 
-/** A read that the leader was asked for, by itself or by a follower. */
+/** A read request on the leader, either from its own host or forwarded by a follower. */
 export interface WaitingRead {
   readonly from: ReplicaId;
-  /** The host's request id, or the follower's position. */
+  /** The host's request id for a local read, or the follower's read position for a forwarded one. */
   readonly token: number;
 }
 
@@ -15,21 +20,21 @@ export interface ConfirmedRead extends WaitingRead {
   readonly index: LogIndex;
 }
 
-/** The leader's side. Lives for one term in office. */
+/** The leader's queue of reads. It is emptied whenever the term or role changes. */
 export class ReadQueue {
-  /** Held back until an entry of the leader's term is committed: only then is its commit index the group's. */
+  /** Reads that wait until the leader has committed an entry of its term, because until then its commit index may be out of date. */
   #held: WaitingRead[] = [];
   #waiting: ConfirmedRead[] = [];
   #confirmed = 0;
   #asked = 0;
 
-  /** @param commit the leader's commit index now, or undefined while no entry of its term is committed */
+  /** @param commit the leader's current commit index, or undefined if it has not yet committed an entry of its term */
   add(read: WaitingRead, commit: LogIndex | undefined): void {
     if (commit === undefined) this.#held.push(read);
     else this.#waiting.push({ ...read, index: commit });
   }
 
-  /** The first entry of the term is committed. */
+  /** Assigns a read index to the held reads, once the leader has committed an entry of its term. */
   release(commit: LogIndex): void {
     if (this.#held.length === 0) return;
     for (const read of this.#held) this.#waiting.push({ ...read, index: commit });
@@ -40,17 +45,20 @@ export class ReadQueue {
     return this.#held.length === 0 && this.#waiting.length === 0;
   }
 
-  /** What the next round confirms: every read that waits now. 0 when none does. */
+  /** The position that the next heartbeat round must carry to confirm all waiting reads, or 0 if there are none. */
   get position(): number {
     return this.#waiting.length === 0 ? 0 : this.#confirmed + this.#waiting.length;
   }
 
-  /** Reads wait and no round is under way: later ones join the next. A lost round is repeated by the heartbeats. */
+  /**
+   * True if reads are waiting and no heartbeat round is in progress. Reads that arrive during a round share the next one. If a
+   * round is lost, the regular heartbeats repeat it.
+   */
   get wantsRound(): boolean {
     return this.position > this.#asked && this.#confirmed === this.#asked;
   }
 
-  /** The highest position that was asked for: nobody can have acknowledged more. */
+  /** The highest position that was sent in a heartbeat. No valid acknowledgement can exceed it. */
   get askedTo(): number {
     return this.#asked;
   }
@@ -59,17 +67,17 @@ export class ReadQueue {
     this.#asked = Math.max(this.#asked, position);
   }
 
-  /** Takes off the reads up to `position`, which a quorum has confirmed. */
+  /** Removes and returns the reads up to `position`, which a quorum has confirmed. */
   confirm(position: number): readonly ConfirmedRead[] {
     if (position <= this.#confirmed) return [];
     const count = position - this.#confirmed;
-    if (count > this.#waiting.length) fail('a read was confirmed that nobody asked for');
+    if (count > this.#waiting.length) fail('more reads were confirmed than are waiting');
     this.#confirmed = position;
     this.#asked = Math.max(this.#asked, position);
     return this.#waiting.splice(0, count);
   }
 
-  /** The leader is one no more: nothing is confirmed. */
+  /** Removes and returns all reads without confirming them, because this replica is no longer the leader. */
   drain(): readonly WaitingRead[] {
     const reads = [...this.#waiting, ...this.#held];
     this.#held = [];
@@ -80,15 +88,17 @@ export class ReadQueue {
   }
 }
 
-/** The follower's side: reads it sent to its leader, several per message. Positions never repeat, not over a restart
- *  either, so that an answer to somebody's earlier life confirms nothing. */
+/**
+ * The reads that a follower forwards to its leader. One message can stand for several reads. Positions are never reused, even
+ * after a restart, so that a delayed response to an earlier process cannot confirm a new read.
+ */
 export class ForwardedReads {
   #waiting: { readonly position: number; readonly requestId: number }[] = [];
   #position: number;
   #sent: number;
   #heardSinceSent = 0;
 
-  /** @param first above every position used before */
+  /** @param first must exceed every position that this replica has used before */
   constructor(first: number) {
     this.#position = first;
     this.#sent = first;
@@ -96,7 +106,7 @@ export class ForwardedReads {
 
   add(requestId: number): void {
     this.#position++;
-    if (!Number.isSafeInteger(this.#position)) fail('read positions are used up');
+    if (!Number.isSafeInteger(this.#position)) fail('the read position exceeds the largest safe integer');
     this.#waiting.push({ position: this.#position, requestId });
   }
 
@@ -108,21 +118,24 @@ export class ForwardedReads {
     return this.#waiting.length > 0 && this.#sent < this.#position;
   }
 
-  /** The position to send: it stands for every read that waits. */
+  /** Marks all waiting reads as sent, and returns the position that stands for them. */
   send(): number {
     this.#sent = this.#position;
     this.#heardSinceSent = 0;
     return this.#position;
   }
 
-  /** The leader is alive and has not answered: the question or its answer may be lost. */
+  /**
+   * Counts a heartbeat from the leader. After three heartbeats without a response, the request or its response was probably lost,
+   * so the waiting reads are sent again.
+   */
   heardLeader(): void {
     if (this.#waiting.length === 0) return;
     this.#heardSinceSent++;
     if (this.#heardSinceSent >= 3) this.#sent = (this.#waiting[0]?.position ?? 1) - 1;
   }
 
-  /** Takes off the reads up to an answered position. */
+  /** Removes the reads up to the `position` that the leader has confirmed, and returns their request ids. */
   answered(position: number): readonly number[] {
     let count = 0;
     while (count < this.#waiting.length && (this.#waiting[count]?.position ?? 0) <= position) count++;

@@ -1,29 +1,36 @@
-/** What the core hands out: what must be persisted, sent and applied. Two outboxes carry the durability rules in their
- *  shape: `messages` may leave at once; an append's `responses` only after that append is durable. */
+/**
+ * The output of the Raft core: the data to persist, the messages to send and the entries to apply. The types express the
+ * durability rule. `Ready.messages` may be sent immediately, but an append's `responses` only after that append is durable.
+ */
 import type { LogIndex, ReplicaId, Term } from './ids.js';
 import type { Entry, HardState, Message, SnapshotMetadata } from './message.js';
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
-/** One durable write for the log. Appends of a group are made durable in the order handed out. */
+/** One durable write to the log. The host must make a group's appends durable in the order in which it received them. */
 export interface AppendRequest {
-  /** The full hard state as of these entries, changed or not. */
+  /** The complete hard state to store with these entries, whether or not it has changed. */
   readonly hardState: HardState;
-  /** Written from entries[0].index on; whatever the log held from there is deleted in the same batch. */
+  /** The entries to write. Any stored entries from `entries[0].index` on must be deleted in the same batch. */
   readonly entries: readonly Entry[];
-  /** When present it replaces the whole log and state, before `entries`. The host pulls and installs the data. */
+  /**
+   * If present, it replaces the whole log and state before `entries` are written. The host fetches and installs the snapshot's
+   * data.
+   */
   readonly snapshot: SnapshotMetadata | undefined;
-  /** Once durable: those addressed to this replica are stepped into the core (its own ack, its own vote, and the news that
-   *  the append is done), the others are sent. Never before. */
+  /**
+   * To be delivered only after the write is durable. The host passes those addressed to this replica (its own acknowledgement,
+   * its own vote and the 'appended' response) to `stepResponse`, and sends the others over the network.
+   */
   readonly responses: readonly StorageResponse[];
 }
 
-/** Committed entries, all durable in this replica's own log, to apply in order. */
+/** Committed entries to apply in order. All of them are durable in this replica's own log. */
 export interface ApplyRequest {
   readonly entries: readonly Entry[];
 }
 
-/** News for the core that some storage work is done; or a message that was waiting for it. */
+/** Either a message that had to wait for a write, or the notification to the core that the write is complete. */
 export type StorageResponse =
   | { readonly kind: 'message'; readonly message: Message }
   | {
@@ -34,22 +41,24 @@ export type StorageResponse =
       readonly snapshotIndex: LogIndex;
     };
 
-/** A ReadIndex that was confirmed: reads registered under `requestId` may be served once `index` is applied. */
+/** A confirmed ReadIndex request. The reads registered under `requestId` may be served once `index` is applied. */
 export interface ReadState {
   readonly requestId: number;
   readonly index: LogIndex;
 }
 
 export interface Ready {
-  /** Present when it changed. */
+  /** Present only if the leader or the role has changed. */
   readonly softState: { readonly leader: ReplicaId; readonly role: Role } | undefined;
   readonly messages: readonly Message[];
   readonly append: AppendRequest | undefined;
   readonly apply: ApplyRequest | undefined;
   readonly readStates: readonly ReadState[];
-  /** Reads the core gave up (leadership lost): the host answers NOT_LEADER. */
+  /** The request ids of reads that were dropped because the leader or role changed. The host responds with NOT_LEADER. */
   readonly droppedReads: readonly number[];
-  /** Up to here entries are committed and durable on the ack quorum of the (incoming) voters: a leader may answer them.
-   *  Meaningless on a follower. */
+  /**
+   * The highest index that the leader may acknowledge to clients, because it is committed and durable on an ack quorum of the
+   * incoming voters. It has no meaning on a follower.
+   */
   readonly answerable: LogIndex;
 }

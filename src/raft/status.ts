@@ -1,4 +1,4 @@
-/** A picture of one replica for people, metrics and tests: a copy, not a view. */
+/** A point-in-time copy of one replica's Raft state, for diagnostics, metrics and tests. */
 import type { LogIndex, ReplicaId, Term } from './ids.js';
 import type { Configuration } from './message.js';
 import type { Progress, ProgressState } from './progress.js';
@@ -18,7 +18,7 @@ export interface ProgressStatus {
   readonly pendingSnapshot: LogIndex;
 }
 
-/** Of a running leader, as of now. */
+/** A live, read-only view of a leader's progress record for one replica. */
 export type ProgressView = Pick<ProgressStatus, 'id' | 'match' | 'state' | 'learner' | 'recentActive'>;
 
 export interface Status {
@@ -31,10 +31,10 @@ export interface Status {
   readonly applied: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** Highest index this replica itself holds durably. */
+  /** The highest index that is durable on this replica. */
   readonly durable: LogIndex;
   readonly configuration: Configuration;
-  /** By id; empty unless it leads. */
+  /** Sorted by replica id. It is empty unless this replica is the leader. */
   readonly progress: readonly ProgressStatus[];
   readonly leadTransferee: ReplicaId;
   readonly pendingConfIndex: LogIndex;

@@ -1,4 +1,4 @@
-/** The one way in: first the term of a message, then what the role makes of it. */
+/** The entry point for all Raft messages. It first compares the message's term with the replica's, then dispatches by role. */
 import {
   campaign,
   handleVoteRequest,
@@ -50,7 +50,10 @@ function stepRole(raft: Raft, message: Message): void {
   }
 }
 
-/** @returns whether to go on with the message */
+/**
+ * Handles a message from a higher term, usually by becoming a follower in that term. Returns false if the message must be
+ * ignored.
+ */
 function stepHigherTerm(raft: Raft, message: Message): boolean {
   const { type } = message;
   if ((type === 'vote' || type === 'preVote') && !message.transfer && inLease(raft)) {
@@ -60,7 +63,7 @@ function stepHigherTerm(raft: Raft, message: Message): boolean {
     }
     return false;
   }
-  // Asking whether one would vote changes no term; neither does the promise of a pre-vote, which names our next one.
+  // A pre-vote request never changes our term. Neither does a granted pre-vote, which carries the term that we would campaign in.
   if (type === 'preVote' || (type === 'preVoteResp' && !message.reject)) return true;
   raft.becomeFollower(message.term, fromLeader(message) ? message.from : NO_REPLICA);
   if (type === 'preVoteResp') yieldToLongerLog(raft, message);
@@ -70,36 +73,37 @@ function stepHigherTerm(raft: Raft, message: Message): boolean {
 function stepLowerTerm(raft: Raft, message: Message): void {
   const { type } = message;
   if ((raft.config.checkQuorum || raft.config.preVote) && fromLeader(message)) {
-    // A leader of an older term hears of ours. Nothing else may tell it, since our votes would be ignored; without this a
-    // replica that came back with a higher term would be stuck.
+    // Tell the leader of an older term about our term, so that it steps down. It has no other way to find out, because with
+    // CheckQuorum or PreVote our vote requests do not raise its term. Without this response, a replica that rejoins with a higher
+    // term would be stuck.
     raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, 0));
   } else if (type === 'preVote') {
     refuseStalePreVote(raft, message);
   } else if (type === 'preVoteResp' && message.reject && raft.role === 'preCandidate') {
-    // From a lower term, but with a longer log perhaps.
+    // The sender has a lower term but may still have a more up-to-date log.
     yieldToLongerLog(raft, message);
   } else {
-    ignore(raft, message, 'its term is over');
+    ignore(raft, message, 'it is from an earlier term');
   }
 }
 
-/** Only what a leader of that term sends. */
+/** Whether only the leader of the message's term can have sent it. */
 function fromLeader({ type, reject }: Message): boolean {
   return type === 'app' || type === 'heartbeat' || type === 'snap' || (type === 'quiesce' && !reject);
 }
 
 function stepRead(raft: Raft, message: Message): void {
-  if (raft.role !== 'leader') ignore(raft, message, 'this replica does not lead');
+  if (raft.role !== 'leader') ignore(raft, message, 'this replica is not the leader');
   else if (raft.tracker.byId.get(message.from) === undefined)
-    ignore(raft, message, 'it comes from no member');
+    ignore(raft, message, 'its sender is not a member');
   else handleReadRequest(raft, message);
 }
 
 function stepLeader(raft: Raft, message: Message): void {
   const progress = raft.tracker.byId.get(message.from);
   if (progress === undefined) {
-    // What a removed replica says counts for nothing.
-    ignore(raft, message, 'it comes from no member');
+    // Messages from a removed replica must not count.
+    ignore(raft, message, 'its sender is not a member');
     return;
   }
   switch (message.type) {
@@ -113,11 +117,11 @@ function stepLeader(raft: Raft, message: Message): void {
       handleReadAck(raft, progress, message);
       break;
     case 'quiesce':
-      // A follower that will not sleep: it has woken this leader already.
+      // A follower has declined to quiesce. `step` has already woken this leader.
       progress.recentActive = true;
       break;
     default:
-      ignore(raft, message, 'a leader has no use for it');
+      ignore(raft, message, 'a leader does not handle this message type');
   }
 }
 
@@ -132,26 +136,26 @@ function stepFollower(raft: Raft, message: Message): void {
     else if (type === 'snap') handleSnapshot(raft, message);
     else handleQuiesce(raft, message);
   } else if (type === 'timeoutNow') {
-    // No pre-vote: the leader itself asks for it. The same guards hold as for every campaign.
+    // Skip PreVote, because the leader itself has asked for this election. The checks in `campaignRefusal` still apply.
     campaign(raft, 'transfer');
   } else if (type === 'readIndexResp') {
     handleReadResponse(raft, message);
   } else {
-    ignore(raft, message, 'a follower has no use for it');
+    ignore(raft, message, 'a follower does not handle this message type');
   }
 }
 
 function stepCandidate(raft: Raft, message: Message): void {
   const { type } = message;
   if (fromLeader(message)) {
-    // Somebody has won this term.
+    // Another replica has won this term.
     raft.becomeFollower(message.term, message.from);
     stepFollower(raft, message);
   } else if (type === (raft.role === 'preCandidate' ? 'preVoteResp' : 'voteResp')) {
-    // Only answers to this candidacy: late pre-votes of it may still arrive.
+    // Count only responses of the current phase, because a candidate may still receive late pre-vote responses.
     handleVoteResponse(raft, message);
   } else {
-    ignore(raft, message, 'a candidate has no use for it');
+    ignore(raft, message, 'a candidate does not handle this message type');
   }
 }
 

@@ -1,5 +1,8 @@
-/** What the core may ask of the log it was given. Synchronous and from memory: what is not in memory is answered
- *  'unavailable', the host fetches it and calls `entriesFetched`, so that the event loop never blocks on a disk. */
+/**
+ * The interface through which the Raft core reads its stored log. All methods are synchronous and read only from memory, so that
+ * the event loop never blocks on the disk. If entries are not in memory, storage returns 'unavailable', and the host fetches them
+ * and then calls `entriesFetched`.
+ */
 import type { LogIndex, Term } from './ids.js';
 import type { Configuration, Entry, HardState, SnapshotMetadata } from './message.js';
 
@@ -9,15 +12,17 @@ export interface RaftStorage {
     readonly configuration: Configuration;
     readonly applied: LogIndex;
   };
-  /** Index of the oldest entry that can be read, in memory or not. firstIndex - 1 has a known term. */
+  /** The index of the oldest entry that can be read, whether or not it is in memory. The term of firstIndex - 1 is still known. */
   firstIndex(): LogIndex;
-  /** Last index that was handed over for writing and is durable. */
+  /** The index of the last durable entry. */
   lastIndex(): LogIndex;
-  /** Known for firstIndex-1 .. lastIndex. `undefined` outside (compacted, or not yet written). */
+  /** The term of an entry in [firstIndex - 1, lastIndex], or undefined if the entry is compacted or not yet written. */
   term(index: LogIndex): Term | undefined;
-  /** At least one entry of [low, high), then as many as fit `bytesMax`.
-   *  'compacted' below firstIndex; 'unavailable' when not in memory now: `requestId` names the wish. */
+  /**
+   * Returns the entries in [low, high), limited to `bytesMax`. The first entry is returned even if it exceeds the limit. Returns
+   * 'compacted' if `low` is below `firstIndex`, and 'unavailable' if the entries are not in memory.
+   */
   entries(low: LogIndex, high: LogIndex, bytesMax: number): readonly Entry[] | 'compacted' | 'unavailable';
-  /** Metadata of the newest snapshot that can be sent, or 'unavailable' while one is being made. */
+  /** The metadata of the newest snapshot that can be sent, or 'unavailable' while one is being created. */
   snapshot(): SnapshotMetadata | 'unavailable';
 }

@@ -1,4 +1,4 @@
-/** What the core says about itself, for transcripts, tests and debug logs. Never needed for what it does. */
+/** The events that the core reports for transcripts, tests and debug logs. They never affect its behavior. */
 import type { LogIndex, ReplicaId, Term } from './ids.js';
 import type { Configuration, Message, MessageType } from './message.js';
 import type { Role } from './ready.js';

@@ -16,7 +16,7 @@ test('replicas are walked in the order of their ids', () => {
   expect(trackerOf([2, 7], [4]).all.map(({ id }) => id)).toEqual([2, 4, 7]);
 });
 
-test('a member keeps its progress through a change, a new one is probed and counts as heard from', () => {
+test('a member keeps its progress through a change, and a new member is probed and starts as active', () => {
   const tracker = trackerOf([1, 2, 3]);
   const second = tracker.byId.get(2);
   change(tracker, 'v4 r3');
@@ -25,7 +25,7 @@ test('a member keeps its progress through a change, a new one is probed and coun
   expect(tracker.voters).toEqual([1, 2, 3, 4]);
 });
 
-test('who has left is forgotten, with its vote', () => {
+test('a removed replica’s progress and vote are discarded', () => {
   const tracker = trackerOf([1, 2, 3]);
   tracker.votes.set(3, true);
   change(tracker, 'r3');

@@ -1,5 +1,7 @@
-/** Who is in the group now: the active configuration, the progress of each replica and the votes of an election.
- *  Walks replicas in the order of their ids, so that two runs of one seed send in one order. */
+/**
+ * Tracks the active configuration, the progress of each replica and the votes of an election. Replicas are always visited in the
+ * order of their ids, so that two simulations with the same seed send their messages in the same order.
+ */
 
 import { fail } from '../env/invariant.js';
 import { checkConfiguration } from './conf-change.js';
@@ -8,15 +10,15 @@ import type { Configuration } from './message.js';
 import { Progress } from './progress.js';
 import { Quorum } from './quorum.js';
 
-/** Others have it as a `Readonly<Tracker>`. */
+/** Other modules hold it as a `Readonly<Tracker>`, so only its own methods assign the public fields. */
 export class Tracker {
   configuration: Configuration;
   quorum: Quorum;
-  /** Every replica, learners included, by id. */
+  /** The progress of every replica, including learners, sorted by id. */
   all: readonly Progress[] = [];
-  /** The same, for who asks for one. */
+  /** The same records as in `all`, for lookup by id. */
   byId: ReadonlyMap<ReplicaId, Progress> = new Map();
-  /** Voters of either half, by id. */
+  /** The incoming and outgoing voters, sorted by id. */
   voters: readonly ReplicaId[] = [];
   readonly #maxInflight: number;
   readonly #maxInflightBytes: number;
@@ -38,7 +40,7 @@ export class Tracker {
     return this.configuration.voters.includes(id);
   }
 
-  /** @param next where to probe a replica that is new */
+  /** @param next the index at which to start probing a newly added replica */
   switchTo(configuration: Configuration, next: LogIndex): void {
     this.configuration = configuration;
     this.quorum = this.#adopt(configuration, next);
@@ -53,7 +55,7 @@ export class Tracker {
     for (const id of [...voterIds, ...learners]) {
       const known = this.byId.get(id);
       const progress = known ?? new Progress(id, next, false, this.#maxInflight, this.#maxInflightBytes);
-      // A new one counts as heard from: else the next check could depose the leader before it had its chance.
+      // A new replica starts as active, or the next quorum check could depose the leader before the replica had time to respond.
       if (known === undefined) progress.recentActive = true;
       progress.learner = learners.includes(id);
       byId.set(id, progress);
@@ -63,7 +65,7 @@ export class Tracker {
     this.voters = voterIds;
     return new Quorum(configuration, (id) => {
       const progress = byId.get(id);
-      if (progress === undefined) fail('a voter has no progress');
+      if (progress === undefined) fail('a voter has no progress record');
       return progress;
     });
   }

@@ -1,5 +1,8 @@
-/** Handing leadership over (thesis 3.10): bring the target up to date, tell it to campaign at once, and take proposals
- *  again if it has not won within an election timeout. */
+/**
+ * Leadership transfer (thesis 3.10). The leader stops accepting proposals, brings the target up to date, and sends it TimeoutNow
+ * to start an election. If the target has not won within an election timeout, the leader aborts the transfer and accepts
+ * proposals again.
+ */
 import { NO_REPLICA, type ReplicaId } from './ids.js';
 import * as outgoing from './outgoing.js';
 import type { Progress } from './progress.js';
@@ -13,7 +16,7 @@ export type TransferRefusal =
   | 'learner'
   | 'targetAway'
   | 'inProgress'
-  /** So few voters are heard from that nobody could be elected: the leader would leave for nothing. */
+  /** Too few voters are reachable to elect a leader, so the transfer would leave the group without one. */
   | 'noElectionQuorum';
 
 export function transferLeader(raft: Raft, to: ReplicaId): 'ok' | TransferRefusal {
@@ -22,12 +25,13 @@ export function transferLeader(raft: Raft, to: ReplicaId): 'ok' | TransferRefusa
   const progress = raft.tracker.byId.get(to) as Progress;
   if (raft.leadTransferee !== NO_REPLICA) abortTransfer(raft);
   raft.trace({ kind: 'transferStarted', to });
-  // It slept, and has not spoken since: who still sleeps along, and is out of the next leader's reach, would go on believing in it.
+  // The leader has just woken and has not sent a heartbeat yet, so wake the followers now. A follower that stayed quiesced and
+  // that the next leader cannot reach would keep treating this replica as its leader.
   if (raft.heartbeatElapsed >= raft.config.heartbeatTick) {
     raft.heartbeatElapsed = 0;
     broadcastHeartbeat(raft);
   }
-  // It has one election timeout, from now.
+  // The transfer must complete within one election timeout from now.
   raft.electionElapsed = 0;
   raft.leadTransferee = to;
   if (progress.match === raft.log.lastIndex) sendTimeoutNow(raft, to);
@@ -40,7 +44,7 @@ function transferRefusal(raft: Raft, to: ReplicaId): TransferRefusal | undefined
   if (to === raft.id) return 'toSelf';
   const progress = raft.tracker.byId.get(to);
   if (progress === undefined) return 'notMember';
-  // A voter that is on its way out could win, only to step down again.
+  // A voter that is being removed or demoted would win only to step down again.
   if (progress.learner || !raft.tracker.isIncomingVoter(to)) return 'learner';
   if (raft.leadTransferee === to) return 'inProgress';
   if (!progress.active) return 'targetAway';
@@ -49,7 +53,7 @@ function transferRefusal(raft: Raft, to: ReplicaId): TransferRefusal | undefined
   return undefined;
 }
 
-/** The target has acknowledged something: perhaps all of it. */
+/** Called after each append response from the transfer target. Sends TimeoutNow if the target has caught up. */
 export function continueTransfer(raft: Raft, progress: Progress): void {
   if (progress.match === raft.log.lastIndex) sendTimeoutNow(raft, progress.id);
 }

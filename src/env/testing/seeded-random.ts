@@ -1,8 +1,8 @@
-/** Numbers that a test can have again (mulberry32). */
+/** A seeded pseudo-random number generator (mulberry32), which makes tests reproducible. */
 import type { Random } from '../env.js';
 
 export interface TestRandom extends Random {
-  /** A whole number in [0, below). */
+  /** Returns an integer in [0, limit). */
   below(limit: number): number;
   chance(probability: number): boolean;
   pick<T>(items: readonly T[]): T | undefined;

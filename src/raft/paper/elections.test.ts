@@ -34,7 +34,7 @@ test('5.2: a leader sends heartbeats to all, so that nobody campaigns', () => {
   expect(solo.sent('heartbeat').map(({ to }) => to)).toEqual([2, 3, 4, 5]);
 });
 
-describe('5.2: who hears nothing for an election timeout starts an election', () => {
+describe('5.2: a server that hears nothing for an election timeout starts an election', () => {
   test('a follower raises its term, votes for itself, and asks all others at once', () => {
     const solo = plain([1, 2, 3, 4, 5]);
     solo.tick(20);
@@ -66,7 +66,7 @@ describe('5.2: it wins with the votes of a majority for one term', () => {
     [3, 1],
     [5, 2],
     [7, 3],
-  ])('of %i, %i beside its own', (size, needed) => {
+  ])('with %i voters and %i votes besides its own', (size, needed) => {
     const voters = Array.from({ length: size }, (_, i) => i + 1);
     const solo = plain(voters);
     solo.node.campaign();
@@ -140,7 +140,7 @@ describe('5.2: a candidate that hears of a leader in its term or a later one ret
     }
   });
 
-  test('of an earlier one it does not', () => {
+  test('it stays a candidate if the leader is from an earlier term', () => {
     const solo = plain();
     solo.node.campaign();
     solo.settle();
@@ -214,7 +214,7 @@ describe('5.4.1: a vote is refused to a log that is not as up to date as the vot
   });
 });
 
-describe('6: who believes that a leader exists ignores requests for votes', () => {
+describe('6: a server that believes that a leader exists ignores vote requests', () => {
   test('within an election timeout of hearing it: neither its term nor its vote changes', () => {
     const solo = plain([1, 2, 3], { checkQuorum: true });
     solo.step('heartbeat', 2, { term: 3 });
@@ -227,7 +227,7 @@ describe('6: who believes that a leader exists ignores requests for votes', () =
     expect(solo.node.term).toBe(3);
   });
 
-  test('after it, it votes', () => {
+  test('after that timeout, it votes', () => {
     const solo = plain([1, 2, 3], { checkQuorum: true, random: () => 0.9 });
     solo.step('heartbeat', 2, { term: 3 });
     solo.tick(10);

@@ -197,7 +197,7 @@ describe('5.3: the leader finds where the logs agree and makes the follower’s 
     expect(network.node(2).appliedIndex).toBe(network.node(1).appliedIndex);
   });
 
-  test('and by terms: as many probes as terms differ, not as many as entries', () => {
+  test('it needs one probe per differing term, not one per entry', () => {
     const solo = plain();
     solo.step('app', 2, {
       term: 2,
@@ -274,7 +274,7 @@ describe('7: a follower that lacks what the leader has discarded gets a snapshot
     expect(network.node(3).appliedIndex).toBe(leader.node.lastIndex);
   });
 
-  test('which it ignores when it holds nothing new', () => {
+  test('which it ignores when it is not ahead of the commit index', () => {
     const solo = holding([1, 1, 1], 1);
     solo.step('heartbeat', 2, { commit: 4 });
     solo.settle();

@@ -30,7 +30,7 @@ const ROLES = [
   ],
 ] as const;
 
-describe('5.1: a server that sees a higher term takes it over', () => {
+describe('5.1: a server that sees a higher term adopts it', () => {
   test.each(ROLES)('%s does, and is a follower then', (_, make) => {
     const solo = make();
     solo.step('app', 2, { term: 9, index: 1, logTerm: 1 });
@@ -47,7 +47,7 @@ describe('5.1: a server that sees a higher term takes it over', () => {
     expect(solo.node.leader).toBe(0);
   });
 
-  test.each(ROLES)('%s does by an answer too', (_, make) => {
+  test.each(ROLES)('%s does so for a response too', (_, make) => {
     const solo = make();
     solo.step('appResp', 2, { term: 9, index: 1 });
     expect(solo.node.term).toBe(9);
@@ -56,7 +56,7 @@ describe('5.1: a server that sees a higher term takes it over', () => {
 });
 
 describe('5.1: a request with a stale term is refused', () => {
-  test.each(ROLES)('%s is not moved by it', (_, make) => {
+  test.each(ROLES)('%s is not affected by it', (_, make) => {
     const solo = make();
     solo.step('app', 3, { term: 7, index: 1, logTerm: 1 });
     solo.settle();
@@ -81,7 +81,7 @@ test('5.1: each server stores its current term, which rises monotonically, over 
   expect(solo.node.term).toBe(3);
 });
 
-test('figure 2: the term and the vote are on stable storage before anybody is answered', () => {
+test('figure 2: the term and the vote are on stable storage before any response is sent', () => {
   const solo = plain();
   solo.step('vote', 2, { term: 5, index: 1, logTerm: 1 });
   expect(solo.sent()).toEqual([]);

@@ -121,7 +121,7 @@ describe('4: changes of members', () => {
 });
 
 describe('6.4: reads without the log', () => {
-  test('a new leader answers none before it has committed an entry of its term', () => {
+  test('a new leader serves no read before it has committed an entry of its term', () => {
     const solo = new Solo(configurationOf([1, 2, 3], 2), { preVote: false });
     solo.node.campaign();
     solo.settle();
@@ -138,7 +138,7 @@ describe('6.4: reads without the log', () => {
     expect(solo.replica.answeredReads.get(7)).toBe(solo.node.commit);
   });
 
-  test('it makes sure by a round of heartbeats that nobody deposed it, and answers at the commit index of the question', () => {
+  test('a leader confirms its leadership with a heartbeat round, and uses the commit index from when the read arrived', () => {
     const solo = new Solo();
     solo.lead();
     const asked = solo.node.commit;
@@ -181,7 +181,7 @@ describe('9.6: pre-vote', () => {
     expect(solo.node.term).toBe(2);
   });
 
-  test('a pre-vote binds nobody: the same replica may promise several', () => {
+  test('a pre-vote is not binding, so a replica may grant several', () => {
     const solo = new Solo();
     for (const from of [2, 3]) solo.step('preVote', from, { term: 2, index: 1, logTerm: 1 });
     solo.settle();

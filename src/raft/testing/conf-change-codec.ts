@@ -1,4 +1,4 @@
-/** A codec for configuration entries in tests of the core; the node's is protobuf. */
+/** Encodes and builds configuration changes for tests of the Raft core. A real node encodes them with protobuf instead. */
 import type { ConfChange, Configuration } from '../message.js';
 
 export function encodeConfChange(change: ConfChange): Uint8Array {
@@ -12,7 +12,7 @@ export function decodeConfChange(data: Uint8Array): ConfChange {
   return { ...parsed, context: Uint8Array.from(parsed.context) };
 }
 
-/** The configuration of a settled group. */
+/** Returns a configuration that is not joint. */
 export function configurationOf(
   voters: readonly number[],
   ackQuorum: number,
@@ -29,7 +29,7 @@ export function configurationOf(
   };
 }
 
-/** `v4 r1 l5 d2`: add voter 4, remove 1, add learner 5, ack quorum 2. */
+/** Parses a change. For example, `v4 r1 l5 d2` adds voter 4, removes replica 1, adds learner 5 and sets the ack quorum to 2. */
 export function changeOf(text: string, transition: ConfChange['transition'] = 'auto'): ConfChange {
   const words = text.split(' ').filter((word) => word !== '');
   const types = { v: 'addVoter', r: 'remove', l: 'addLearner' } as const;

@@ -1,5 +1,7 @@
-/** Replicas of one group and the messages between them, in one process, moved step by step by the test or by a seed.
- *  Nothing happens by itself: no time, no order that the caller did not choose. */
+/**
+ * An in-process network of the replicas of one group, driven step by step by a test or a seeded schedule. Time passes and
+ * messages are delivered only when the caller asks for it, and in the order that the caller chooses.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { seededRandom } from '../../env/testing/seeded-random.js';
@@ -13,19 +15,19 @@ export interface NetworkOptions extends ReplicaOptions {
   readonly voters: number;
   readonly ackQuorum?: number;
   readonly learners?: readonly ReplicaId[];
-  /** Judges in Safety's place. */
+  /** A checker to use instead of `Safety`. */
   readonly witness?: Witness;
 }
 
-/** Who judges what happens: throws when a rule is broken. */
+/** Observes the events of the network, and throws when an invariant is violated. */
 export interface Witness extends ReplicaEvents {
-  /** A replica begins to exist. */
+  /** Called when a replica is added to the network. */
   added(replica: TestReplica): void;
   delivered(message: Message): void;
   readAsked(requestId: number): void;
 }
 
-/** More rounds than any settling needs. */
+/** A bound on the rounds of `settle`, far above what a correct core needs. */
 const SETTLE_ROUNDS = 2_000;
 
 export class Network {
@@ -33,9 +35,9 @@ export class Network {
   readonly #replicas = new Map<ReplicaId, TestReplica>();
   readonly #options: NetworkOptions;
   readonly initial: Configuration;
-  /** On their way, oldest first. */
+  /** Messages that were sent and not yet delivered, oldest first. */
   inFlight: Message[] = [];
-  /** Whether a message may pass; links that are cut lose what is sent. */
+  /** Decides whether a message gets through. Other messages are dropped. */
   passes: (message: Message) => boolean = () => true;
   #requestId = 0;
   readonly #bySafety: ReplicaEvents = {
@@ -65,9 +67,9 @@ export class Network {
     for (const id of [...voters, ...this.initial.learners]) this.add(id);
   }
 
-  /** A replica that starts with the configuration the group had in the beginning: others reach it when told to. */
+  /** Adds a replica that starts with the group's initial configuration. The others contact it once a change makes it a member. */
   add(id: ReplicaId, options: ReplicaOptions = {}): TestReplica {
-    // Each its own: else all would time out together, for ever.
+    // Each replica needs its own seed, or all would time out at the same tick forever.
     const random = seededRandom(id).next;
     const judge = this.#options.witness ?? this.#bySafety;
     const replica = new TestReplica(
@@ -126,7 +128,7 @@ export class Network {
     replica.pump();
   }
 
-  /** Until nothing moves any more: pumps, writes, applies, delivers, in that order. */
+  /** Repeatedly takes Readys, completes writes, applies entries and delivers messages, in that order, until no work is left. */
   settle(): void {
     for (let round = 0; round < SETTLE_ROUNDS; round++) {
       let moved = false;
@@ -153,7 +155,7 @@ export class Network {
     fail('the network does not settle');
   }
 
-  /** One tick for everybody who is up and awake, then settles. */
+  /** Ticks every running replica that is not quiesced, then settles. Does so `count` times. */
   tick(count = 1): void {
     for (let i = 0; i < count; i++) {
       for (const replica of this.all) if (replica.up && !replica.node.asleep) replica.node.tick();
@@ -190,7 +192,7 @@ export class Network {
     return this.#requestId;
   }
 
-  /** Only members of one island hear each other. Those not named are alone. */
+  /** Partitions the network so that only replicas of the same island can communicate. A replica that is not listed is isolated. */
   partition(...islands: readonly (readonly ReplicaId[])[]): void {
     const islandOf = (id: ReplicaId) => islands.findIndex((island) => island.includes(id));
     this.passes = ({ from, to }) => islandOf(from) >= 0 && islandOf(from) === islandOf(to);

@@ -1,5 +1,7 @@
-/** One replica of the test network: a core, its disk with writes under way, and a state machine that lists what it
- *  applied. A crash keeps what was written, perhaps some of what was being written, and forgets the rest. */
+/**
+ * One replica of the test network: a Raft core, a disk with pending writes, and a state machine that records the entries it
+ * applies. A crash keeps the completed writes and optionally some pending ones, and loses everything else.
+ */
 import type { RaftConfig } from '../config.js';
 import type { LogIndex, ReplicaId } from '../ids.js';
 import { MemoryStorage } from '../memory-storage.js';
@@ -10,15 +12,15 @@ import { decodeConfChange, encodeConfChange } from './conf-change-codec.js';
 
 export type ReplicaOptions = Partial<Omit<RaftConfig, 'id' | 'storage'>>;
 
-/** What the network wants to know of. */
+/** The events that a replica reports to the network. */
 export interface ReplicaEvents {
   sent(message: Message): void;
   writing(replica: TestReplica, request: AppendRequest): void;
   ready(replica: TestReplica, ready: Ready): void;
   applied(replica: TestReplica, entry: Entry): void;
-  /** A write is on the disk; nobody was told. */
+  /** Called when a write has reached the disk, before its responses are delivered. */
   durable(replica: TestReplica, request: AppendRequest): void;
-  /** Another process begins on the disk. */
+  /** Called when the replica starts from its disk. */
   started(replica: TestReplica): void;
   crashed(replica: TestReplica): void;
 }
@@ -30,9 +32,9 @@ export class TestReplica {
   readonly #events: ReplicaEvents;
   node: RawNode;
   up = true;
-  /** Appends handed out and not durable, oldest first. */
+  /** Appends that were taken from the core and are not durable yet, oldest first. */
   writes: AppendRequest[] = [];
-  /** Entries handed out and not applied. */
+  /** Committed entries that were taken from the core and are not applied yet. */
   toApply: Entry[] = [];
   readonly answeredReads = new Map<number, LogIndex>();
   readonly droppedReads: number[] = [];
@@ -68,7 +70,7 @@ export class TestReplica {
     });
   }
 
-  /** Takes all that is ready: sends, queues writes and applies. */
+  /** Takes every Ready from the core, sends its messages, and queues its writes and its entries to apply. */
   pump(): void {
     while (this.up && this.node.hasReady()) {
       const ready = this.node.ready();
@@ -84,7 +86,7 @@ export class TestReplica {
     }
   }
 
-  /** The oldest write becomes durable, and its responses leave. */
+  /** Makes the oldest pending write durable and delivers its responses. */
   sync(): boolean {
     const write = this.writes.shift();
     if (write === undefined) return false;
@@ -107,12 +109,12 @@ export class TestReplica {
     return true;
   }
 
-  /** What is applied becomes durable. */
+  /** Makes the applied state durable. */
   checkpoint(): void {
     this.storage.checkpoint(this.node.appliedIndex, this.node.appliedConfiguration);
   }
 
-  /** @param kept how many of the writes under way reached the disk, unreported */
+  /** @param kept how many of the pending writes reach the disk. Their responses are never delivered. */
   crash(kept = 0): void {
     this.up = false;
     for (const write of this.writes.slice(0, kept)) this.storage.write(write);

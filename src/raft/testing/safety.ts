@@ -1,6 +1,11 @@
-/** What no schedule of messages, crashes and lost writes may break: checked as the network runs, after every event.
- *  Election Safety, Log Matching, Leader Completeness, State Machine Safety (Raft figure 3), one vote a term over crashes,
- *  copies behind each commit and each answer, and reads that see all that was committed when they were asked for. */
+/**
+ * Checks Raft's safety properties after every event of the test network. No schedule of messages, crashes and lost writes may
+ * violate them:
+ * - Election Safety, Log Matching, Leader Completeness and State Machine Safety (Raft figure 3).
+ * - A replica votes at most once per term, even across crashes.
+ * - Every committed or acknowledged entry is on the disks of the required quorum.
+ * - A read sees every entry that was committed when the read was requested.
+ */
 
 import { fail } from '../../env/invariant.js';
 import type { LogIndex, ReplicaId, Term } from '../ids.js';
@@ -11,10 +16,10 @@ import type { TestReplica } from './replica.js';
 
 export class Safety {
   readonly #leaderOf = new Map<Term, ReplicaId>();
-  /** (index, term) to what was first written there. */
+  /** Maps (index, term) to the first entry that any replica wrote there. */
   readonly #written = new Map<string, { readonly digest: string; readonly previousTerm: Term | undefined }>();
   readonly #committed = new Map<LogIndex, Term>();
-  /** The term in which that was first known. */
+  /** The term in which each index was first seen to be committed. */
   readonly #committedIn = new Map<LogIndex, Term>();
   readonly #applied = new Map<LogIndex, string>();
   readonly #votes = new Map<string, ReplicaId>();
@@ -59,7 +64,8 @@ export class Safety {
     const { unstableTerm } = logOf(replica);
     for (const [index, term] of this.#committed) {
       if (index < replica.storage.firstIndex()) continue;
-      // Figure 3: of all later terms. One that wins an earlier term late may lack it, and can't commit anything.
+      // Leader Completeness covers only later terms. A replica that wins an earlier term late may lack the entry, but it cannot
+      // commit anything.
       if ((this.#committedIn.get(index) ?? 0) >= replica.node.term) continue;
       const own = unstableTerm(index);
       if (own !== term)
@@ -67,7 +73,10 @@ export class Safety {
     }
   }
 
-  /** Asked after each step, and before a configuration is applied: it is the one of then whose copies count. */
+  /**
+   * Called after each step and before a configuration change is applied, because a commit is judged by the configuration of its
+   * time.
+   */
   commits(replica: TestReplica, all: readonly TestReplica[]): void {
     const { commit } = replica.node;
     if (commit <= this.#highestCommit) return;
@@ -94,7 +103,7 @@ export class Safety {
     this.#highestAnswered = index;
   }
 
-  /** On disks, not in what a leader believes. */
+  /** Checks that enough voters have the entry on disk, regardless of what the leader believes. */
   #held(index: LogIndex, voters: readonly ReplicaId[], copies: number, all: readonly TestReplica[]): void {
     const term = this.#committed.get(index);
     const holders = all.filter(
@@ -116,7 +125,7 @@ export class Safety {
     }
   }
 
-  /** A vote counts once it is durable and known: two in one term are two only if both were promised. */
+  /** Records a vote once it is durable and announced. A vote that was lost in a crash before that does not count as a first vote. */
   voted(replica: ReplicaId, term: Term, candidate: ReplicaId): void {
     const key = `${replica}/${term}`;
     const known = this.#votes.get(key);
@@ -155,7 +164,7 @@ export class Safety {
   }
 }
 
-/** What the replica's log holds: durable, being written, or still in the core (which then leads, or has handed it out). */
+/** Looks up terms in the replica's whole log: the durable entries, the pending writes, and the entries that are only in the core. */
 function logOf(replica: TestReplica): { unstableTerm: (index: LogIndex) => Term | undefined } {
   return {
     unstableTerm: (index) => {

@@ -1,5 +1,8 @@
-/** A seeded schedule over the test network: ticks, lost, repeated and reordered messages, slow and lost writes, crashes,
- *  partitions, proposals, reads, transfers, changes of members and of the ack quorum, compaction, eviction, sleep. */
+/**
+ * Drives the test network with a seeded random schedule. It includes ticks, lost, duplicated and reordered messages, slow and
+ * lost writes, crashes, partitions, proposals, reads, leadership transfers, changes of members and of the ack quorum, compaction,
+ * eviction and quiescence.
+ */
 
 import { fail, InvariantError } from '../../env/invariant.js';
 import { seededRandom, type TestRandom } from '../../env/testing/seeded-random.js';
@@ -14,14 +17,14 @@ export interface Schedule {
   readonly voters: number;
   readonly ackQuorum: number;
   readonly changesMembers: boolean;
-  /** Otherwise than a node has it. */
+  /** Options that differ from those of a real node. */
   readonly options?: ReplicaOptions;
 }
 
-/** All is well again, and yet nothing goes on. */
+/** A liveness violation: the group makes no progress although all faults have ended. */
 export class NeverRecovers extends InvariantError {}
 
-/** What came about: for a test that wants to know whether anything did. */
+/** Statistics of a run, with which a test can check that the schedule exercised the group. */
 export interface Outcome {
   readonly committed: number;
   readonly answered: number;
@@ -31,8 +34,11 @@ export interface Outcome {
 
 const LAST_ID = 7;
 
-/** @throws InvariantError with the seed and what it was as its cause, when anything broke; also when the group does not recover
- *  once all is well */
+/**
+ * Runs a schedule, ends all faults, and waits for the group to recover.
+ * @throws InvariantError if a safety property is violated or the group does not recover. The message includes the schedule with
+ *   its seed, and `cause` is the original error.
+ */
 export function runSchedule(schedule: Schedule, witness?: Witness): Outcome {
   const random = seededRandom(schedule.seed);
   const network = new Network({
@@ -195,8 +201,10 @@ class Run {
     }
   }
 
-  /** A leader that may sleep, often without one that was cut off long enough to be called away, and that from then on hears
-   *  and is not heard, or neither. */
+  /**
+   * Tries to quiesce a leader. Often one replica is first partitioned away for long enough to count as unresponsive. Afterwards
+   * that replica either receives messages but cannot send any, or stays fully isolated.
+   */
   #rest(any: TestReplica): void {
     const network = this.#network;
     const away = this.#random.chance(0.5) ? (this.#random.pick(network.all) ?? any).id : undefined;
@@ -208,7 +216,7 @@ class Run {
       network.passes = ({ from, to }) => from !== away && (hears || to !== away);
     }
     const replica = this.#random.chance(0.8) ? (network.leader ?? any) : any;
-    // As the host may say: the leader sleeps without whoever was cut off.
+    // Like a real host, allow the leader to quiesce without the partitioned replica.
     const hearing = { isSilent: (id: number) => id === away, leavesSilent: true };
     this.#onLive(replica, () => replica.node.quiesce(hearing));
   }
@@ -239,7 +247,7 @@ class Run {
     return { transition, changes, ackQuorum, context };
   }
 
-  /** All links whole, all disks up: within bounded time there is one leader, and everybody has what it has. */
+  /** Ends all faults. Within a bounded time there must be one leader, and every replica must have caught up with it. */
   recover(): void {
     const network = this.#network;
     network.heal();
@@ -254,7 +262,7 @@ class Run {
       network.tick();
       for (const replica of network.all) {
         replica.node.wake();
-        // A snapshot for a new member must be of after it became one.
+        // A new member only accepts a snapshot that was taken after it joined.
         replica.checkpoint();
       }
       if (round % 20 === 19 && this.#recovered()) return;
@@ -267,7 +275,7 @@ class Run {
     const { leader } = this.#network;
     if (leader === undefined) return false;
     const { configuration } = leader.node;
-    // An explicit joint configuration is left by whoever entered it.
+    // An explicit joint configuration may remain, because only its proposer would leave it.
     if (configuration.votersOutgoing.length > 0 && configuration.autoLeave) return false;
     if (configuration.votersOutgoing.length > 0) {
       leader.node.proposeConfChange({

@@ -1,4 +1,4 @@
-/** One core by itself: the test plays everybody else, and the disk. */
+/** A single Raft core for unit tests. The test plays the part of the other replicas and of the disk. */
 import type { LogIndex, ReplicaId, Term } from '../ids.js';
 import type { Configuration, Entry, Message, MessageType } from '../message.js';
 import type { Ready } from '../ready.js';
@@ -79,7 +79,7 @@ export class Solo {
     }
   }
 
-  /** What was sent since the last call, of one kind or all. */
+  /** Returns the messages that were sent since the last call, optionally only those of one type. */
   sent(type?: MessageType): readonly Message[] {
     this.replica.pump();
     const taken = this.#sent.filter((message) => type === undefined || message.type === type);
@@ -92,7 +92,7 @@ export class Solo {
     this.replica.pump();
   }
 
-  /** Leads, with the votes of `voters`, and its first entry held by them too. */
+  /** Makes the replica the leader: `voters` vote for it and acknowledge its first entry. */
   lead(voters: readonly ReplicaId[] = [2, 3]): void {
     this.node.campaign();
     this.settle();

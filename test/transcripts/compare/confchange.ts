@@ -12,9 +12,9 @@ import type { Comparison } from './verdict.js';
 
 /** Our refusals in etcd's words. */
 const REFUSALS: Readonly<Record<string, string>> = {
-  'the configuration is joint: it must be left first': 'config is already joint',
+  'the current joint configuration must be left first': 'config is already joint',
   'the configuration is not joint': "can't leave a non-joint config",
-  'no voter would be left': 'removed all voters',
+  'the change would remove all voters': 'removed all voters',
 };
 
 export function compareConfChange(name: string, text: string): Comparison {
@@ -82,7 +82,7 @@ class Changer {
     const voters = new Set<number>();
     for (const { type, replica } of change.changes)
       if (type === 'addVoter' && replica !== 0) voters.add(replica);
-    if (voters.size === 0) return 'no voter would be left';
+    if (voters.size === 0) return 'the change would remove all voters';
     const sorted = [...voters].sort((a, b) => a - b);
     const configuration: Configuration = {
       voters: sorted,
