@@ -6,8 +6,9 @@ import type { HttpSend } from '../http-exchange.js';
 import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 const TIMEOUT_MS = 10_000;
-/** For each server. Further requests wait for a free connection. */
-export const CONNECTIONS_MAX = 128;
+/** For each server. Further requests wait for a free connection. More would not help, because a Node.js server accepts one connection
+ *  in each turn of its event loop: on a busy one, a burst of new connections delays its own requests and the health checks behind it. */
+export const CONNECTIONS_MAX = 64;
 const RESPONSE_BYTES_MAX = 16 * 2 ** 20;
 
 export function httpClient(timeoutMs = TIMEOUT_MS): HttpSend {
