@@ -48,7 +48,7 @@ describe('a text file', () => {
   it('whose values may be read in two ways is refused, unless its code page is named', () => {
     const path = written(iconv.encode('class: première\n', 'windows-1252'));
     expect(() => readTextFile(path)).toThrow(TextFileError);
-    expect(() => readTextFile(path)).toThrow(`${path}:1: a text that is not UTF-8, and may be`);
+    expect(() => readTextFile(path)).toThrow(`${path}:1: the text is not UTF-8, and may be`);
     expect(readTextFile(path, 'windows-1252')).toBe('class: première\n');
   });
 

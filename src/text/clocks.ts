@@ -1,18 +1,18 @@
-/** What clocks show at an instant, where people read them: times of trains are those at the stations. */
+/** Formats instants as local dates and times in an IANA time zone. Train times are shown in the time zone of each station. */
 
-/** The calendar date at an instant, where clocks show `timezone`. */
+/** Returns the date (YYYY-MM-DD) in `timezone` at `ms` milliseconds since the epoch. */
 export function dateIn(timezone: string, ms: number): string {
   const parts = partsIn(timezone, ms);
   return `${parts.year}-${parts.month}-${parts.day}`;
 }
 
-/** The time of day at an instant: `09:00`. */
+/** Returns the time of day, such as `09:00`, in `timezone` at `ms` milliseconds since the epoch. */
 export function timeIn(timezone: string, ms: number): string {
   const parts = partsIn(timezone, ms);
   return `${parts.hour}:${parts.minute}`;
 }
 
-/** An instant as ISO 8601 with the zone's offset: `2026-12-01T09:00:00+08:00`. */
+/** Formats an instant as ISO 8601 with the zone's offset, such as `2026-12-01T09:00:00+08:00`. */
 export function isoIn(timezone: string, ms: number): string {
   const parts = partsIn(timezone, ms);
   const local = `${parts.year}-${parts.month}-${parts.day}T${parts.hour}:${parts.minute}:${parts.second}`;
@@ -24,7 +24,7 @@ export function isoIn(timezone: string, ms: number): string {
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** Whether this machine knows the zone. */
+/** True if this machine's time zone database has the zone. */
 export function isTimezone(timezone: string): boolean {
   try {
     formatterOf(timezone);

@@ -1,9 +1,12 @@
-/** Finds the code page of a text that is not Unicode. Most bytes fit many pages, so one is taken only when the text makes sense
- *  in no other, or reads the same in all that remain. Names are too short to go by how frequent letters are. */
+/**
+ * Detects the code page of a text that is not Unicode. Most byte sequences are valid in many code pages, so a page is chosen only
+ * if all pages that give plausible text give the same text. Letter frequencies are not used, because station names are too short
+ * for that.
+ */
 import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
 
-/** What Windows, macOS and their table tools save where nobody asks for Unicode. */
+/** The single-byte code pages in which Windows, macOS and their spreadsheets save files by default. */
 const NARROW = [
   'windows-1252',
   'windows-1250',
@@ -17,18 +20,18 @@ const NARROW = [
   'windows-874',
   'macroman',
 ];
-/** Those with two bytes a character. */
+/** The double-byte code pages. */
 const WIDE = ['gb18030', 'big5', 'shift_jis', 'euc-kr'];
 const READINGS_SHOWN = 4;
-/** From so many bytes on, a text in Big5 has one below 0x7f among its second bytes. */
+/** A Big5 text of at least this many bytes is expected to have a character whose second byte is below 0x7f. */
 const BIG5_BYTES = 32;
 
-/** The text cannot be decoded, or in more than one way. */
+/** The text cannot be decoded, or its encoding is ambiguous. */
 export class EncodingError extends Error {
   override readonly name = 'EncodingError';
 
   constructor(
-    /** Counted from 1. */
+    /** The line number, starting at 1. */
     readonly line: number,
     message: string,
   ) {
@@ -36,10 +39,10 @@ export class EncodingError extends Error {
   }
 }
 
-/** Pieces of a text with bytes beyond ASCII, as Latin-1 has them, and the line where each is found first. */
+/** Maps fragments that contain non-ASCII bytes to the line where each first occurs. The keys hold the raw bytes as Latin-1. */
 export type Samples = ReadonlyMap<string, number>;
 
-/** @param samples of a text that is not UTF-8. @throws EncodingError when none fits, or several do */
+/** Returns the code page of a text that is not UTF-8. @throws EncodingError if none fits, or if several give different texts */
 export function codePageOf(samples: Samples): string {
   refuseMixture(samples, samples.size / 3);
   const pieces = [...samples.keys()];
@@ -55,12 +58,12 @@ export function codePageOf(samples: Samples): string {
   throw undecided(samples, [...readings.values()]);
 }
 
-/** @throws EncodingError when the text cannot be what the user says it is */
+/** Checks the samples against the code page that the user specified. @throws EncodingError if they are not valid in it */
 export function checkNamed(samples: Samples, page: string): void {
   if (!WIDE.includes(page)) refuseMixture(samples, 0);
   for (const [piece, line] of samples)
     if (read(piece, page).includes('\ufffd'))
-      throw new EncodingError(line, `a byte that is not ${page}, in "${read(piece, page)}"`);
+      throw new EncodingError(line, `invalid ${page} byte in "${read(piece, page)}"`);
 }
 
 function read(bytes: string, page: string): string {
@@ -69,16 +72,18 @@ function read(bytes: string, page: string): string {
 
 const isUnicode = (piece: string): boolean => isUtf8(Buffer.from(piece, 'latin1'));
 
-/** Refuses a file that mixes UTF-8 with another encoding: one of the two would be read wrongly. @param chance how many pieces
- *  may look like UTF-8 by accident */
+/**
+ * Rejects a file that mixes UTF-8 with another encoding, because one of the two parts would be decoded wrongly.
+ * @param chance How many samples may be valid UTF-8 by coincidence.
+ */
 function refuseMixture(samples: Samples, chance: number): void {
   if ([...samples.keys()].filter(isUnicode).length <= chance) return;
   const [piece, line] = [...samples].find(([each]) => !isUnicode(each)) ?? ['', 0];
   const shown = Buffer.from(piece, 'latin1').toString('utf8');
-  throw new EncodingError(line, `a byte that is not UTF-8, as other lines are, in "${shown}"`);
+  throw new EncodingError(line, `invalid UTF-8 byte in "${shown}", although other lines are UTF-8`);
 }
 
-/** Whether a two-byte page fits. Where a byte above 0x7f stands alone between two plain letters, it does not. */
+/** True if a double-byte code page is plausible. A single byte above 0x7f between two ASCII letters rules it out. */
 function fitsWide(bytes: string, page: string): boolean {
   if (/[A-Za-z][\x80-\xff][A-Za-z]/.test(bytes)) return false;
   return page !== 'big5' || bytes.length < BIG5_BYTES || /[\x81-\xfe][\x40-\x7e]/.test(bytes);
@@ -86,14 +91,14 @@ function fitsWide(bytes: string, page: string): boolean {
 
 const ALPHABETS = ['Latin', 'Cyrillic', 'Greek', 'Hebrew', 'scx=Arabic', 'Thai', 'Hangul'];
 const NONSENSE: readonly RegExp[] = [
-  // Nothing that is typed: unassigned, private, controls, accents alone, ligatures, narrow katakana.
+  // Characters that people do not type: unassigned, private use, controls, lone accents, ligatures and half-width katakana.
   /[\p{Cn}\p{Co}\ufffd\u0080-\u009f\u02c6-\u02dd\ufb00-\ufb06\uff61-\uff9f]/u,
-  // A sign or a number next to a letter, a mark without one, a capital out of place.
+  // A non-ASCII symbol or digit next to a letter, a combining mark without a base letter, or a capital inside a word.
   /[\p{L}\p{M}](?![°\p{ASCII}])[\p{S}\p{N}]|(?![°\p{ASCII}])[\p{S}\p{N}][\p{L}\p{M}]/u,
   /\p{L}(?![’–·])[^\p{ASCII}\p{L}\p{M}]\p{L}/u,
   /(^|[^\p{L}\p{M}])\p{M}/u,
   /\p{Ll}(?![A-Z])\p{Lu}|[A-Z](?![A-Z])\p{Lu}\p{Ll}/u,
-  // Letters of two alphabets in a word.
+  // Letters from two scripts in one word.
   /[a-z]\p{Script=Han}|\p{Script=Han}[a-z]|\p{Script=Han}\p{Script=Hangul}|\p{Script=Hangul}\p{Script=Han}/u,
   new RegExp(
     ALPHABETS.flatMap((a) => ALPHABETS.filter((b) => b !== a).map((b) => `${script(a)}${script(b)}`)).join(
@@ -109,7 +114,7 @@ function script(name: string): string {
 
 const makesSense = (text: string): boolean => !NONSENSE.some((sign) => sign.test(text));
 
-/** Shows the first piece on which the pages disagree, as each reads it. */
+/** Builds the error for an unknown or ambiguous encoding. It shows the first sample on which the pages disagree, decoded in each. */
 function undecided(samples: Samples, pages: readonly string[]): EncodingError {
   const [first = 'windows-1252', second = first] = pages;
   const [piece, line] = [...samples].find(
@@ -118,12 +123,12 @@ function undecided(samples: Samples, pages: readonly string[]): EncodingError {
   if (pages.length === 0)
     return new EncodingError(
       line,
-      `bytes that are text in no encoding that is looked for, such as "${read(piece, first)}"`,
+      `the text is not valid in any supported encoding, for example "${read(piece, first)}"`,
     );
   const readings = new Map([...pages].reverse().map((page) => [read(piece, page), page]));
   const shown = [...readings]
     .reverse()
     .slice(0, READINGS_SHOWN)
     .map(([text, page]) => `"${text.trim()}" in ${page}`);
-  return new EncodingError(line, `a text that is not UTF-8, and may be ${shown.join(', ')}`);
+  return new EncodingError(line, `the text is not UTF-8, and may be ${shown.join(', ')}`);
 }

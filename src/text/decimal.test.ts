@@ -32,6 +32,6 @@ it.each([
   'free',
   '.5',
   '5.',
-])('takes %j for no number', (text) => {
+])('rejects %j', (text) => {
   expect(decimalNumber(text)).toBeUndefined();
 });

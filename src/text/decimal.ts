@@ -1,13 +1,18 @@
-/** Reads decimal numbers as table tools write them: 553, 553.00, 553,00, 1,748.00, 1.748,00 and 1 748,00. A text that may mean two
- *  numbers is refused. */
+/**
+ * Parses decimal numbers as spreadsheets write them in different locales: 553, 553.00, 553,00, 1,748.00, 1.748,00 and 1 748,00.
+ * An ambiguous text is rejected.
+ */
 
 const PLAIN = /^\d+$/;
 const WITH_POINT = /^(\d+)[.,](\d+)$/;
-/** Thousands apart from each other, then perhaps another separator and the fraction. */
+/** Matches digits with thousands separators, optionally followed by a different separator and the fraction. */
 const GROUPED = /^(\d{1,3}([ '’.,])\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?$/;
 
-/** @returns the number with a decimal point, and a minus where it has one; undefined for what is none, and for 1,748 and 1.748 (one
- *    and a bit, or nearly two thousand) */
+/**
+ * Normalises a number to digits with an optional decimal point and minus sign.
+ * @returns undefined if the text is not a number or is ambiguous. In 1,748 and 1.748, the separator could mark decimals or
+ *   thousands.
+ */
 export function decimalNumber(text: string): string | undefined {
   const [, sign = '', digits = ''] = /^([-−+]?)\s*(.*)$/.exec(text.normalize('NFKC').trim()) ?? [];
   const value = unsigned(digits);

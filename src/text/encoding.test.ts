@@ -29,7 +29,7 @@ describe('a text', () => {
     ['macroman', GERMAN],
     ['windows-1250', POLISH],
     ['gb18030', CHINESE],
-  ])('in %s is read without being told so', (encoding, text) => {
+  ])('in %s is detected automatically', (encoding, text) => {
     expect(decodeText(iconv.encode(text, encoding))).toBe(text);
     expect(decodeText(iconv.encode(text, encoding, { addBOM: encoding.startsWith('utf') }))).toBe(text);
   });
@@ -39,32 +39,35 @@ describe('a text', () => {
     ['windows-1251', rows('Tver', 'Тверь'), '"Тверь" in windows-1251'],
     ['shift_jis', rows('Osaka', '東京', '新大阪'), '"東京" in shift_jis'],
     ['euc-kr', rows('Busan', '서울', '동대구'), '"서울" in euc-kr'],
-  ])('in %s that may be another is not guessed, but read when it is named', (encoding, text, readings) => {
-    const bytes = iconv.encode(text, encoding);
-    expect(failure(bytes)).toMatchObject({ line: 2 });
-    expect(failure(bytes).message).toContain(readings);
-    expect(decodeText(bytes, encoding)).toBe(text);
-  });
+  ])(
+    'in %s that is ambiguous is not guessed, but is read if the encoding is given',
+    (encoding, text, readings) => {
+      const bytes = iconv.encode(text, encoding);
+      expect(failure(bytes)).toMatchObject({ line: 2 });
+      expect(failure(bytes).message).toContain(readings);
+      expect(decodeText(bytes, encoding)).toBe(text);
+    },
+  );
 
   it('of two encodings is read in neither, even if one is named', () => {
     const bytes = Buffer.concat([Buffer.from(GERMAN), Buffer.from('9,Z\xfcrich\n', 'latin1')]);
     for (const named of [undefined, 'windows-1252'])
       expect(failure(bytes, named)).toMatchObject({
         line: 4,
-        message: expect.stringContaining('not UTF-8, as other lines are') as string,
+        message: expect.stringContaining('although other lines are UTF-8') as string,
       });
   });
 
-  it('that the named page cannot have is refused with its line', () => {
+  it('that is invalid in the given code page is rejected with its line', () => {
     expect(failure(iconv.encode(rows('Tver', 'Ярославль'), 'windows-1251'), 'gb18030').line).toBe(2);
   });
 
-  it('of an encoding that nothing tells is refused', () => {
-    expect(failure(iconv.encode(GERMAN, 'cp850')).message).toContain('in no encoding');
+  it('in an undetectable encoding is rejected', () => {
+    expect(failure(iconv.encode(GERMAN, 'cp850')).message).toContain('not valid in any supported encoding');
   });
 });
 
-it('an encoding is named as table tools name it, and is one for text', () => {
+it('an encoding name is accepted as spreadsheets spell it, and must be a text encoding', () => {
   expect(encodingNamed('Windows-1252')).toBe('windows-1252');
   for (const name of ['gbk', 'cp1250', 'latin1', 'macintosh']) expect(encodingNamed(name)).toBe(name);
   for (const name of ['hex', 'base64', 'utf-8', 'klingon']) expect(encodingNamed(name)).toBeUndefined();

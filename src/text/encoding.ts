@@ -1,24 +1,26 @@
-/** Turns the bytes of a file into text. The encoding is told by the byte-order mark, else by the zeros of UTF-16, else it is
- *  UTF-8 if every byte fits, else a code page: the one that was named, or the only one that makes sense. */
+/**
+ * Detects the encoding of a file and decodes it. The checks are, in order: a byte order mark, the zero bytes of UTF-16, and valid
+ * UTF-8. If all fail, it uses the code page that the user specified, or else the only plausible one.
+ */
 import { isAscii } from 'node:buffer';
 import iconv from 'iconv-lite';
 import { checkNamed, codePageOf } from './code-pages.js';
 
 export { EncodingError } from './code-pages.js';
 
-/** Looks at a whole file, chunk by chunk, and keeps little of it. */
+/** Detects the encoding of a file that is streamed through `write`. It keeps only a bounded number of samples in memory. */
 export class EncodingSearch {
   readonly #named: string | undefined;
   readonly #utf8 = new TextDecoder('utf-8', { fatal: true });
   readonly #samples = new Map<string, number>();
   #marked: string | undefined;
   #isUtf8 = true;
-  /** What follows the last line end that was seen. */
+  /** The bytes after the last newline so far. */
   #rest: Buffer = Buffer.alloc(0);
   #line = 1;
   #begun = false;
 
-  /** @param named the code page of files that are no Unicode, as `encodingNamed` gives it */
+  /** @param named The code page to use if the file is not Unicode, as `encodingNamed` returns it. */
   constructor(named?: string) {
     this.#named = named;
   }
@@ -37,7 +39,7 @@ export class EncodingSearch {
     this.#rest = Buffer.from(chunk.subarray(lineEnd));
   }
 
-  /** @throws EncodingError when there is no one way to read it */
+  /** Returns the name of the detected encoding. @throws EncodingError if it is unknown or ambiguous */
   end(): string {
     if (this.#marked !== undefined) return this.#marked;
     this.#try(() => this.#utf8.decode());
@@ -62,7 +64,7 @@ export class EncodingSearch {
     if (!enough && !isAscii(lines)) {
       let line = this.#line;
       for (const text of lines.toString('latin1').split('\n')) {
-        // None of these ends a field within a character, whatever the code page.
+        // Splitting at these bytes is safe, because they are never part of a multi-byte character in any supported code page.
         for (const piece of text.split(/[\t\r",;]/))
           if (/[\x80-\xff]/.test(piece) && !this.#samples.has(piece)) this.#samples.set(piece, line);
         line += 1;
@@ -73,7 +75,7 @@ export class EncodingSearch {
 }
 
 const LINE_BYTES_MAX = 1 << 20;
-/** So many pieces tell a code page from one stray line. */
+/** The sample limit while the file is still valid UTF-8. It is enough to tell a code page from one stray line in a UTF-8 file. */
 const UNICODE_SAMPLES = 100;
 const SAMPLES_MAX = 5_000;
 
@@ -92,19 +94,19 @@ export interface Decoder {
   end(): string | undefined;
 }
 
-/** @param encoding as an EncodingSearch found it. Leaves out the byte-order mark. */
+/** Returns a streaming decoder that strips the byte order mark. @param encoding The result of `EncodingSearch.end`. */
 export function decoderOf(encoding: string): Decoder {
   return iconv.getDecoder(encoding);
 }
 
-/** The text of a small file. @throws EncodingError */
+/** Detects the encoding of a file that fits in memory and decodes it. @throws EncodingError if it is unknown or ambiguous */
 export function decodeText(bytes: Buffer, named?: string): string {
   const search = new EncodingSearch(named);
   search.write(bytes);
   return iconv.decode(bytes, search.end());
 }
 
-/** @returns the name by which `text` is known here; undefined when it is no encoding for text. */
+/** Normalises the name of a code page. @returns undefined if it is unknown, a Unicode encoding, or not a text encoding */
 export function encodingNamed(text: string): string | undefined {
   const name = text.trim().toLowerCase();
   return /^(utf|ucs|base64|hex|binary)/.test(name) || !iconv.encodingExists(name) ? undefined : name;

@@ -1,8 +1,8 @@
-/** What is wrong with a file that a person writes, with all places to look at. */
+/** Reports all problems in a hand-written file, each with its position. */
 export class FileError extends Error {
   override readonly name = 'FileError';
 
-  /** @param complaints complete lines for a terminal: `file:line: what`, or `file:line:column: what` */
+  /** @param complaints One line for each problem, as `file:line: message` or `file:line:column: message`. */
   constructor(readonly complaints: readonly string[]) {
     super(complaints.join('\n'));
   }

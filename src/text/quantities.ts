@@ -1,4 +1,4 @@
-/** Durations and sizes as people write them (`150ms`, `64MiB`), to the numbers the program uses: milliseconds and bytes. */
+/** Converts durations and sizes such as `150ms` and `64MiB` to and from milliseconds and bytes. */
 
 const MS_PER: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const BYTES_PER: Readonly<Record<string, number>> = {
@@ -32,6 +32,6 @@ function format(value: number, units: Readonly<Record<string, number>>): string 
   return `${value / per}${unit}`;
 }
 
-/** The shortest text without a fraction; its own inverse under `parseDuration`. */
+/** Formats a duration in the largest unit that needs no fraction. `parseDuration` returns the same value for the result. */
 export const formatDuration = (ms: number): string => format(ms, MS_PER);
 export const formatSize = (bytes: number): string => format(bytes, BYTES_PER);

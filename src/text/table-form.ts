@@ -1,22 +1,27 @@
-/** How a table was saved: what separates its fields, and how many lines stand above its header. Table tools choose the
- *  separator by the language of the machine, and people put titles above. */
+/**
+ * Detects the field separator and the header line of a CSV file. Spreadsheets choose the separator by locale, and people put
+ * title lines above the header.
+ */
 import { parse } from 'csv-parse/sync';
 
 export interface TableForm {
   readonly separator: string;
-  /** The names of the header, as they are written. */
+  /** The column names, as written in the file. */
   readonly header: readonly string[];
-  /** Lines above the header, and the characters they take. */
+  /** The number of lines above the header, and their total length in characters. */
   readonly linesAbove: number;
   readonly charactersAbove: number;
 }
 
 const SEPARATORS = [',', ';', '\t', '|'];
-/** How far down a header is looked for. */
+/** How many lines are searched for the header. */
 const LINES_ABOVE_MAX = 50;
 
-/** @param start of the file's text
- *  @returns the first line that has all of `required`, else the one that has most; undefined when there is only blank space */
+/**
+ * Finds the first line that has all `required` columns, or else the line that has the most.
+ * @param start The beginning of the file's text.
+ * @returns undefined if the text is blank
+ */
 export function findHeader(start: string, required: readonly string[]): TableForm | undefined {
   let best: TableForm | undefined;
   let bestCount = -1;
@@ -37,7 +42,7 @@ export function findHeader(start: string, required: readonly string[]): TableFor
   return best;
 }
 
-/** The fields of a line; none when it is blank or not a row. */
+/** Splits a line into fields. Returns none if the line is blank or is not valid CSV. */
 function fieldsOf(line: string, separator: string): readonly string[] {
   try {
     const options = { delimiter: separator, trim: true, relaxQuotes: true, skipRecordsWithEmptyValues: true };
@@ -47,7 +52,7 @@ function fieldsOf(line: string, separator: string): readonly string[] {
   }
 }
 
-/** The same for `stop_id`, `Stop ID`, `stopId` and `STOPID`. */
+/** Normalises a column name, so that `stop_id`, `Stop ID`, `stopId` and `STOPID` are equal. */
 export function columnName(text: string): string {
   return text
     .normalize('NFKC')

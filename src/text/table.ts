@@ -1,5 +1,7 @@
-/** Streams the rows of a table, each with its line number: a CSV file as table tools save it. The encoding, the separator and the
- *  place of the header are found first, since the tools differ in them. */
+/**
+ * Streams the rows of a CSV file with their line numbers. It first detects the encoding, the separator and the header line,
+ * because spreadsheets differ in all three.
+ */
 import { pipeline } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
 import { decoderOf, EncodingError, EncodingSearch } from './encoding.js';
@@ -19,31 +21,33 @@ export class CsvRow {
     this.#columns = columns;
   }
 
-  /** '' when the column is not there or the row is short. */
+  /** Returns the value in a column, or an empty string if the column does not exist or the row is too short. */
   get(column: string): string {
     const at = this.#columns.at(column);
     const text = at === undefined ? '' : (this.#fields[at] ?? '').normalize('NFC');
-    return TOOL_MARKS.test(text) ? asMeant(text) : text;
+    return SPREADSHEET_ARTIFACTS.test(text) ? cleanCell(text) : text;
   }
 }
 
-const UNSEEN = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g;
-const TOOL_MARKS = /[\p{Cc}\u00ad\u200b\u200e\u200f\u2060\ufeff]|^="|^\d+\.0$/u;
+const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g;
+const SPREADSHEET_ARTIFACTS = /[\p{Cc}\u00ad\u200b\u200e\u200f\u2060\ufeff]|^="|^\d+\.0$/u;
 
-/** Without what tools leave in a cell: line breaks and tabs, signs that nobody sees, `="007"` to keep zeros, and the fraction of
- *  12.0, which is what they make of the id 12 where other cells of its column are empty. */
-function asMeant(text: string): string {
+/**
+ * Removes the artifacts that spreadsheets and data tools leave in a cell: line breaks, tabs, invisible characters, the `="007"`
+ * wrapper that preserves leading zeros, and the fraction in 12.0. Tools write the id 12 that way if its column has empty cells.
+ */
+function cleanCell(text: string): string {
   const shown = text
-    .replace(UNSEEN, '')
+    .replace(INVISIBLE, '')
     .replace(/ *\p{Cc}[\p{Cc} ]*/gu, ' ')
     .trim();
   return (/^="(.*)"$/.exec(shown)?.[1] ?? shown).replace(/^(\d+)\.0$/, '$1');
 }
 
-/** Finds columns by their names as written, else however their words are put together. */
+/** Finds a column by its exact name, or else by its normalised name (see `columnName`). */
 class Columns {
   readonly #places = new Map<string, number | undefined>();
-  /** Pairs of places that may both be a column that was asked for. */
+  /** Pairs of column indexes that both match a requested name. */
   readonly #twins: (readonly [number, number])[] = [];
 
   constructor(private readonly header: readonly string[]) {}
@@ -63,31 +67,31 @@ class Columns {
     return first;
   }
 
-  /** @throws TableError when a row says two things under one name that was asked for */
+  /** @throws TableError if a requested column appears twice and the row has different values in the two */
   check(fields: readonly string[], line: number): void {
     for (const [a, b] of this.#twins)
       if ((fields[a] ?? '') !== (fields[b] ?? ''))
         throw new TableError(
           'BAD_CSV',
           line,
-          `column ${this.header[b]} is there twice, with "${fields[a] ?? ''}" and "${fields[b] ?? ''}": keep one`,
+          `column ${this.header[b]} appears twice, with "${fields[a] ?? ''}" and "${fields[b] ?? ''}": keep one`,
         );
   }
 }
 
-/** The bytes of a table: read twice, the first time to find its encoding. */
+/** The bytes of a table. `read` is called twice: first to detect the encoding, then to parse the rows. */
 export interface TableSource {
-  /** The code page of what is no Unicode, as `encodingNamed` gives it; undefined: found by itself. */
+  /** The code page to use if the file is not Unicode, as `encodingNamed` returns it. If undefined, it is detected. */
   readonly encoding: string | undefined;
   read(): AsyncIterable<Buffer>;
 }
 
 export interface TableReading {
-  /** Columns without which it is not the table that is meant. */
+  /** The columns that the table must have. */
   readonly required: readonly string[];
   /** Called once, with all columns of the file, before the first row. */
   readonly onHeader?: (columns: readonly string[], line: number) => void;
-  /** A row that has more in it than the header names. */
+  /** Called for a row that has non-empty fields beyond the last column of the header. */
   readonly onOverlong: (line: number, message: string) => void;
 }
 
@@ -97,7 +101,7 @@ export class TableError extends Error {
 
   constructor(
     readonly code: 'MISSING_COLUMN' | 'BAD_CSV' | 'NOT_UTF8',
-    /** Counted from 1; 0: the file as a whole. */
+    /** The line number, starting at 1. It is 0 if the error concerns the whole file. */
     readonly line: number,
     message: string,
   ) {
@@ -110,10 +114,10 @@ interface Parsed {
   readonly info: { readonly lines: number };
 }
 
-/** Enough to hold what stands above a header, and the header. */
+/** How much text is buffered to find the header, including any title lines above it. */
 const START_CHARACTERS = 1 << 16;
 
-/** @throws TableError */
+/** Yields the data rows. @throws TableError if the encoding is unknown, a required column is missing, or the CSV is malformed */
 export async function* readTable(
   source: TableSource,
   { required, onHeader, onOverlong }: TableReading,
@@ -134,7 +138,7 @@ export async function* readTable(
     throw new TableError(
       'MISSING_COLUMN',
       linesAbove + 1,
-      `no column ${missing.join(', ')}; there are ${header.join(', ')}`,
+      `no column ${missing.join(', ')}; the columns are ${header.join(', ')}`,
     );
   onHeader?.(
     header.filter((name) => name !== ''),
@@ -147,11 +151,11 @@ export async function* readTable(
     if (record.length > header.length && record.slice(header.length).some((field) => field !== ''))
       onOverlong(
         line,
-        `${record.length} fields under ${header.length} columns: a text with "${separator}" in it needs quotes`,
+        `the row has ${record.length} fields, but the header has ${header.length}: quote any value that contains "${separator}"`,
       );
     if (!isHeader) {
       yield new CsvRow(line, record, columns);
-      // Whoever took the row has asked for its columns by now.
+      // Check for duplicate columns after the yield, because only now is it known which columns the consumer reads.
       columns.check(record, line);
     }
     isHeader = false;
@@ -196,7 +200,7 @@ async function* records(
     recordDelimiter: ['\r\n', '\n', '\r'],
     maxRecordSize: 1 << 20,
   });
-  // Failures of the source are thrown by the parser.
+  // The callback can ignore errors, because `pipeline` forwards them to the parser and the loop below throws them.
   pipeline(table, parser, () => undefined);
   try {
     for await (const parsed of parser) yield parsed as Parsed;

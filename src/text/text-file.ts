@@ -1,12 +1,16 @@
-/** A file of YAML that people write by hand, cluster.yaml or a layout: any encoding that can be told, any ends of lines, and
- *  the no-break spaces that come with text from a web page. */
+/**
+ * Reads hand-written text files such as cluster.yaml and seat layouts. It accepts any detectable encoding, any line endings, and
+ * the no-break spaces that come with text copied from a web page.
+ */
 import { readFileSync } from 'node:fs';
 import { decodeText, EncodingError } from './encoding.js';
 import { whyUnreadable } from './why-unreadable.js';
 
-/** @param encoding the code page of a file that is no Unicode, as `encodingNamed` gives it
- *  @returns the text with plain line feeds
- *  @throws TextFileError when it cannot be read, or is no text */
+/**
+ * @param encoding The code page to use if the file is not Unicode, as `encodingNamed` returns it.
+ * @returns the text with LF line endings
+ * @throws TextFileError if the file cannot be read or decoded
+ */
 export function readTextFile(path: string, encoding?: string): string {
   let bytes: Buffer;
   try {
@@ -19,8 +23,11 @@ export function readTextFile(path: string, encoding?: string): string {
     .replace(NO_BREAK, (run) => ' '.repeat(run.length));
 }
 
-/** Certificates, keys and tokens, which a shell may have written as UTF-16. What is no text is left to whoever reads it.
- *  @throws what the system says */
+/**
+ * Reads a certificate, key or token file, which some shells write as UTF-16. Undecodable content is returned as UTF-8, so that
+ * the caller's parser reports the problem.
+ * @throws the file system's error if the file cannot be read
+ */
 export function readKeyFile(path: string): string {
   const bytes = readFileSync(path);
   try {
@@ -31,7 +38,7 @@ export function readKeyFile(path: string): string {
   }
 }
 
-/** Where YAML wants a blank: before a line's text, and after what separates. */
+/** Matches no-break spaces where YAML needs ordinary ones: in indentation and after a separator. */
 const NO_BREAK = /^[ \u00a0]+|(?<=[-:,[{] *)\u00a0+/gm;
 
 function textOf(bytes: Buffer, path: string, encoding: string | undefined): string {
@@ -45,10 +52,10 @@ function textOf(bytes: Buffer, path: string, encoding: string | undefined): stri
   }
 }
 
-/** What a comment of YAML says changes nothing. */
+/** Strips YAML comments. Undecodable bytes inside a comment are harmless, so they do not make the file invalid. */
 const withoutComments = (text: string): string => text.replace(/(^|\s)#.*$/gm, '');
 
-/** Says which file and why. */
+/** A text file cannot be read or decoded. The message names the file and the cause. */
 export class TextFileError extends Error {
   override readonly name = 'TextFileError';
 }

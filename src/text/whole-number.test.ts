@@ -10,7 +10,7 @@ it.each([
   ['1 200', 1_200],
   ['1,200,000', 1_200_000],
   ['20270101.000', 20_270_101],
-])('a whole number is read as a table tool writes it: %s', (text, value) => {
+])('a whole number is read as a spreadsheet writes it: %s', (text, value) => {
   expect(wholeNumber(text)).toBe(value);
 });
 

@@ -1,7 +1,9 @@
-/** Reads whole numbers as table tools write them: 1, 1.0, 2.0261224E+07, 20,261,224. A text that may mean two numbers is
- *  refused. */
+/** Parses whole numbers as spreadsheets write them: 1, 1.0, 2.0261224E+07 and 20,261,224. An ambiguous text is rejected. */
 
-/** @returns undefined for 1,000 and 1.000 (one, or a thousand) and for what was rounded, such as 2.03E+07 */
+/**
+ * @returns undefined if the text is not a whole number, is ambiguous (1,000 and 1.000 may mean one or a thousand), or has lost
+ *   digits through rounding (2.03E+07)
+ */
 export function wholeNumber(text: string): number | undefined {
   const digits = /^\d+$/.test(text) ? text : digitsOf(text.normalize('NFKC').trim());
   const value = digits === undefined ? Number.NaN : Number(digits);

@@ -1,9 +1,9 @@
-/** Why a file that somebody named cannot be read, in words rather than in the names of system calls. */
+/** Explains in plain words why a file cannot be read, instead of showing an error code such as ENOENT. */
 const WORDS: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EACCES: 'this user may not read it',
   EISDIR: 'it is a folder',
-  ENOTDIR: 'part of the path is no folder',
+  ENOTDIR: 'part of the path is not a folder',
 };
 
 export function whyUnreadable(error: unknown): string {

@@ -1,11 +1,13 @@
-/** YAML that people write, checked against a schema; every complaint has its line and column. */
+/** Parses hand-written YAML and validates it against a zod schema. Every error names its line and column. */
 import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import type { z } from 'zod';
 import { describe } from '../env/describe.js';
 import { FileError } from './file-error.js';
 
-/** @param path only for the complaints
- *  @throws FileError */
+/**
+ * @param path Used only in error messages.
+ * @throws FileError with all syntax errors, or else all schema violations
+ */
 export function parseYaml<S extends z.ZodType>(text: string, path: string, schema: S): z.output<S> {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines });
@@ -26,7 +28,7 @@ export function parseYaml<S extends z.ZodType>(text: string, path: string, schem
   );
 }
 
-/** @throws FileError for an alias that names nothing, or so many that the file would grow without bound. */
+/** @throws FileError if an alias is undefined, or if there are so many aliases that expanding them could exhaust memory */
 function plainValue(document: ReturnType<typeof parseDocument>, path: string): unknown {
   try {
     return document.toJS();
@@ -37,7 +39,7 @@ function plainValue(document: ReturnType<typeof parseDocument>, path: string): u
 
 type Path = readonly PropertyKey[];
 
-/** Unknown keys are told one by one, each at its own place. */
+/** Converts a zod issue into messages with paths. Each unknown key gets its own message, so that it has its own position. */
 function namedPaths(issue: z.core.$ZodIssue): { path: Path; what: 'key' | 'value'; message: string }[] {
   const within = issue.path.length === 0 ? 'the file' : issue.path.join('.');
   if (issue.code === 'unrecognized_keys')
@@ -47,11 +49,11 @@ function namedPaths(issue: z.core.$ZodIssue): { path: Path; what: 'key' | 'value
       message: `unknown key "${key}" in ${within}`,
     }));
   const isOther = issue.path.length === 0 && issue.code === 'invalid_type';
-  const message = isOther ? 'holds no keys with values: it is empty, or another file' : issue.message;
+  const message = isOther ? 'is not a YAML mapping: it is empty, or it is the wrong file' : issue.message;
   return [{ path: issue.path, what: 'value', message: `${within}: ${message}` }];
 }
 
-/** Where the value at `path` stands, or its key, or the nearest thing around it that is there. */
+/** Returns the offset of the key or value at `path`. If that does not exist, it returns the offset of the nearest ancestor. */
 function offsetOf(document: ReturnType<typeof parseDocument>, path: Path, what: 'key' | 'value'): number {
   const parent: unknown = document.getIn(path.slice(0, -1), true);
   if (what === 'key' && isMap(parent)) {

@@ -196,7 +196,7 @@ describe('a timetable that is wrong', () => {
     [
       'times that run backwards',
       replace('stop_times.txt', 'G1-daily,12:21:00,12:23:00', 'G1-daily,08:21:00,08:23:00'),
-      /TIMES_BACKWARDS, for example jinghu G1 \S+ \(stop_times\.txt:3\): it reaches 南京南 before it leaves 北京南/,
+      /TIMES_BACKWARDS, for example jinghu G1 \S+ \(stop_times\.txt:3\): the train reaches 南京南 before it leaves 北京南/,
     ],
   ] as const)('names file and line of %s', async (what, spoil, said) => {
     const directory = feed(what.replaceAll(' ', '-'), spoil);

@@ -22,13 +22,13 @@ describe('a cancelled day', () => {
   it.each([
     [
       'working,11/12/2026,2',
-      '"11/12/2026" may be 2026-12-11 or 2026-11-12, and no date of the file decides it',
+      '"11/12/2026" may be 2026-12-11 or 2026-11-12, and no other date in the file resolves this',
     ],
-    ['working,Christmas,2', '"Christmas" is no date: write it as 20261201'],
-    ['working,,2', '"" is no date'],
+    ['working,Christmas,2', '"Christmas" is not a valid date: write it as 20261201'],
+    ['working,,2', '"" is not a valid date'],
     ['working,20261225,-', 'exception_type is "-", neither 1 (runs) nor 2 (does not run)'],
     [',20261225,2', 'no service_id'],
-    ['Working,20261225,2', 'service "Working" is cancelled, which never runs, but "working" does'],
+    ['Working,20261225,2', 'cancels service "Working", which never runs, but "working" does'],
   ])('that is not understood keeps the timetable from being published: %s', async (row, complaint) => {
     await expect(planOf(exceptions(row), CHRISTMAS)).rejects.toThrow(/^calendar_dates\.txt:3: /);
     await expect(planOf(exceptions(row), CHRISTMAS)).rejects.toThrow(complaint);
@@ -43,7 +43,7 @@ describe('a cancelled day', () => {
     },
   );
 
-  it('of a service that never runs is no slip of the pen for another with the same digits', async () => {
+  it('of a service that never runs is not taken for a typo of another id with the same digits', async () => {
     const calendar = String(GOOD_FEED['calendar.txt']).replace('working', '11-1');
     const trips = String(GOOD_FEED['trips.txt']).replace('working', '11-1');
     const files = { 'calendar.txt': calendar, 'trips.txt': trips, ...exceptions('1-11,20261225,2') };
@@ -54,23 +54,25 @@ describe('a cancelled day', () => {
     const rows = ['working,20261225,2', 'working,2026-12-25,1'];
     for (const order of [rows, rows.toReversed()])
       await expect(planOf(exceptions(...order), CHRISTMAS)).rejects.toThrow(
-        /service working runs on 2026-12-25 and is cancelled, as line [34] has it/,
+        /service working is both added and cancelled on 2026-12-25, here and in line [34]/,
       );
   });
 
-  it('is that of a service whose id has lost its zeros', async () => {
+  it('is matched to a service whose id differs only in leading zeros', async () => {
     const feed = { ...GOOD_FEED, ...exceptions('7,20261225,2') };
     const files = Object.fromEntries(
       Object.entries(feed).map(([name, text]) => [name, String(text).replaceAll('working', '007')]),
     );
     await expect(planOf(files, CHRISTMAS)).rejects.toThrow(
-      'service "7" is cancelled, which never runs, but "007"',
+      'cancels service "7", which never runs, but "007"',
     );
   });
 
-  it('is complained about with all others of its file', async () => {
+  it("that is invalid is reported together with the file's other invalid rows", async () => {
     const rows = ['working,Christmas,2', 'daily,20261226,2', 'daily,Easter,2'];
-    await expect(planOf(exceptions(...rows))).rejects.toThrow(/"Christmas" is no date.*; see also line 5$/);
+    await expect(planOf(exceptions(...rows))).rejects.toThrow(
+      /"Christmas" is not a valid date.*; see also line 5$/,
+    );
   });
 });
 
@@ -93,14 +95,14 @@ describe('a weekly service', () => {
     expect(namesOf(plan)).toEqual(namesOf(await planOf({})));
   });
 
-  it('does not run on a weekday that is empty, and that is said', async () => {
+  it('does not run on a weekday that is empty, with a warning', async () => {
     const plan = await planOf(weekly('1,1,1,,1,0,0', '20261201', '20261231'));
     expect(plan.findings).toMatchObject([
       {
         severity: 'warning',
         file: 'calendar.txt',
         line: 2,
-        message: 'nothing under thursday: it counts as 0',
+        message: 'thursday is empty and counts as 0',
       },
     ]);
     expect(namesOf(plan)).toEqual(
@@ -118,7 +120,7 @@ describe('a weekly service', () => {
   it.each([
     ['1,1,1,1,1,2,0', '20261201', '20261231', 'saturday is "2", neither 1 nor 0'],
     ['1,1,1,1,1,0,0', '01/12/2026', '01/01/2027', '"01/12/2026" may be 2026-12-01 or 2026-01-12'],
-    ['1,1,1,1,1,0,0', '20261201', 'open', '"open" is no date'],
+    ['1,1,1,1,1,0,0', '20261201', 'open', '"open" is not a valid date'],
   ])('that is not understood is refused: %s from %s to %s', async (days, start, end, complaint) => {
     await expect(planOf(weekly(days, start, end))).rejects.toThrow(`calendar.txt:2: BAD_VALUE: ${complaint}`);
   });

@@ -1,4 +1,7 @@
-/** Which services run on the dates asked for: calendar.txt by weekday, then calendar_dates.txt, which adds and removes. */
+/**
+ * Determines which GTFS services run on the requested dates. calendar.txt gives the weekly pattern, and calendar_dates.txt then
+ * adds and removes single dates.
+ */
 
 import { addDays, daysBetween } from '../../proto/dates.js';
 import type { CsvRow } from '../../text/table.js';
@@ -12,16 +15,19 @@ import { calendarDate, SpelledDates } from './spelled-dates.js';
 const WEEKDAYS = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];
 
 export interface Calendar {
-  /** Whether the feed says anything about the service. */
+  /** True if either calendar file mentions the service. */
   knows(service: string): boolean;
-  /** Days of the window on which it runs, counted from 0, rising. */
+  /** Returns the days on which the service runs, as ascending offsets from the first requested date. */
   daysOf(service: string): readonly number[];
-  /** First and last date on which anything runs, in the whole feed; undefined when nothing ever does. */
+  /** The first and last date with any service in the whole feed. Undefined if no service ever runs. */
   readonly covers: { readonly first: string; readonly last: string } | undefined;
 }
 
-/** @param from first date, @param days length of the window
- *  @throws TimetableError for a row that is not understood: a day that is left out could put a cancelled train on sale */
+/**
+ * @param from The first requested date, as YYYY-MM-DD.
+ * @param days The number of requested dates.
+ * @throws TimetableError for an invalid row, because skipping it could put a cancelled train on sale
+ */
 export async function readCalendar(
   feed: FeedSource,
   from: string,
@@ -51,12 +57,14 @@ export async function readCalendar(
   return reader.calendar();
 }
 
-/** Of a file's rows that are not understood, besides the first. */
+/** How many further invalid lines of a file an error lists after the first. */
 const LINES_SHOWN = 5;
 
-/** A row whose date is not in GTFS's form. It is read at the end of the file, when other rows may have shown how dates are
- *  written. */
-interface Waiting {
+/**
+ * A row with a date that is not in the GTFS format (YYYYMMDD). It is processed at the end of the file, because other rows may
+ * reveal the order of day and month.
+ */
+interface DeferredRow {
   readonly row: CsvRow;
   readonly texts: readonly string[];
   readonly apply: (dates: readonly string[]) => void;
@@ -64,11 +72,11 @@ interface Waiting {
 
 class CalendarReader {
   readonly #services = new Map<string, Set<number>>();
-  /** Services that calendar_dates.txt cancels on some day and that run on none, each with the first such line. */
+  /** Services that calendar_dates.txt cancels on some date although they never run, each with the line of the first such row. */
   readonly #cancelledOnly = new Map<string, number>();
-  /** Of the dates asked for: whether a service is added or cancelled, and where that is said. */
+  /** The exceptions on the requested dates, by date and service: whether the service is added or cancelled, and on which line. */
   readonly #exceptions = new Map<string, { readonly runs: boolean; readonly line: number }>();
-  #waiting: Waiting[] = [];
+  #deferred: DeferredRow[] = [];
   #problems: { line: number; message: string }[] = [];
   #first: string | undefined;
   #last: string | undefined;
@@ -84,9 +92,9 @@ class CalendarReader {
     if (service === '') this.#problems.push({ line: row.line, message: 'no service_id' });
     const on = WEEKDAYS.map((name) => this.#runs(row, name));
     const blank = WEEKDAYS.filter((name) => row.get(name) === '');
-    // Where every no is a blank, that is how the file writes it.
+    // Warn only if blanks are mixed with explicit zeros. Some files consistently use a blank for "does not run".
     if (blank.length > 0 && on.filter((runs) => !runs).length > blank.length) {
-      const message = `nothing under ${blank.join(', ')}: it counts as 0`;
+      const message = `${blank.join(', ')} is empty and counts as 0`;
       this.findings.warn('BAD_VALUE', 'calendar.txt', row.line, message);
     }
     this.#service(service);
@@ -128,7 +136,7 @@ class CalendarReader {
           this.findings.warn('BAD_VALUE', 'calendar_dates.txt', row.line, `${unclear}: the row is left out`);
         return;
       }
-      if (within) this.#contradict(row, service, date, type === 1);
+      if (within) this.#checkContradiction(row, service, date, type === 1);
       if (type === 2) {
         if (within) this.#services.get(service)?.delete(day);
         if (!this.#services.has(service) && !this.#cancelledOnly.has(service))
@@ -141,31 +149,31 @@ class CalendarReader {
     });
   }
 
-  #contradict(row: CsvRow, service: string, date: string, runs: boolean): void {
+  #checkContradiction(row: CsvRow, service: string, date: string, runs: boolean): void {
     const day = `${date} ${service}`;
     const before = this.#exceptions.get(day);
     if (before !== undefined && before.runs !== runs)
       this.#problems.push({
         line: row.line,
-        message: `service ${service} runs on ${date} and is cancelled, as line ${before.line} has it: keep one`,
+        message: `service ${service} is both added and cancelled on ${date}, here and in line ${before.line}: keep one`,
       });
     this.#exceptions.set(day, { runs, line: row.line });
   }
 
-  /** @throws TimetableError when a row of the file was not understood */
+  /** Processes the deferred rows. @throws TimetableError if any row of the file was invalid */
   endFile(file: string): void {
-    const dates = new SpelledDates(this.#waiting.flatMap(({ texts }) => texts));
-    for (const { row, texts, apply } of this.#waiting) {
+    const dates = new SpelledDates(this.#deferred.flatMap(({ texts }) => texts));
+    for (const { row, texts, apply } of this.#deferred) {
       const read = texts.map((text) => dates.read(text));
       const unclear = read.findIndex((readings) => readings.length !== 1);
       if (unclear === -1) apply(read.flat());
       else
         this.#problems.push({
           line: row.line,
-          message: complaint(texts[unclear] ?? '', read[unclear] ?? []),
+          message: dateProblem(texts[unclear] ?? '', read[unclear] ?? []),
         });
     }
-    this.#waiting = [];
+    this.#deferred = [];
     const [first] = this.#problems.sort((a, b) => a.line - b.line);
     if (first === undefined) return;
     const others = [...new Set(this.#problems.map(({ line }) => line))].slice(1, 1 + LINES_SHOWN);
@@ -184,20 +192,23 @@ class CalendarReader {
     };
   }
 
-  /** A cancelled day of a service that never runs is harmless, unless the id was mistyped for another service's. */
+  /**
+   * Cancelling a service that never runs is only a warning. It is an error if the id looks like a typo of another service's id,
+   * because the intended cancellation would then be missed.
+   */
   #checkCancelled(): void {
-    const known = new Map([...this.#services.keys()].map((service) => [loosely(service), service]));
+    const known = new Map([...this.#services.keys()].map((service) => [normalizeId(service), service]));
     for (const [service, line] of this.#cancelledOnly) {
       if (this.#services.has(service)) continue;
-      const what = `a day of service "${service}" is cancelled, which never runs`;
-      const meant = known.get(loosely(service));
+      const what = `this row cancels service "${service}", which never runs`;
+      const meant = known.get(normalizeId(service));
       if (meant === undefined) this.findings.warn('UNKNOWN_SERVICE', 'calendar_dates.txt', line, what);
       else
         this.findings.fail(
           'UNKNOWN_SERVICE',
           'calendar_dates.txt',
           line,
-          `${what}, but "${meant}" does: write both alike`,
+          `${what}, but "${meant}" does: use the same spelling for both`,
         );
     }
     for (const service of this.#cancelledOnly.keys()) this.#service(service);
@@ -214,12 +225,12 @@ class CalendarReader {
     if (this.#last === undefined || date > this.#last) this.#last = date;
   }
 
-  /** At once for dates as GTFS has them, else at the end of the file. */
+  /** Calls `apply` with the row's dates: immediately if they are in the GTFS format, otherwise at the end of the file. */
   #withDates(row: CsvRow, columns: readonly string[], apply: (dates: readonly string[]) => void): void {
     const texts = columns.map((column) => row.get(column));
     const dates = texts.map(calendarDate);
     if (dates.every((date) => date !== undefined)) apply(dates);
-    else this.#waiting.push({ row, texts, apply });
+    else this.#deferred.push({ row, texts, apply });
   }
 
   #runs(row: CsvRow, column: string): boolean {
@@ -235,18 +246,18 @@ class CalendarReader {
   }
 }
 
-/** Makes ids equal that a person would take for the same, or that were before a table tool took off their zeros. */
-const loosely = (id: string): string =>
+/** Normalises an id for typo detection. It ignores case, punctuation, and the leading zeros that spreadsheets remove. */
+const normalizeId = (id: string): string =>
   id
     .normalize('NFKC')
     .toLowerCase()
     .replace(/[^\p{L}\p{M}\p{N}]+/gu, '-')
-    // Between digits it makes a difference: 1-11 is not 11-1.
+    // Keep a separator between digits, because 1-11 and 11-1 are different ids.
     .replace(/(?<!\p{N})-|-(?!\p{N})/gu, '')
     .replace(/^0+(?=\d)/, '');
 
-function complaint(text: string, readings: readonly string[]): string {
+function dateProblem(text: string, readings: readonly string[]): string {
   return readings.length === 0
-    ? `"${text}" is no date: write it as 20261201`
-    : `"${text}" may be ${readings.join(' or ')}, and no date of the file decides it: write dates as 20261201`;
+    ? `"${text}" is not a valid date: write it as 20261201`
+    : `"${text}" may be ${readings.join(' or ')}, and no other date in the file resolves this: write dates as 20261201`;
 }

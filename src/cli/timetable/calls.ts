@@ -1,12 +1,15 @@
-/** Where a trip calls and when, from its rows of stop_times.txt. Two platforms of a station in a row are one call: the train
- *  arrives at the first and leaves from the second. A call without times gets them in even steps between its neighbours (GTFS
- *  reference, stop_times.txt). */
+/**
+ * Builds a trip's calls (the stations where it stops, with times) from its rows in stop_times.txt.
+ *
+ * Consecutive rows for two platforms of one station become one call, which arrives at the first and departs from the second. A
+ * call without times gets them by linear interpolation between its neighbours (GTFS reference, stop_times.txt).
+ */
 import { STOPS_MAX } from '../../proto/run-limits.js';
 import type { FeedStation } from './stations.js';
 import { type StopUses, usesOfEither } from './stop-uses.js';
 import type { RefusalReason } from './timetable-plan.js';
 
-/** Why a trip is refused, and where to look. */
+/** The reason why a trip is rejected, with the file and line that cause it. */
 export interface TripProblem {
   readonly reason: RefusalReason;
   readonly file: string;
@@ -17,7 +20,7 @@ export interface TripProblem {
 export interface Call {
   readonly sequence: number;
   readonly station: FeedStation;
-  /** Seconds since the service day began; -1: not said. */
+  /** Seconds since the start of the service day, or -1 if the feed gives no time. */
   readonly arrival: number;
   readonly departure: number;
   readonly uses: StopUses;
@@ -31,8 +34,11 @@ const problem = (reason: RefusalReason, fileLine: number, message: string): Trip
   message,
 });
 
-/** @param rows in any order  @param tripLine of the trip in trips.txt
- *  @returns the calls in order, each with its times; or why the trip cannot be sold */
+/**
+ * @param rows The trip's rows, in any order.
+ * @param tripLine The trip's line number in trips.txt.
+ * @returns the calls in order, each with its times, or the reason why the trip cannot be sold
+ */
 export function callsOf(rows: readonly Call[], tripLine: number): readonly Call[] | TripProblem {
   if (rows.length < 2)
     return {
@@ -44,11 +50,15 @@ export function callsOf(rows: readonly Call[], tripLine: number): readonly Call[
   const sorted = rows.toSorted((a, b) => a.sequence - b.sequence || a.fileLine - b.fileLine);
   const twice = sorted.find((call, at) => call.sequence === sorted[at - 1]?.sequence);
   if (twice !== undefined)
-    return problem('SEQUENCE_TWICE', twice.fileLine, `stop_sequence ${twice.sequence} is there twice`);
+    return problem('SEQUENCE_TWICE', twice.fileLine, `stop_sequence ${twice.sequence} appears twice`);
   const calls = joinPlatforms(sorted);
   const [first, last] = [calls[0], sorted.at(-1)];
   if (first === undefined || calls.length < 2)
-    return problem('SAME_STATION_IN_A_ROW', last?.fileLine ?? 0, `it calls at ${first?.station.name} alone`);
+    return problem(
+      'SAME_STATION_IN_A_ROW',
+      last?.fileLine ?? 0,
+      `the trip calls only at ${first?.station.name}`,
+    );
   if (calls.length > STOPS_MAX)
     return problem('TOO_MANY_STOPS', first.fileLine, `${calls.length} stops: a run has at most ${STOPS_MAX}`);
   const untimed = [first, calls.at(-1)].find((call) => call?.departure === -1);
@@ -91,9 +101,9 @@ function fillTimes(calls: readonly Call[]): readonly Call[] {
 }
 
 const HALF_DAY_S = 43_200;
-const AFTER_MIDNIGHT = ', unless that is the day after: then hours go on, and ten past midnight is 24:10:00';
+const AFTER_MIDNIGHT = '; if that is on the next day, keep counting the hours: ten past midnight is 24:10:00';
 
-/** Whether it looks as if the clock began anew on the way. */
+/** True if the times look as if they wrapped around at midnight, instead of continuing past 24:00 as GTFS requires. */
 const isPastMidnight = (before: Call, call: Call): boolean =>
   before.departure >= HALF_DAY_S && call.arrival < HALF_DAY_S;
 
@@ -102,12 +112,12 @@ function backwards(calls: readonly Call[]): TripProblem | undefined {
   for (const call of calls) {
     const { name } = call.station;
     if (call.departure < call.arrival)
-      return problem('TIMES_BACKWARDS', call.fileLine, `it leaves ${name} before it arrives`);
+      return problem('TIMES_BACKWARDS', call.fileLine, `the train leaves ${name} before it arrives`);
     if (before !== undefined && call.arrival < before.departure)
       return problem(
         'TIMES_BACKWARDS',
         call.fileLine,
-        `it reaches ${name} before it leaves ${before.station.name}${isPastMidnight(before, call) ? AFTER_MIDNIGHT : ''}`,
+        `the train reaches ${name} before it leaves ${before.station.name}${isPastMidnight(before, call) ? AFTER_MIDNIGHT : ''}`,
       );
     before = call;
   }

@@ -68,14 +68,14 @@ describe('a table', () => {
     ]);
   });
 
-  it('without a column that is needed is refused with the header that comes nearest', async () => {
+  it('without a required column is rejected, showing the closest header', async () => {
     const stops = 'Stations\nstop_id;name\nK;Köln\n';
     await expect(planOf({ 'stops.txt': stops })).rejects.toThrow(
-      'stops.txt:2: MISSING_COLUMN: no column stop_name; there are stop_id, name',
+      'stops.txt:2: MISSING_COLUMN: no column stop_name; the columns are stop_id, name',
     );
   });
 
-  it('says where a text with the separator in it lacks its quotes', async () => {
+  it('warns about an unquoted value that contains the separator', async () => {
     const stops = `${GOOD_FEED['stops.txt']}X,Halle, Saale\n`;
     expect((await planOf({ 'stops.txt': stops })).findings).toMatchObject([{ code: 'BAD_CSV', line: 6 }]);
   });
@@ -84,7 +84,7 @@ describe('a table', () => {
     for (const name of ['stop_name', 'Stop Name']) {
       const stops = `stop_id,${name},${name}\nK,Köln,Köln\nD,Düsseldorf,Duisburg\n`;
       await expect(planOf({ 'stops.txt': stops })).rejects.toThrow(
-        `stops.txt:3: BAD_CSV: column ${name} is there twice, with "Düsseldorf" and "Duisburg": keep one`,
+        `stops.txt:3: BAD_CSV: column ${name} appears twice, with "Düsseldorf" and "Duisburg": keep one`,
       );
     }
   });
@@ -98,7 +98,7 @@ describe('a table', () => {
     expect([plan.runCount, plan.findings]).toEqual([(await planOf({})).runCount, []]);
   });
 
-  it('may have line breaks, tabs and ends of fixed widths in its cells', async () => {
+  it('may have line breaks, tabs and fixed-width padding in its cells', async () => {
     const stops = String(GOOD_FEED['stops.txt']).replace('Köln Hbf', '"Köln\n\tHbf\0\0"');
     expect([...(await planOf({ 'stops.txt': stops })).runs()][0]?.stops[0]?.name).toBe('Köln Hbf');
   });

@@ -1,4 +1,4 @@
-/** The tables of a feed: what is wrong with one becomes a finding. */
+/** Reads one CSV file of a GTFS feed, and reports its parse errors as findings. */
 import { type CsvRow, readTable as rowsOf, TableError } from '../../text/table.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
@@ -25,7 +25,7 @@ export async function* readTable(
     if (!(error instanceof TableError)) throw error;
     const advice =
       error.code === 'NOT_UTF8'
-        ? ': save it as UTF-8 ("CSV UTF-8" in a spreadsheet), or name its code page with --encoding'
+        ? ': save the file as UTF-8 ("CSV UTF-8" in a spreadsheet), or pass its encoding with --encoding'
         : '';
     findings.fail(error.code, file, error.line, `${error.message}${advice}`);
   }

@@ -1,25 +1,32 @@
-/** Finds the files of the feed in a folder or an archive, from their paths alone: those of the outermost folder that has
- *  any. */
+/**
+ * Locates the files of a GTFS feed in a folder or an archive, using only their paths. If the top level has any of the required
+ * files, the feed is there. Otherwise exactly one subfolder must contain it.
+ */
 import { TimetableError } from './finding.js';
 
-/** Every feed has them. */
+/** The files that every feed has, and by which a feed's folder is recognised. */
 const CORE = ['stops.txt', 'routes.txt', 'trips.txt', 'stop_times.txt'];
-/** A feed may lack them. Where they are there under another name, trains would be sold that do not run. */
+/**
+ * Optional files that decide which trains run. A near miss of one of these names is an error, because ignoring the file would
+ * sell trains that do not run.
+ */
 const TELLING = ['calendar.txt', 'calendar_dates.txt', 'frequencies.txt'];
 const PATHS_SHOWN = 5;
 
 export interface FeedFiles {
-  /** The path of each file, by its name in the specification. */
+  /** The actual path of each file, by its name in the GTFS specification. */
   readonly paths: ReadonlyMap<string, string>;
-  /** Why a file is not there, with what looks like it. */
+  /** Returns the error message for a missing file. It mentions files with similar names. */
   missing(file: string): string;
 }
 
-/** @param paths of all files, relative to `where`, with `/` between their parts
- *  @throws TimetableError when there is no feed, or more than one that could be meant */
+/**
+ * @param paths The paths of all files, relative to `where` and separated by `/`.
+ * @throws TimetableError if there is no feed or more than one, or if a file name is ambiguous
+ */
 export function feedFiles(paths: readonly string[], where: string): FeedFiles {
   const folders = new Map<string, string[]>();
-  // Skips what macOS and editors put beside the files.
+  // Skip the hidden and temporary files that macOS and editors create.
   for (const path of paths.filter((each) => !/(^|\/)(__MACOSX\/|\.|~)/.test(each)))
     folders.set(folderOf(path), [...(folders.get(folderOf(path)) ?? []), path]);
   const folder = chosen(folders, where);
@@ -37,14 +44,17 @@ export function feedFiles(paths: readonly string[], where: string): FeedFiles {
     const alike = found.has(name) ? undefined : [...files, ...besides].find((path) => looksLike(path, name));
     if (alike !== undefined)
       throw new TimetableError(
-        `${where} has no ${name}, but ${alike}: call it ${folder}${name}, or take it away if it is something else`,
+        `${where} has no ${name}, but has ${alike}: rename it to ${folder}${name}, or remove it if it is something else`,
       );
   }
   return {
     paths: found,
     missing(file) {
       const alike = [...folders.values()].flat().filter((path) => looksLike(path, file));
-      const hint = alike.length === 0 ? '' : `, but ${shown(alike)}: it has to be a text beside the others`;
+      const hint =
+        alike.length === 0
+          ? ''
+          : `, but has ${shown(alike)}: it must be a CSV file with that name, beside the other files`;
       return `the feed has no ${file}${hint}`;
     },
   };
@@ -66,16 +76,16 @@ function chosen(folders: ReadonlyMap<string, readonly string[]>, where: string):
   const archives = all.filter((path) => path.toLowerCase().endsWith('.zip'));
   if (archives.length > 0)
     throw new TimetableError(
-      `${where} has no timetable but archives, ${shown(archives)}: take out and import one`,
+      `${where} has no timetable, only archives (${shown(archives)}): import one of them`,
     );
   throw new TimetableError(
-    `${where} has no timetable: that is a folder or zip file with ${CORE.join(', ')}; ${all.length === 0 ? 'it is empty' : `it has ${shown(all)}`}`,
+    `${where} has no timetable: expected a folder or zip file with ${CORE.join(', ')}; ${all.length === 0 ? 'it is empty' : `it has ${shown(all)}`}`,
   );
 }
 
 const folderOf = (path: string): string => path.slice(0, path.lastIndexOf('/') + 1);
 
-/** `stops.txt` of `rail/STOPS.TXT` and `stops.csv`. */
+/** Returns the GTFS name of a path. For example, `rail/STOPS.TXT` and `stops.csv` both give `stops.txt`. */
 const nameOf = (path: string): string =>
   path
     .slice(folderOf(path).length)
@@ -84,7 +94,7 @@ const nameOf = (path: string): string =>
 
 const isCore = (path: string): boolean => CORE.includes(nameOf(path));
 
-/** Whether a file may be the one of this name: `stop_times (1).txt`, `Stop Times.txt` and `stop_time.xlsx` may be stop_times.txt. */
+/** True if `path` is a near miss of `name`, as `stop_times (1).txt`, `Stop Times.txt` and `stop_time.xlsx` are of stop_times.txt. */
 function looksLike(path: string, name: string): boolean {
   const [stem = ''] = nameOf(path).split(/[.(]| - | copy/);
   return plainStem(stem) === plainStem(name.replace('.txt', ''));

@@ -1,11 +1,13 @@
-/** For how long a railway vouches for its timetable, as feed_info.txt says it. The calendar may go on longer: its trains are likely to
- *  change, and a ticket for them may be one for a train that does not run. */
+/**
+ * Checks the requested dates against the validity period in feed_info.txt. The calendar may extend beyond that period, but its
+ * trains are then likely to change, so a ticket might be sold for a train that does not run.
+ */
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
 import { SpelledDates } from './spelled-dates.js';
 
-/** Warns where dates are asked for that lie outside. @param from first of them, @param to last */
+/** Warns if any date from `from` to `to` (inclusive, YYYY-MM-DD) is outside the feed's validity period. */
 export async function checkPeriod(
   feed: FeedSource,
   from: string,
@@ -15,7 +17,7 @@ export async function checkPeriod(
   if (!feed.has('feed_info.txt')) return;
   const required = ['feed_end_date'];
   try {
-    // Nothing else of the file matters: what is wrong with it costs no train.
+    // Discard this file's own findings, because errors in it affect no train.
     for await (const row of readTable(feed, 'feed_info.txt', { required }, new Findings())) {
       const texts = [row.get('feed_start_date'), row.get('feed_end_date')];
       const dates = new SpelledDates(texts);
@@ -24,13 +26,18 @@ export async function checkPeriod(
         return others.length === 0 ? date : undefined;
       });
       if (end !== undefined && to > end)
-        findings.warn('OUTSIDE_PERIOD', 'feed_info.txt', row.line, `${UNSURE} until ${end}, not to ${to}`);
+        findings.warn(
+          'OUTSIDE_PERIOD',
+          'feed_info.txt',
+          row.line,
+          `${VALID_ONLY} until ${end}, but the import ends on ${to}`,
+        );
       else if (start !== undefined && from < start)
         findings.warn(
           'OUTSIDE_PERIOD',
           'feed_info.txt',
           row.line,
-          `${UNSURE} from ${start} on, not on ${from}`,
+          `${VALID_ONLY} from ${start}, but the import starts on ${from}`,
         );
     }
   } catch (error) {
@@ -38,4 +45,4 @@ export async function checkPeriod(
   }
 }
 
-const UNSURE = 'the railway vouches for this timetable';
+const VALID_ONLY = 'the timetable is valid only';

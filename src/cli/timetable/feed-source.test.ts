@@ -62,10 +62,10 @@ describe.each([
     );
   });
 
-  it('without a file says what looks like it', async () => {
+  it('without a required file reports files with similar names', async () => {
     const { 'stops.txt': stops, ...rest } = GOOD_FEED;
     await expect(readTimetable(write({ ...rest, 'stops.xlsx': stops }), DEFAULTS)).rejects.toThrow(
-      'stops.txt: MISSING_FILE: the feed has no stops.txt, but stops.xlsx',
+      'stops.txt: MISSING_FILE: the feed has no stops.txt, but has stops.xlsx',
     );
   });
 
@@ -75,19 +75,19 @@ describe.each([
     'calendar_dates - Copy.txt',
     'Calendar Dates.xlsx',
     'changes/calendar_dates.txt',
-  ])('does not pass over cancelled days that are called %s', async (name) => {
+  ])('does not ignore cancellations in a file named %s', async (name) => {
     const { 'calendar_dates.txt': dates, ...rest } = GOOD_FEED;
     await expect(readTimetable(write({ ...rest, [name]: dates }), DEFAULTS)).rejects.toThrow(
-      `has no calendar_dates.txt, but ${name}: call it calendar_dates.txt, or take it away`,
+      `has no calendar_dates.txt, but has ${name}: rename it to calendar_dates.txt, or remove it`,
     );
   });
 
   it('without a feed says what a feed is, or which archives it has', async () => {
     await expect(readTimetable(write({ 'a.txt': 'x' }), DEFAULTS)).rejects.toThrow(
-      /has no timetable: that is a folder or zip file with stops\.txt.*; it has a\.txt/,
+      /has no timetable: expected a folder or zip file with stops\.txt.*; it has a\.txt/,
     );
     await expect(readTimetable(write({ 'gtfs.zip': 'x' }), DEFAULTS)).rejects.toThrow(
-      'no timetable but archives, gtfs.zip: take out and import one',
+      'no timetable, only archives (gtfs.zip): import one of them',
     );
   });
 });
@@ -109,11 +109,11 @@ describe('a zip file', () => {
     };
     expect(await trainsAt(twice(GOOD_FEED['trips.txt']))).toEqual(namesOf(await planOf({})));
     await expect(readTimetable(twice(OLD), DEFAULTS)).rejects.toThrow(
-      'has two files trips.txt, which differ',
+      'has two different files named trips.txt',
     );
   });
 
-  it('that is damaged is refused, wherever that shows', async () => {
+  it('that is corrupt is rejected, wherever the corruption is', async () => {
     const whole = readFileSync(writeZip({}));
     const path = join(mkdtempSync(join(tmpdir(), 'railkv-zip-')), 'feed.zip');
     const refusal = async (bytes: Buffer): Promise<unknown> => {
@@ -121,7 +121,7 @@ describe('a zip file', () => {
       return await readTimetable(path, DEFAULTS).catch((error: unknown) => error);
     };
     expect(await refusal(whole.subarray(0, whole.length / 2))).toMatchObject({
-      message: expect.stringContaining('cut short: fetch it again') as string,
+      message: expect.stringContaining('truncated: download it again') as string,
     });
     // The checksum of the first file, in the directory at the end.
     const changed = Buffer.from(whole);
@@ -129,7 +129,7 @@ describe('a zip file', () => {
     changed.writeUInt32LE(1, entry + 16);
     expect(await refusal(changed)).toMatchObject({
       name: 'TimetableError',
-      message: expect.stringMatching(/damaged/) as string,
+      message: expect.stringMatching(/corrupt/) as string,
     });
     const locked = Buffer.from(whole);
     locked.writeUInt16LE(0x801, entry + 8);
@@ -137,11 +137,11 @@ describe('a zip file', () => {
   });
 });
 
-it('a file of a feed in place of its folder is told apart from a broken archive', async () => {
+it('a single feed file passed instead of its folder is distinguished from a corrupt archive', async () => {
   const folder = writeFeed({});
   await expect(readTimetable(join(folder, 'stops.txt'), DEFAULTS)).rejects.toThrow(
-    `name its folder, ${folder}`,
+    `pass its folder, ${folder}`,
   );
   renameSync(join(folder, 'stops.txt'), join(folder, 'stops.dat'));
-  await expect(readTimetable(join(folder, 'stops.dat'), DEFAULTS)).rejects.toThrow(/it is something else/);
+  await expect(readTimetable(join(folder, 'stops.dat'), DEFAULTS)).rejects.toThrow(/it is not a zip file/);
 });

@@ -1,4 +1,4 @@
-/** Where the files of a feed come from: a folder or a zip archive, with the feed at its top or in one folder of it. */
+/** Gives access to the files of a GTFS feed in a folder or a zip archive. The feed may be at the top level or in one subfolder. */
 
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
@@ -11,17 +11,17 @@ import { type FeedFiles, feedFiles } from './feed-files.js';
 import { TimetableError } from './finding.js';
 
 export interface FeedSource {
-  /** The code page of files that are no Unicode, where the user names one. */
+  /** The encoding of non-Unicode files, if the user specified one. */
   readonly encoding: string | undefined;
   has(file: string): boolean;
-  /** Says that a file is not there, and what looks like it. */
+  /** Returns the error message for a missing file. It mentions files with similar names. */
   missing(file: string): string;
-  /** @param file one that is there. @throws TimetableError while it is read, when an archive is damaged */
+  /** Streams a file, which must exist. @throws TimetableError during the iteration if the archive is corrupt */
   read(file: string): AsyncIterable<Buffer>;
   close(): void;
 }
 
-/** @throws TimetableError when there is no one feed at `path`. */
+/** @throws TimetableError unless `path` holds exactly one feed */
 export async function openFeed(path: string, encoding?: string): Promise<FeedSource> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) throw new TimetableError(`there is no folder or zip file ${path}`);
@@ -72,13 +72,13 @@ async function openArchive(path: string, encoding: string | undefined): Promise<
 function whyNot(path: string, error: unknown): string {
   const why = describe(error);
   if (/\.(txt|csv)$/i.test(path))
-    return `if ${basename(path)} is part of a feed, name its folder, ${dirname(path)}`;
+    return `if ${basename(path)} is part of a feed, pass its folder, ${dirname(path)}`;
   return why.startsWith('End of central directory')
-    ? 'it is something else, or cut short: fetch it again'
+    ? 'it is not a zip file, or it is truncated: download it again'
     : why;
 }
 
-/** Reads a file of an archive and checks its CRC: a damaged archive could unpack to another timetable. */
+/** Streams a file from an archive and checks its CRC, because a corrupt archive could unpack to a valid but wrong timetable. */
 async function* contentOf(archive: ZipFile, entry: Entry | undefined, path: string): AsyncGenerator<Buffer> {
   if (entry === undefined) return;
   const refuse = (why: string): never => {
@@ -92,9 +92,9 @@ async function* contentOf(archive: ZipFile, entry: Entry | undefined, path: stri
       yield chunk;
     }
   } catch (error) {
-    refuse(`cannot be unpacked: ${describe(error)}: fetch the archive again`);
+    refuse(`cannot be unpacked: ${describe(error)}: download the archive again`);
   }
-  if (sum !== entry.crc32) refuse('is damaged: fetch the archive again');
+  if (sum !== entry.crc32) refuse('is corrupt: download the archive again');
 }
 
 function openEntry(archive: ZipFile, entry: Entry): Promise<Readable> {
@@ -103,7 +103,7 @@ function openEntry(archive: ZipFile, entry: Entry): Promise<Readable> {
   });
 }
 
-/** Its files by path. */
+/** Opens an archive and lists its files by path. */
 function listArchive(path: string): Promise<{ archive: ZipFile; entries: ReadonlyMap<string, Entry> }> {
   return new Promise((resolve, reject) => {
     openZip(path, { lazyEntries: true, autoClose: false }, (error, archive) => {
@@ -116,7 +116,7 @@ function listArchive(path: string): Promise<{ archive: ZipFile; entries: Readonl
         const { fileName, crc32: sum } = entry;
         const twin = entries.get(fileName);
         if (twin !== undefined && twin.crc32 !== sum)
-          reject(new Error(`it has two files ${fileName}, which differ: pack it anew`));
+          reject(new Error(`it has two different files named ${fileName}: create the archive again`));
         if (!fileName.endsWith('/')) entries.set(fileName, entry);
         archive.readEntry();
       });

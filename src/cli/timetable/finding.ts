@@ -1,5 +1,7 @@
-/** What is wrong with a timetable: each problem typed, with the file and line to look at. Codes are stable; messages are
- *  for people. */
+/**
+ * Errors and warnings about a timetable. Each finding has a code, a file and a line. The codes are stable, but the wording of the
+ * messages may change.
+ */
 
 export type FindingCode =
   | 'MISSING_FILE'
@@ -21,27 +23,27 @@ export type FindingCode =
   | 'NOTHING_TO_PUBLISH';
 
 export interface Finding {
-  /** An error makes the feed unusable; a warning costs at most the rows it names. */
+  /** An error makes the feed unusable. A warning affects at most the rows that it names. */
   readonly severity: 'error' | 'warning';
   readonly code: FindingCode;
-  /** As in the feed, e.g. stops.txt. */
+  /** The file's GTFS name, such as stops.txt. */
   readonly file: string;
-  /** Counted from 1, the header's line; 0: the file as a whole. */
+  /** The line number, starting at 1. It is 0 if the finding concerns the whole file. */
   readonly line: number;
   readonly message: string;
 }
 
-/** Such as `stops.txt:17: UNKNOWN_STOP: ...`. */
+/** Formats a finding, for example as `stops.txt:17: UNKNOWN_STOP: ...`. */
 export function formatFinding(finding: Finding): string {
   const place = finding.line === 0 ? finding.file : `${finding.file}:${finding.line}`;
   return `${place}: ${finding.code}: ${finding.message}`;
 }
 
-/** The timetable cannot be read, or what was asked of it makes no sense. */
+/** The timetable cannot be read, or the import options do not fit it. */
 export class TimetableError extends Error {
   override readonly name = 'TimetableError';
 
-  /** @param findings all that is wrong, at least what `message` says. */
+  /** @param findings The findings collected so far, starting with the error that `message` describes. */
   constructor(
     message: string,
     readonly findings: readonly Finding[] = [],
@@ -50,10 +52,10 @@ export class TimetableError extends Error {
   }
 }
 
-/** Findings kept for printing; all are counted. */
+/** How many findings are kept for printing. Further ones are only counted. */
 const FINDINGS_KEPT_MAX = 1_000;
 
-/** Collects warnings, and turns an error into a throw. */
+/** Collects the warnings of an import, and throws on the first error. */
 export class Findings {
   readonly #kept: Finding[] = [];
   readonly #counts = new Map<FindingCode, number>();
@@ -62,7 +64,7 @@ export class Findings {
     this.#keep({ severity: 'warning', code, file, line, message });
   }
 
-  /** @throws TimetableError always, with what was found before. */
+  /** Records an error. @throws TimetableError always, with this error and the earlier findings */
   fail(code: FindingCode, file: string, line: number, message: string): never {
     const finding: Finding = { severity: 'error', code, file, line, message };
     this.#keep(finding);

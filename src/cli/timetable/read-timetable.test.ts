@@ -128,22 +128,22 @@ describe('dates', () => {
 
   it.each([
     ['20261101,20261207', undefined],
-    ['2026-11-01,2026-12-06', 'until 2026-12-06, not to 2026-12-07'],
-    ['20261202,', 'from 2026-12-02 on, not on 2026-12-01'],
+    ['2026-11-01,2026-12-06', 'until 2026-12-06, but the import ends on 2026-12-07'],
+    ['20261202,', 'from 2026-12-02, but the import starts on 2026-12-01'],
     [',', undefined],
     ['soon,later', undefined],
   ])('outside the period %s of feed_info.txt are a warning', async (period, complaint) => {
     const plan = await planOf({ 'feed_info.txt': `feed_lang,feed_start_date,feed_end_date\nde,${period}\n` });
     expect(plan.runCount).toBe(13);
     expect(plan.findings.map(({ message }) => message)).toEqual(
-      complaint === undefined ? [] : [`the railway vouches for this timetable ${complaint}`],
+      complaint === undefined ? [] : [`the timetable is valid only ${complaint}`],
     );
   });
 
   it('without a train among others are a warning', async () => {
     const plan = await planOf({}, { from: '2026-12-30', days: 4 });
     expect(plan.findings).toMatchObject([{ code: 'NO_SERVICE', severity: 'warning' }]);
-    expect(plan.findings[0]?.message).toMatch(/2 of the dates, 2027-01-01 the first/);
+    expect(plan.findings[0]?.message).toMatch(/2 of the dates, starting with 2027-01-01/);
   });
 
   it('are at least one and at most 400', async () => {
@@ -169,7 +169,7 @@ describe('lines', () => {
     );
   });
 
-  it('that a route has none of cost its trains', async () => {
+  it('that are missing for a route reject its trains', async () => {
     const routes = 'route_id,agency_id,corridor\nwest,A,one\nnorth,A,\n';
     const plan = await planOf({ 'routes.txt': routes }, { lineBy: 'corridor' });
     expect(plan.findings).toMatchObject([{ code: 'BAD_VALUE', file: 'routes.txt', line: 3 }]);
@@ -194,7 +194,7 @@ describe('stations', () => {
     expect([...plan.runs()][0]?.stops[0]).toMatchObject({ station: 'KK', name: 'Köln Hbf' });
   });
 
-  it('go by stop_code where it is theirs alone, else by stop_id', async () => {
+  it('use the stop_code if it is unique, otherwise the stop_id', async () => {
     const code = async (...rows: string[]) =>
       [...(await planOf({ 'stops.txt': stops(...rows) })).runs()][0]?.stops[0]?.station;
     expect(await code('K,KK,Köln,', 'D,KD,Düsseldorf,', 'B,BL,Berlin,', 'H,HH,Hannover,')).toBe('KK');
@@ -230,7 +230,7 @@ describe('a feed that cannot be used', () => {
     [
       'may be read in several ways',
       { 'stops.txt': Buffer.from('stop_id,stop_name\nK,Koeln\nG,Gen\xe8ve\n', 'latin1') },
-      'stops.txt:3: NOT_UTF8: a text that is not UTF-8, and may be "Genève" in windows-1252, "Genčve" in windows-1250',
+      'stops.txt:3: NOT_UTF8: the text is not UTF-8, and may be "Genève" in windows-1252, "Genčve" in windows-1250',
     ],
     [
       'has a time zone that is none',
@@ -320,7 +320,7 @@ describe('rows that make no sense', () => {
     expect(plan.runCount).toBe(13);
   });
 
-  it('a trip without a number has its id for one', async () => {
+  it('a trip without a number uses its id instead', async () => {
     const plan = await planOf({ 'trips.txt': TRIPS.replace('t3,ICE9', 't3,') });
     expect(plan.findings).toMatchObject([{ code: 'NO_TRAIN_NUMBER', line: 4 }]);
     expect(namesOf(plan)).toContain('north t3 2026-12-06');
@@ -401,10 +401,10 @@ describe('a run that cannot be sold is refused with its reason', () => {
     ]);
   });
 
-  it('times that begin anew at midnight, with how to write them', async () => {
+  it('times that wrap around at midnight, with advice on how to write them', async () => {
     const rows = ['t1,23:00:00,23:00:00,K,1', 't1,00:10:00,00:10:00,B,2'];
     const plan = await planOf({ 'stop_times.txt': stopTimes(...rows, ...TAIL) });
-    expect(plan.refused[0]?.examples[0]?.message).toMatch(/the day after: .* ten past midnight is 24:10:00$/);
+    expect(plan.refused[0]?.examples[0]?.message).toMatch(/the next day, .* ten past midnight is 24:10:00$/);
   });
 
   it('a frequency instead of times', async () => {
@@ -416,7 +416,7 @@ describe('a run that cannot be sold is refused with its reason', () => {
     ]);
   });
 
-  it('a number that is no name', async () => {
+  it('a train number that is not a valid name', async () => {
     const plan = await planOf({
       'trips.txt': String(GOOD_FEED['trips.txt']).replace('ICE1\n', `${'X'.repeat(65)}\n`),
     });
@@ -431,7 +431,7 @@ describe('a run that cannot be sold is refused with its reason', () => {
     expect(plan.findings).toMatchObject([{ code: 'NOTHING_TO_PUBLISH' }]);
   });
 
-  it('a train that is said twice, be it on two lines; the first of trips.txt stays', async () => {
+  it('a train that is listed twice, even on two lines; the first in trips.txt is kept', async () => {
     const trips = `${String(GOOD_FEED['trips.txt'])}west,once,t5,ICE5\nnorth,once,t6,ICE5\n`;
     const times = `${String(GOOD_FEED['stop_times.txt'])}t5,22:00:00,22:00:00,K,1\nt5,24:00:00,24:01:00,D,2\nt5,26:05:00,26:05:00,B,3\nt6,22:00:00,22:00:00,K,1\nt6,26:05:00,26:05:00,B,2\n`;
     const plan = await planOf({ 'trips.txt': trips, 'stop_times.txt': times });
@@ -450,7 +450,7 @@ describe('a run that cannot be sold is refused with its reason', () => {
 });
 
 describe('calls', () => {
-  it('without times get them in even steps', async () => {
+  it('without times get interpolated ones', async () => {
     const plan = await planOf(
       {
         'stop_times.txt': stopTimes('t1,8:00:00,8:00:00,K,1', 't1,,,D,2', 't1,,,H,3', 't1,9:00:00,,B,4'),
@@ -461,7 +461,7 @@ describe('calls', () => {
     expect(first?.stops.map((stop) => stop.departureS)).toEqual([28_800, 30_000, 31_200, 32_400]);
   });
 
-  it('where nobody may board or alight are none', async () => {
+  it('that allow neither boarding nor alighting are dropped', async () => {
     const plan = await planOf(
       {
         'stop_times.txt':

@@ -1,5 +1,7 @@
-/** From a GTFS feed to what can be published: which lines, which runs, and why some runs are not. A service date of the feed
- *  may be published as another date; its trains keep their times of day. */
+/**
+ * Turns a GTFS feed into a plan: the lines and runs to publish, and the reasons why other runs are rejected. The feed's service
+ * dates may be shifted to other dates, and the trains then keep their times of day.
+ */
 
 import type { RunKey } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
@@ -29,12 +31,14 @@ import { type FeedTrip, readTrips } from './trips.js';
 
 const DAYS_MAX = 400;
 
-/** @param path a folder, or a zip archive.
- *  @throws TimetableError when the feed cannot be used, with everything that was found
- *  @throws UsageError when a date is none */
+/**
+ * @param path A folder or a zip archive.
+ * @throws TimetableError with all findings so far, if the feed cannot be used
+ * @throws UsageError if a date option is invalid
+ */
 export async function readTimetable(path: string, options: TimetableOptions): Promise<TimetablePlan> {
   if (!Number.isInteger(options.days) || options.days < 1 || options.days > DAYS_MAX)
-    throw new TimetableError(`${options.days} days: 1 to ${DAYS_MAX} can be read at a time`);
+    throw new TimetableError(`cannot import ${options.days} days: the range is 1 to ${DAYS_MAX}`);
   const findings = new Findings();
   const feed = await openFeed(path, options.encoding);
   try {
@@ -72,7 +76,7 @@ interface PlannerInput {
   readonly findings: Findings;
   readonly calendar: Calendar;
   readonly trips: readonly FeedTrip[];
-  /** Of the modes that are taken. */
+  /** The lines that have a route of one of the selected transport modes. */
   readonly lines: ReadonlySet<string>;
   readonly from: string;
   readonly as: string;
@@ -84,7 +88,7 @@ interface Planned {
   readonly layout: SeatLayout;
 }
 
-/** On one date. */
+/** A planned trip with the train name that it has on one particular date. */
 interface Named extends Planned {
   readonly train: string;
 }
@@ -92,7 +96,7 @@ interface Named extends Planned {
 class Planner {
   readonly #input: PlannerInput;
   readonly #refusals = new RefusalList();
-  /** Lines and numbers of trains that are refused. */
+  /** The line and train number of each rejected trip, joined by a newline. */
   readonly #leftOut = new Set<string>();
   readonly #dates: {
     feedDate: string;
@@ -121,11 +125,11 @@ class Planner {
     const { options, findings, timezone } = this.#input;
     const wanted = options.lines === undefined ? undefined : new Set(options.lines);
     const sold = this.#input.trips.filter((trip) => wanted?.has(trip.route.line) ?? true);
-    for (const planned of sold.map((trip) => this.#judge(trip)))
+    for (const planned of sold.map((trip) => this.#checkTrip(trip)))
       if (planned !== undefined) this.#place(planned);
-    for (const date of this.#dates) this.#settle(date);
+    for (const date of this.#dates) this.#nameRunsOf(date);
     const runCount = this.#dates.reduce((sum, date) => sum + date.runs.length, 0);
-    this.#complainOfNothing(runCount);
+    this.#reportEmptyDates(runCount);
     const dates = this.#dates;
     const published = publishedId(options.railway);
     return {
@@ -159,8 +163,8 @@ class Planner {
     };
   }
 
-  /** What can be told of a trip whatever the date. */
-  #judge(trip: FeedTrip): Planned | undefined {
+  /** Makes the checks that do not depend on the date, and selects the layout. @returns undefined if the trip is rejected */
+  #checkTrip(trip: FeedTrip): Planned | undefined {
     const days = this.#input.calendar.daysOf(trip.service);
     const refuse = (problem: TripProblem): undefined =>
       this.#refuse(trip, problem, this.#dates[days[0] ?? 0]?.date ?? '', days.length);
@@ -177,7 +181,7 @@ class Planner {
       this.#dates[day]?.planned.push(planned);
   }
 
-  #settle(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
+  #nameRunsOf(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
     const { named, twice } = nameRuns(date.planned);
     for (const { trip, as } of twice) {
       const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: same number, stations and times`;
@@ -223,14 +227,14 @@ class Planner {
 
   #refuse(trip: FeedTrip, problem: TripProblem, date: string, runs: number): undefined {
     const { line } = trip.route;
-    // The other trip of a train that is said twice is planned.
+    // A duplicate does not count as left out, because the other trip of the same train is planned.
     if (problem.reason !== 'NUMBER_TAKEN')
       for (const number of numbersOf(trip.train))
         this.#leftOut.add(`${publishedId(this.#input.options.railway)(line)}\n${number}`);
     this.#refusals.add({ ...problem, line, train: trip.train, date, trip: trip.id }, runs);
   }
 
-  #complainOfNothing(runCount: number): void {
+  #reportEmptyDates(runCount: number): void {
     const { findings, calendar } = this.#input;
     const { covers } = calendar;
     const span =
@@ -243,21 +247,16 @@ class Planner {
         'NO_SERVICE',
         'calendar.txt',
         0,
-        `no train on ${empty.length} of the dates, ${first.feedDate} the first; ${span}`,
+        `no train on ${empty.length} of the dates, starting with ${first.feedDate}; ${span}`,
       );
     else if (this.#refusals.count > 0)
-      findings.warn(
-        'NOTHING_TO_PUBLISH',
-        'trips.txt',
-        0,
-        `every one of ${this.#refusals.count} runs is refused`,
-      );
+      findings.warn('NOTHING_TO_PUBLISH', 'trips.txt', 0, `all ${this.#refusals.count} runs were rejected`);
     else
       findings.fail(
         'NO_SERVICE',
         'calendar.txt',
         0,
-        `the timetable has no train from ${first.feedDate} to ${last.feedDate}: ${span}. What an earlier import put on sale stays on sale`,
+        `the timetable has no train from ${first.feedDate} to ${last.feedDate}: ${span}. Runs from earlier imports stay on sale`,
       );
   }
 }

@@ -1,4 +1,4 @@
-/** Runs that are not published, counted by reason, with a few examples of each. */
+/** Counts the rejected runs of a feed by reason, and keeps a few examples of each reason. */
 import { compareText } from '../../env/sorted.js';
 import type { RefusalReason, Refusals, RefusedRun } from './timetable-plan.js';
 
@@ -12,7 +12,7 @@ export class RefusalList {
     return this.#count;
   }
 
-  /** @param runs how many runs of the trip this refuses */
+  /** @param runs How many runs of this trip are rejected, which is one for each affected date. */
   add(run: RefusedRun, runs: number): void {
     const held = this.#byReason.get(run.reason) ?? { count: 0, examples: [] };
     this.#byReason.set(run.reason, held);
@@ -22,7 +22,7 @@ export class RefusalList {
     if (!shown && held.examples.length < EXAMPLES_MAX) held.examples.push(run);
   }
 
-  /** Most frequent first. */
+  /** Returns the reasons, the most frequent first. */
   list(): readonly Refusals[] {
     return [...this.#byReason]
       .map(([reason, { count, examples }]) => ({ reason, count, examples }))

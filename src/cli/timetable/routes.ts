@@ -1,5 +1,7 @@
-/** Routes of a feed and the lines they belong to. What a line is, the caller says: a route (the default), an agency, or
- *  whatever a column of routes.txt names. */
+/**
+ * Reads a feed's agencies and routes, and assigns each route to a line. The caller chooses whether a line is a route (the
+ * default), an agency, or a value in some column of routes.txt.
+ */
 import { columnName } from '../../text/table-form.js';
 import { checkTimezone } from '../dates.js';
 import { readTable } from './csv-table.js';
@@ -9,33 +11,33 @@ import { type Mode, modeOf } from './transport-mode.js';
 
 export interface FeedRoute {
   readonly id: string;
-  /** '' when the line rule gives none. */
+  /** The line id. Empty if the `lineBy` column has no value for this route. */
   readonly line: string;
   readonly lineName: string;
   readonly mode: Mode;
-  /** As the feed has it. */
+  /** The unparsed route_type. */
   readonly routeType: string;
   readonly shortName: string;
   readonly longName: string;
-  /** What the column has that was named as the one with train numbers; '' when routes.txt has no such column. */
+  /** The route's value in the `numberBy` column. Empty if routes.txt has no such column. */
   readonly number: string;
 }
 
 export interface RouteColumns {
-  /** What is a line: `route`, `agency` or a column of routes.txt. */
+  /** How routes are grouped into lines: by `route`, `agency` or a column of routes.txt. */
   readonly lineBy: string;
-  /** Where train numbers are, of trips.txt or routes.txt; undefined: where they look like it. */
+  /** The column of trips.txt or routes.txt that holds train numbers. If undefined, the numbers are detected. */
   readonly numberBy: string | undefined;
 }
 
 export interface Agencies {
   readonly timezone: string;
   readonly names: ReadonlyMap<string, string>;
-  /** The agency of routes that name none. */
+  /** If the feed has exactly one agency, its id. It applies to routes without an agency_id. */
   readonly only: string | undefined;
 }
 
-/** All agencies of a feed have one time zone (GTFS reference, agency.txt). */
+/** Reads agency.txt. All agencies of a feed must have the same time zone (GTFS reference, agency.txt). */
 export async function readAgencies(feed: FeedSource, findings: Findings): Promise<Agencies> {
   const names = new Map<string, string>();
   let timezone: string | undefined;
@@ -49,7 +51,7 @@ export async function readAgencies(feed: FeedSource, findings: Findings): Promis
         'BAD_TIMEZONE',
         'agency.txt',
         row.line,
-        `"${zone}" is no time zone, such as Europe/Berlin`,
+        `"${zone}" is not a valid time zone, such as Europe/Berlin`,
       );
     }
     if (timezone !== undefined && timezone !== zone)
@@ -57,19 +59,20 @@ export async function readAgencies(feed: FeedSource, findings: Findings): Promis
         'TIMEZONES_DIFFER',
         'agency.txt',
         row.line,
-        `${zone}, but ${timezone} above: a feed has one time zone`,
+        `time zone ${zone} differs from ${timezone} above: all agencies of a feed must have the same one`,
       );
     timezone = zone;
     const id = row.get('agency_id');
     if (names.has(id))
-      findings.warn('DUPLICATE_ID', 'agency.txt', row.line, `agency "${id}" is there already`);
+      findings.warn('DUPLICATE_ID', 'agency.txt', row.line, `agency "${id}" is defined twice`);
     names.set(id, row.get('agency_name'));
   }
-  if (timezone === undefined) findings.fail('BAD_TIMEZONE', 'agency.txt', 0, 'no agency, so no time zone');
+  if (timezone === undefined)
+    findings.fail('BAD_TIMEZONE', 'agency.txt', 0, 'the file lists no agency, so the time zone is unknown');
   return { timezone, names, only: names.size === 1 ? [...names.keys()][0] : undefined };
 }
 
-/** @throws TimetableError when there is no such column as `lineBy` */
+/** Reads routes.txt, by route_id. @throws TimetableError if the `lineBy` column does not exist */
 export async function readRoutes(
   feed: FeedSource,
   agencies: Agencies,
@@ -80,7 +83,7 @@ export async function readRoutes(
   const onHeader = (columns: readonly string[]): void => {
     if (lineBy !== 'route' && lineBy !== 'agency' && !columns.map(columnName).includes(columnName(lineBy)))
       throw new TimetableError(
-        `lines are to be told by ${lineBy}, which is neither route, agency nor a column of routes.txt (${columns.join(', ')})`,
+        `cannot group lines by ${lineBy}, which is neither route, agency nor a column of routes.txt (${columns.join(', ')})`,
       );
   };
   for await (const row of readTable(feed, 'routes.txt', { required: ['route_id'], onHeader }, findings)) {
@@ -90,7 +93,7 @@ export async function readRoutes(
         'DUPLICATE_ID',
         'routes.txt',
         row.line,
-        `route "${id}" is ${id === '' ? 'unnamed' : 'there already'}: the row is left out`,
+        `route "${id}" ${id === '' ? 'has no id' : 'is defined twice'}: the row is left out`,
       );
       continue;
     }
@@ -109,7 +112,7 @@ export async function readRoutes(
         'BAD_VALUE',
         'routes.txt',
         row.line,
-        `route ${id} has no ${lineBy}, so no line: its trains are refused`,
+        `route ${id} has no ${lineBy} and so belongs to no line: its trains are rejected`,
       );
     routes.set(id, {
       id,

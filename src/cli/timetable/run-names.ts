@@ -1,7 +1,11 @@
-/** Gives each train of a date the name under which it is published. Runs are identified by line, train and date. Where several
- *  trains of a line have the same number on a date, each gets its trip_id behind it (`SN Express/t2`) and is found by either.
- *  Two trips with the same number at two stations at the same times are one train, listed twice, be it on two lines: selling it
- *  twice would sell its seats twice. */
+/**
+ * Chooses the name under which each train of a date is published. A run is identified by line, train name and date. If several
+ * trains of a line share a number on one date, each gets its trip_id as a suffix (`SN Express/t2`) and can be found by either
+ * part.
+ *
+ * Two trips with the same number that call at two stations at the same times are one train listed twice, even if they are on
+ * different lines. Only the first is kept, because publishing both would sell each seat twice.
+ */
 import { numbersOf } from '../../proto/train-names.js';
 import type { FeedTrip } from './trips.js';
 
@@ -11,13 +15,13 @@ interface OfTrip {
 
 export interface RunNames<T extends OfTrip> {
   readonly named: readonly (T & { readonly train: string })[];
-  /** Trips that repeat another one, `as`. */
+  /** The duplicate trips, each with the earlier trip (`as`) that it repeats. */
   readonly twice: readonly { readonly trip: FeedTrip; readonly as: FeedTrip }[];
 }
 
 const NAME_LENGTH_MAX = 64;
 
-/** @param planned the runs of one date, in the order of trips.txt */
+/** @param planned The runs of one date, in the order of trips.txt. */
 export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   const byNumber = new Map<string, FeedTrip[]>();
   const onLine = new Map<string, number>();
@@ -43,7 +47,7 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   const named = kept.map((each) => {
     const { trip } = each;
     const isAlone = keysOf(trip).some((key) => onLine.get(key) === 1);
-    const train = isAlone ? trip.train : toldApart(trip, taken);
+    const train = isAlone ? trip.train : disambiguatedName(trip, taken);
     taken.add(`${trip.route.line}\n${train}`);
     return { ...each, train };
   });
@@ -53,8 +57,10 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
 const keysOf = ({ train, route }: FeedTrip): string[] =>
   numbersOf(train).map((number) => `${route.line}\n${number}`);
 
-/** Whether two trips are the same train: at two stations at the same times. One station is not enough, since trains of one name
- *  that go both ways meet. */
+/**
+ * True if two trips call at two or more stations at the same times. One station is not enough, because trains with the same name
+ * that run in opposite directions can meet there.
+ */
 function isSameTrain(a: FeedTrip, b: FeedTrip): boolean {
   const [aEnd, bEnd] = [a.times.at(-1) ?? 0, b.times.at(-1) ?? 0];
   if ((a.times[0] ?? 0) > bEnd || (b.times[0] ?? 0) > aEnd) return false;
@@ -69,9 +75,11 @@ function isSameTrain(a: FeedTrip, b: FeedTrip): boolean {
   return together > 1;
 }
 
-/** What is put behind the number: the trip_id, if it may stand in a name; else the departure, in which trains of
- *  frequencies.txt differ. */
-function toldApart(
+/**
+ * Appends a suffix that makes the train's name unique. It prefers the trip_id, and falls back to the departure time if the id
+ * contains a slash, is too long, or is shared by the trains that frequencies.txt generates.
+ */
+function disambiguatedName(
   { train, id, repeated, times, stations, route }: FeedTrip,
   taken: ReadonlySet<string>,
 ): string {

@@ -38,7 +38,7 @@ describe('a time of day', () => {
     ['12:30 PM', 12.5],
     ['下午8:30', 20.5],
     ['1 days 01:30:00', 25.5],
-  ])('is read as a table tool writes it: %s', (text, hours) => {
+  ])('is read as a spreadsheet writes it: %s', (text, hours) => {
     expect(gtfsTime(text)).toBe(hours * 3_600);
   });
 

@@ -1,13 +1,15 @@
-/** Service dates of GTFS and the instants they begin at. A service day begins at noon less 12 hours, which is midnight but
- *  on the days when clocks change (GTFS reference, "Service day"). */
+/**
+ * GTFS service days and times of day. A service day starts at noon minus 12 hours, which is midnight except on days with a
+ * daylight saving change (GTFS reference, "Service day").
+ */
 import { isoIn } from '../dates.js';
 
 const HOUR_MS = 3_600_000;
 
-/** @returns ms since the epoch of noon in `timezone` less 12 hours. @param date YYYY-MM-DD */
+/** Returns the start of the service day `date` (YYYY-MM-DD) in `timezone`, in milliseconds since the epoch. */
 export function dayStartMs(date: string, timezone: string): number {
   const noonUtc = Date.parse(`${date}T12:00:00Z`);
-  // Looks up the offset at about noon, then again with the result, in case the first look-up fell before a change of clocks.
+  // Look up the UTC offset twice, because the first estimate of local noon may fall on the other side of a clock change.
   const about = noonUtc - offsetMs(timezone, noonUtc);
   return noonUtc - offsetMs(timezone, about) - 12 * HOUR_MS;
 }
@@ -16,13 +18,15 @@ function offsetMs(timezone: string, atMs: number): number {
   return Date.parse(`${isoIn(timezone, atMs).slice(0, 19)}Z`) - atMs;
 }
 
-/** 0 Monday to 6 Sunday. */
+/** Returns the day of the week, from 0 for Monday to 6 for Sunday. */
 export function weekday(date: string): number {
   return (new Date(`${date}T00:00:00Z`).getUTCDay() + 6) % 7;
 }
 
-/** Also 8:00, 8.00, 8h00, 8:00 PM and what other tools make of a time.
- *  @returns seconds since the day began; may pass 86,400. undefined when it is no time. */
+/**
+ * Parses a GTFS time (HH:MM:SS). It also accepts forms that spreadsheets produce, such as 8:00, 8.00, 8h00 and 8:00 PM.
+ * @returns seconds since the start of the service day, which may exceed 86,400, or undefined if the text is not a time
+ */
 export function gtfsTime(text: string): number | undefined {
   const parts = /^(\d{1,3}):([0-5]\d):([0-5]\d)$/.exec(text);
   return parts === null ? spelledTime(text) : seconds(Number(parts[1]), parts[2], parts[3]);
@@ -35,7 +39,7 @@ function spelledTime(text: string): number | undefined {
   const parts = SPELLED.exec(text.normalize('NFKC').trim().toLowerCase());
   if (parts === null) return undefined;
   const [, days = '0', before, hour = '', point, minute, second, after] = parts;
-  // A spreadsheet may write eight in the morning as 0.33, a share of the day. That is refused.
+  // Reject values such as 0.33, because a spreadsheet may write 08:00 that way, as a fraction of a day.
   if (Number(hour) === 0 && point === '.' && second === undefined) return undefined;
   const half = before === undefined ? after : before === '上午' ? 'a' : 'p';
   if (half === undefined) return seconds(24 * Number(days) + Number(hour), minute, second);

@@ -24,7 +24,7 @@ describe('a date of a table', () => {
     '20261224.0',
     '2.0261224E+07',
     '20,261,224',
-  ])('is read as a table tool writes it: %s', (text) => {
+  ])('is read as a spreadsheet writes it: %s', (text) => {
     expect(alone(text)).toEqual(['2026-12-24']);
   });
 
@@ -37,7 +37,7 @@ describe('a date of a table', () => {
     expect(alone('05/05/2026')).toEqual(['2026-05-05']);
   });
 
-  it('is read in the order that another date of its file and form proves', () => {
+  it('is read in the order shown by an unambiguous date of the same file and format', () => {
     expect(new SpelledDates(['01/02/2026', '24/12/2026']).read('01/02/2026')).toEqual(['2026-02-01']);
     expect(new SpelledDates(['01/02/2026', '12/24/2026']).read('01/02/2026')).toEqual(['2026-01-02']);
     expect(new SpelledDates(['24/12/2026', '12/24/2026']).read('01/02/2026')).toHaveLength(2);

@@ -1,5 +1,7 @@
-/** Dates as people and table tools write them. 01/02/2026 has two readings: it is read as others of its file are, when one of
- *  them settles the order of day and month, and not at all when none does. */
+/**
+ * Parses dates in the formats that people and spreadsheets write. A date such as 01/02/2026 is ambiguous. It is accepted only if
+ * another date in the same file, such as 24/12/2026, shows the order of day and month.
+ */
 import { wholeNumber } from '../../text/whole-number.js';
 
 type Order = 'ymd' | 'dmy' | 'mdy';
@@ -7,13 +9,13 @@ const ORDERS: readonly Order[] = ['ymd', 'dmy', 'mdy'];
 const MONTHS = 'january february march april may june july august september october november december'.split(
   ' ',
 );
-/** Three parts with separators between them. Midnight may follow, as some tools write it; another time makes it no date. */
+/** Matches three parts with separators. Some tools append the time 00:00, which is allowed. Any other time makes the date invalid. */
 const PARTS =
   /^(\d{1,4}|[a-z]+)[-/. 年]\s*(\d{1,2}|[a-z]+)[-/., 月]\s*(\d{1,4})日?(?:[t ]0?0:00(?::00(?:\.0+)?)?z?)?$/;
 
-/** All dates of one file. */
+/** Parses the dates of one file, using its unambiguous dates to resolve the ambiguous ones. */
 export class SpelledDates {
-  /** Orders of day, month and year that some date of the file proves, by its form. */
+  /** For each date format (see `formOf`), the orders of day, month and year that unambiguous dates in that format use. */
   readonly #proven = new Map<string, Set<Order>>();
 
   constructor(texts: Iterable<string>) {
@@ -25,7 +27,7 @@ export class SpelledDates {
     }
   }
 
-  /** @returns YYYY-MM-DD when there is one reading; several when nothing decides; none when it is no date. */
+  /** @returns the possible dates as YYYY-MM-DD: one if the text is clear, several if it is ambiguous, and none if it is invalid */
   read(text: string): readonly string[] {
     const all = readings(text);
     const proven = this.#proven.get(formOf(text));
@@ -35,7 +37,7 @@ export class SpelledDates {
   }
 }
 
-/** Such as `n/n/Y` of 24/12/2026: a tool writes all dates of a file in one form. */
+/** Returns the format of a date, such as `n/n/Y` for 24/12/2026. A tool writes all dates of a file in the same format. */
 const formOf = (text: string): string => text.trim().replace(/\d{4}/, 'Y').replace(/\d+/g, 'n');
 
 function readings(text: string): ReadonlyMap<Order, string> {
@@ -62,7 +64,7 @@ function monthOf(text: string): string {
   return named === -1 ? text : String(named + 1);
 }
 
-/** @returns YYYY-MM-DD of GTFS's YYYYMMDD; undefined when it is no date. */
+/** Converts a GTFS date (YYYYMMDD) to YYYY-MM-DD. @returns undefined if it is not a valid date */
 export function calendarDate(text: string): string | undefined {
   const digits = String(wholeNumber(text) ?? '');
   return digits.length === 8 ? isoDate(digits.slice(0, 4), digits.slice(4, 6), digits.slice(6)) : undefined;

@@ -23,7 +23,7 @@ describe('the code of a station', () => {
   });
 });
 
-it('a stop_id that two stations have costs the trains that call there', async () => {
+it('a stop_id shared by two stations rejects the trains that call there', async () => {
   const stops = table('stop_id,stop_name', 'K,Köln', 'D,Düsseldorf', 'D,Dresden', 'B,Berlin', 'H,Hannover');
   const plan = await planOf({ 'stops.txt': stops }, { days: 1 });
   expect(plan.refused).toMatchObject([{ reason: 'UNCLEAR_STOP', count: 1, examples: [{ trip: 't1' }] }]);
@@ -64,7 +64,7 @@ describe('a station is found by', () => {
     expect(duesseldorf?.also).toEqual(['Gleis 2', 'D']);
   });
 
-  it('its translations, by its id or by its name, in the form of today and in the older one', async () => {
+  it('its translations, keyed by id or by name, in the current and the older format', async () => {
     const today = table(
       'table_name,field_name,language,translation,record_id,field_value',
       'stops,stop_name,en,Cologne,K,',

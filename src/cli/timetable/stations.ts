@@ -1,5 +1,9 @@
-/** Stations of a feed. A platform counts as its parent station. A station's code is its stop_code where no other station could
- *  be meant by it, else its stop_id: it does not depend on whether the others have one, and stays when a stop is added. */
+/**
+ * Reads the stations of a feed from stops.txt. A platform is treated as its parent station.
+ *
+ * A station's code is its stop_code if that is unambiguous, and otherwise its stop_id. The choice is made for each station
+ * separately, so that its code does not change when a stop without a stop_code is added.
+ */
 
 import { ALSO_MAX, isAlike } from '../../proto/station-names.js';
 import type { CsvRow } from '../../text/table.js';
@@ -12,11 +16,11 @@ import { readTranslations, type Translations } from './translations.js';
 export interface FeedStation {
   readonly code: string;
   readonly name: string;
-  /** IANA name, of the clocks there; '': the feed's. */
+  /** The IANA name of the station's time zone. Empty if it uses the feed's time zone. */
   readonly timezone: string;
-  /** What else it is found by, the most useful first. */
+  /** Aliases by which the station can also be found, the most useful first. */
   readonly also: readonly string[];
-  /** Why nobody can say where or when a train stops there; '': it is clear. */
+  /** Explains why the station's identity or time zone is ambiguous, which rejects the trips that call there. Otherwise empty. */
   readonly unclear: string;
 }
 
@@ -25,22 +29,25 @@ interface Stop {
   readonly code: string;
   readonly name: string;
   readonly parent: string;
-  /** Where trains stop; not an entrance or a place on the way to it. */
+  /** True if trains stop here. False for entrances and other pathway nodes. */
   readonly isPlatform: boolean;
   readonly timezone: string;
   readonly line: number;
 }
 
-/** The state machine takes names of at most so many characters. */
+/** The longest name, in characters, that the state machine accepts. */
 const NAME_LENGTH_MAX = 64;
 
-/** Ids as they are published: those of a railway that is kept apart from others begin with its key. */
+/** Returns a function that maps a feed's ids to published ids. With --railway, they get the railway's key as a prefix. */
 export const publishedId =
   (railway: string | undefined) =>
   (id: string): string =>
     railway === undefined ? id : `${railway}:${id}`;
 
-/** @param railway its key, where it has one  @returns the station of each stop_id. */
+/**
+ * @param railway The railway's id prefix, if it has one.
+ * @returns the station of each stop_id
+ */
 export async function readStations(
   feed: FeedSource,
   findings: Findings,
@@ -57,7 +64,7 @@ export async function readStations(
         'DUPLICATE_ID',
         'stops.txt',
         row.line,
-        `stop ${stop.id} is there already: the row is left out`,
+        `stop ${stop.id} is defined twice: the row is left out`,
       );
       if (!isAlike(name, stop.name))
         unclear.set(
@@ -87,14 +94,15 @@ export async function readStations(
       .map((platform) => platform.code)
       .filter((each) => codesOfAll.get(each) === 1);
     const ids = [stop.id, stop.code, ...platformCodes].filter((id) => id !== '');
-    const also = furtherNames(ids.map(published), stop, served, translations, published);
+    const also = aliasesOf(ids.map(published), stop, served, translations, published);
     const timezone = zoneOf(stop, findings);
     const station = {
       code,
       name,
       timezone: timezone ?? '',
       also: also.filter((text) => text !== code && text !== name).slice(0, ALSO_MAX),
-      unclear: timezone === undefined ? `stop_timezone "${stop.timezone}" of ${name} is no time zone` : '',
+      unclear:
+        timezone === undefined ? `stop_timezone "${stop.timezone}" of ${name} is not a valid time zone` : '',
     };
     for (const { id } of [stop, ...platforms]) stationOf.set(id, station);
   }
@@ -105,7 +113,7 @@ export async function readStations(
   return stationOf;
 }
 
-/** How many stations have each stop_code. @param stations the stops of each that count */
+/** Counts how many stations use each stop_code. @param stations For each station, the stops whose codes are counted. */
 function countCodes(stations: readonly (readonly Stop[])[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const stops of stations)
@@ -116,7 +124,7 @@ function countCodes(stations: readonly (readonly Stop[])[]): ReadonlyMap<string,
 
 const isOther = (found: Stop | undefined, stop: Stop): boolean => found !== undefined && found !== stop;
 
-function furtherNames(
+function aliasesOf(
   ids: readonly string[],
   station: Stop,
   platforms: readonly Stop[],
@@ -145,7 +153,7 @@ function stopOf(row: CsvRow): Stop {
   };
 }
 
-/** At most two levels up: a boarding area has a platform has a station. */
+/** Returns the station that a stop belongs to. It is at most two levels up: from boarding area to platform to station. */
 function parentOf(stop: Stop, stops: ReadonlyMap<string, Stop>, findings: Findings): Stop {
   let station = stop;
   for (let level = 0; level < 2 && station.parent !== ''; level += 1) {
@@ -164,12 +172,12 @@ function parentOf(stop: Stop, stops: ReadonlyMap<string, Stop>, findings: Findin
   return station;
 }
 
-/** @returns '' for that of the feed; undefined when it is not understood */
+/** @returns the stop's time zone, an empty string if it uses the feed's, or undefined if it is invalid */
 function zoneOf({ id, line, timezone }: Stop, findings: Findings): string | undefined {
   try {
     return timezone === '' ? '' : checkTimezone(timezone.replaceAll(' ', '_'));
   } catch {
-    const message = `stop_timezone "${timezone}" of ${id} is no time zone, such as Europe/Berlin`;
+    const message = `stop_timezone "${timezone}" of ${id} is not a valid time zone, such as Europe/Berlin`;
     findings.warn('BAD_TIMEZONE', 'stops.txt', line, message);
     return undefined;
   }

@@ -16,7 +16,7 @@ async function stopsOf(...lines: string[]) {
 }
 
 describe('pickup_type and drop_off_type', () => {
-  it('say who may board and alight on the way, not where a train begins or ends', async () => {
+  it('restrict boarding and alighting on the way, but not alighting at the origin or boarding at the terminus', async () => {
     const { stops } = await stopsOf(
       call('K', 1, '0,1'),
       call('D', 2, '1,3'),
@@ -31,17 +31,17 @@ describe('pickup_type and drop_off_type', () => {
     ]);
   });
 
-  it('make no call of a stop that serves nobody', async () => {
+  it('drop a stop that allows neither boarding nor alighting', async () => {
     const { stops } = await stopsOf(call('K', 1, '0,0'), call('D', 2, '1,1'), call('B', 3, '0,0'));
     expect(stops?.map(([station]) => station)).toEqual(['K', 'B']);
   });
 
-  it('leave out a train that nobody may travel on', async () => {
+  it('reject a train on which no journey is possible', async () => {
     const { plan } = await stopsOf(call('K', 1, '1,0'), call('D', 2, '0,0'), call('B', 3, '0,1'));
     expect(plan.refused.map(({ reason }) => reason)).toContain('NO_PASSENGERS');
   });
 
-  it('that are not understood are open to nobody, with a word', async () => {
+  it('that are invalid count as not allowed, with a warning', async () => {
     const { stops, plan } = await stopsOf(call('K', 1, '0,0'), call('D', 2, 'x,0'), call('B', 3, '0,0'));
     expect(stops?.[1]).toEqual(['D', 'none', undefined]);
     expect(plan.findings.map(({ message }) => message)).toEqual([expect.stringContaining('pickup_type "x"')]);
@@ -52,13 +52,13 @@ describe('stop_timezone', () => {
   const stops = (zone: string): string =>
     `stop_id,stop_name,stop_timezone\nK,Köln Hbf,\nD,Düsseldorf Hbf,${zone}\nB,Berlin Hbf,Europe/Berlin\nH,Hannover Hbf,\n`;
 
-  it('comes with the stops whose clocks are not those of the feed', async () => {
+  it("is set on the stops whose time zone differs from the feed's", async () => {
     const plan = await planOf({ 'stops.txt': stops('Europe/London') }, { days: 1 });
     const [run] = plan.runs();
     expect(run?.stops.map(({ timezone }) => timezone)).toEqual([undefined, 'Europe/London', undefined]);
   });
 
-  it('that is none costs the trains that call there, whose times it would name wrongly', async () => {
+  it('that is invalid rejects the trains that call there, because their times would be shown wrongly', async () => {
     const plan = await planOf({ 'stops.txt': stops('GMT plus one') }, { days: 1 });
     expect(plan.findings).toMatchObject([{ code: 'BAD_TIMEZONE', file: 'stops.txt', line: 3 }]);
     expect(plan.refused).toMatchObject([{ reason: 'UNCLEAR_STOP', count: 1, examples: [{ trip: 't1' }] }]);

@@ -1,4 +1,7 @@
-/** What reading a timetable gives: the lines to register, then the runs to publish, one after another, never all at once. */
+/**
+ * The options and the result of reading a timetable. The result lists the lines to register, and generates the runs lazily so
+ * that they are never all in memory.
+ */
 import type { LineRegistration, RunKey, RunPlan } from '../../client/index.js';
 import type { Finding, FindingCode } from './finding.js';
 import type { SeatLayouts } from './layout/seat-layouts.js';
@@ -7,24 +10,27 @@ import type { Mode } from './transport-mode.js';
 export interface TimetableOptions {
   /** First service date in the feed: `2016-03-10`, `today`, `tomorrow`, or days from today as `+7d`. */
   readonly from: string;
-  /** How many service dates, 1 to 400. */
+  /** The number of service dates to read, from 1 to 400. */
   readonly days: number;
-  /** The date as which the first one is published, the rest following day by day; written like `from`. Absent: dates stay. */
+  /** Shifts all dates so that `from` is published as this date. It has the same syntax as `from`. If absent, no date is shifted. */
   readonly as?: string | undefined;
-  /** What is a line: `route` (the default), `agency`, or a column of routes.txt. */
+  /** How routes are grouped into lines: by `route` (the default), `agency`, or a column of routes.txt. */
   readonly lineBy?: string | undefined;
-  /** The column of trips.txt or routes.txt that has the train numbers; absent: trip_short_name, else where they look like it. */
+  /**
+   * The column of trips.txt or routes.txt that holds train numbers. The default is trip_short_name, and then any field that looks
+   * like a train number.
+   */
   readonly numberBy?: string | undefined;
-  /** What is taken of a feed; absent: trains alone. */
+  /** The transport modes to import. The default is rail only. */
   readonly modes?: readonly Mode[] | undefined;
-  /** Only these lines; absent: all. */
+  /** The lines to import. The default is all lines. */
   readonly lines?: readonly string[] | undefined;
-  /** Goes before the ids of its lines and stations, which other railways of the cluster may have too; absent: nothing does. */
+  /** A prefix for line and station ids, which avoids conflicts with other railways in the cluster. There is none by default. */
   readonly railway?: string | undefined;
   readonly layouts: SeatLayouts;
-  /** The code page of files that are no Unicode, such as windows-1252; absent: told from each file. */
+  /** The encoding of non-Unicode files, such as windows-1252. By default it is detected for each file. */
   readonly encoding?: string | undefined;
-  /** What `today` is told from, in the feed's time zone. */
+  /** The current time in milliseconds since the epoch. It defines `today` in the feed's time zone. */
   readonly nowMs: number;
 }
 
@@ -36,7 +42,7 @@ export type RefusalReason =
   | 'TIME_MISSING'
   | 'TIMES_BACKWARDS'
   | 'UNKNOWN_STOP'
-  /** It may be two stations, or its clocks are not known. */
+  /** The stop id refers to two different stations, or the stop's time zone is invalid. */
   | 'UNCLEAR_STOP'
   | 'SAME_STATION_IN_A_ROW'
   | 'SEQUENCE_TWICE'
@@ -44,7 +50,7 @@ export type RefusalReason =
   | 'NO_LINE'
   | 'FREQUENCY_BASED'
   | 'NO_PASSENGERS'
-  /** Buses, trams and so on, each counted by itself. */
+  /** The transport mode was not selected. Each mode, such as BUS or TRAM, is a separate reason. */
   | Uppercase<Mode>
   | 'NO_LAYOUT'
   | 'NUMBER_TAKEN';
@@ -53,7 +59,7 @@ export interface RefusedRun {
   readonly reason: RefusalReason;
   readonly line: string;
   readonly train: string;
-  /** As it would have been published; for what is wrong on every date, the first. */
+  /** The date on which the run would have been published. If the problem affects every date, this is the first one. */
   readonly date: string;
   readonly trip: string;
   readonly file: string;
@@ -63,13 +69,13 @@ export interface RefusedRun {
 
 export interface Refusals {
   readonly reason: RefusalReason;
-  /** Runs, not trips: a trip that is refused on 14 dates counts 14 times. */
+  /** The number of runs, not of trips. A trip that is rejected on 14 dates counts 14 times. */
   readonly count: number;
-  /** At most 5, of different trips where there are such. */
+  /** Up to five examples, each from a different trip. */
   readonly examples: readonly RefusedRun[];
 }
 
-/** A line, its stations being those at which a planned run calls. */
+/** A line to register. Its stations are those at which at least one planned run calls. */
 export interface PlannedLine extends LineRegistration {
   readonly runs: number;
 }
@@ -77,35 +83,37 @@ export interface PlannedLine extends LineRegistration {
 export interface PlannedDate {
   /** Service date in the feed, YYYY-MM-DD. */
   readonly feedDate: string;
-  /** Date of origin as published. */
+  /** The date under which the runs are published, which is the date on which they start. */
   readonly date: string;
-  /** Noon of that date in the feed's time zone, less 12 hours: what stop times count from. */
+  /** The instant from which stop times are counted: noon of `date` in the feed's time zone, minus 12 hours. */
   readonly dayStartMs: number;
   readonly runs: number;
 }
 
 export interface PlannedRun extends RunPlan {
-  /** Names by which another import may have published this train; absent: none. */
+  /** Other names under which an earlier import may have published this train. */
   readonly alsoCalled?: readonly string[];
 }
 
 export interface TimetablePlan {
   readonly timezone: string;
   readonly dates: readonly PlannedDate[];
-  /** Lines with at least one run, by id. Register them before publishing. */
+  /** The lines with at least one run, sorted by id. Register them before publishing the runs. */
   readonly lines: readonly PlannedLine[];
-  /** Lines that have no run on these dates, and may have had some when the timetable was imported before. */
+  /** Lines without a run on these dates. An earlier import may have published runs on them, which would now be cancelled. */
   readonly idleLines: readonly string[];
   readonly runCount: number;
-  /** By reason; empty when every run of the feed is published. */
+  /** The rejected runs, grouped by reason. Empty if every run of the feed can be published. */
   readonly refused: readonly Refusals[];
   readonly refusedCount: number;
-  /** Warnings, at most 1,000. */
+  /** The first 1,000 warnings. */
   readonly findings: readonly Finding[];
   readonly findingCounts: ReadonlyMap<FindingCode, number>;
-  /** Whether a train of this line and number is refused: it may run all the same. */
+  /** True if a train with this line and number was rejected. It may still run, so it must not be reported as cancelled. */
   leavesOut(run: RunKey): boolean;
-  /** The runs by date, then as the feed lists them; made as they are asked for. The same again on every call.
-   *  Coaches are shared between runs of one layout: not to be changed. */
+  /**
+   * Generates the runs lazily, ordered by date and then as in the feed. Every call yields the same runs. Runs with the same
+   * layout share their coaches, which must not be modified.
+   */
   runs(): IterableIterator<PlannedRun>;
 }

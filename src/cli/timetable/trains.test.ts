@@ -40,7 +40,7 @@ describe('a train is called', () => {
     expect(await called(columns, row, route)).toEqual([expected, '']);
   });
 
-  it('by its trip_id where nothing looks like a number, and that is said', async () => {
+  it('by its trip_id, with a warning, if nothing looks like a number', async () => {
     const route = 'Rheinland,Köln-Berlin';
     expect(await called(',trip_headsign', ',Terminal 2', route)).toEqual(['a1', 'NO_TRAIN_NUMBER']);
   });
@@ -60,11 +60,11 @@ describe('a train is called', () => {
     },
   );
 
-  it('by the column that is named, of trips.txt or of routes.txt; where it is empty, as ever', async () => {
+  it('by the --number-by column of trips.txt or routes.txt, with the usual fallback where that is empty', async () => {
     expect(await called(',trip_short_name,number', ',x,Star 7', '', 'number')).toEqual(['Star 7', '']);
     expect(await called(',trip_short_name', ',x', 'Star,', 'route_short_name')).toEqual(['Star', '']);
     await expect(called(',trip_short_name,number', ',x,', '', 'number')).rejects.toThrow(
-      /are to be in number/,
+      /--number-by number: neither/,
     );
     await expect(called(',trip_short_name', ',x', '', 'colour')).rejects.toThrow(
       /neither trips.txt nor routes/,
@@ -126,7 +126,7 @@ describe('trains of one number on a day', () => {
     expect(plan.runCount).toBe(2);
   });
 
-  it('have the time for a name where trip_id is too long or has a slash', async () => {
+  it('get the departure time as a suffix if trip_id is too long or has a slash', async () => {
     const long = 'x'.repeat(64);
     const plan = await planOf(
       {
@@ -139,7 +139,7 @@ describe('trains of one number on a day', () => {
   });
 });
 
-describe('what is no train', () => {
+describe('a trip of another transport mode', () => {
   const files = {
     'routes.txt': 'route_id,route_type\nwest,2\nnorth,3\neast,1\nsouth,109\n',
     'trips.txt': trips(
@@ -186,7 +186,7 @@ describe('frequencies', () => {
     ]);
   });
 
-  it('without them are left out with the reason, and cost nothing else', async () => {
+  it('without exact times are left out with the reason, and affect no other train', async () => {
     const plan = await planOf(feed('a1,08:00:00,09:00:00,3600,1', 'a1,10:00:00,12:00:00,600,0'), DAY);
     expect(plan.runCount).toBe(1);
     expect(plan.refused).toMatchObject([
@@ -197,7 +197,7 @@ describe('frequencies', () => {
   it.each([
     ['headway_secs "0"', 'a1,08:00:00,09:00:00,0,1'],
     ['"8 am"', 'a1,8 am,09:00:00,600,1'],
-    ['at most 1440', 'a1,00:00:00,24:00:00,30,1'],
+    ['the maximum is 1440', 'a1,00:00:00,24:00:00,30,1'],
     ['"01:00:00" is not after "22:00:00"', 'a1,22:00:00,01:00:00,600,1'],
   ])('that make no sense are refused, naming %s', async (what, row) => {
     const plan = await planOf(feed(row), DAY);
@@ -232,7 +232,7 @@ describe('a call', () => {
     expect((await callsOf(...ends, 't1,,,D1,2', 't1,9:10:00,9:12:00,D2,3'))?.[1]).toEqual(['D', 550, 552]);
   });
 
-  it('is open to whom either platform is', async () => {
+  it('allows boarding and alighting if either platform does', async () => {
     const plan = await planOf(
       {
         'stops.txt': 'stop_id,stop_name,parent_station\nK,Köln,\nD,D,\nD1,1,D\nD2,2,D\nB,Berlin,\n',
@@ -251,7 +251,7 @@ describe('a call', () => {
     expect([middle?.boarding, middle?.alighting]).toEqual([undefined, 'phone']);
   });
 
-  it('at a station again later is another', async () => {
+  it('at a station that is visited again later is a separate call', async () => {
     expect(
       (
         await callsOf(

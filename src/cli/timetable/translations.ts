@@ -1,5 +1,8 @@
-/** What stations are called in other languages, as translations.txt says it: by the stop's id or by the name that is translated.
- *  Both forms of the file are read, that of the GTFS reference and the older one of trans_id and lang. A feed is good without. */
+/**
+ * Reads station names in other languages from translations.txt, keyed by stop id or by the original name. It supports both the
+ * format of the GTFS reference and the older one with trans_id and lang. The file is optional, and errors in it are only
+ * warnings.
+ */
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
@@ -38,6 +41,6 @@ export async function readTranslations(feed: FeedSource, findings: Findings): Pr
     if (!(error instanceof TimetableError)) throw error;
   }
   for (const { code, file, line, message } of own.list())
-    findings.warn(code, file, line, `${message}; stations are found by their own names all the same`);
+    findings.warn(code, file, line, `${message}; stations can still be found by their original names`);
   return translations;
 }

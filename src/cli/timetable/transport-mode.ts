@@ -1,4 +1,4 @@
-/** What runs on a route: route_type of GTFS, with the extended types that railways use (100 to 1702). */
+/** Maps a GTFS route_type to a transport mode, including the extended route types that railways use (100 to 1702). */
 import { wholeNumber } from '../../text/whole-number.js';
 
 export const MODES = ['rail', 'bus', 'tram', 'metro', 'ferry', 'other'] as const;
@@ -15,7 +15,7 @@ const BASIC: ReadonlyMap<number, Mode> = new Map([
   [12, 'metro'],
 ]);
 
-/** By hundreds. */
+/** The extended route types, keyed by route_type divided by 100. */
 const EXTENDED: ReadonlyMap<number, Mode> = new Map([
   [1, 'rail'],
   [2, 'bus'],
@@ -30,7 +30,7 @@ const EXTENDED: ReadonlyMap<number, Mode> = new Map([
   [12, 'ferry'],
 ]);
 
-/** @param routeType as the feed has it. A railway's own feed may leave it out: then it is rail. */
+/** @param routeType The unparsed route_type. An empty value counts as rail, because a railway's own feed may omit it. */
 export function modeOf(routeType: string): Mode {
   if (routeType === '') return 'rail';
   const type = wholeNumber(routeType) ?? Number.NaN;

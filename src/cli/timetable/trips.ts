@@ -1,4 +1,4 @@
-/** Trips of a feed that run on the dates asked for, each with its calls, or with the reason why it cannot be sold. */
+/** Reads the trips of a feed that run on the requested dates. Each has either its calls or the reason why it cannot be sold. */
 import { STOP_TIME_S_MAX } from '../../proto/run-limits.js';
 import type { CsvRow } from '../../text/table.js';
 import { wholeNumber } from '../../text/whole-number.js';
@@ -20,19 +20,19 @@ export interface FeedTrip {
   readonly id: string;
   readonly fileLine: number;
   readonly route: FeedRoute;
-  /** Its number, as passengers know it; several trains of a day may have it. */
+  /** The train number that passengers know. Several trains on one day may share it. */
   train: string;
   readonly service: string;
-  /** Where it calls, in order. */
+  /** The stations at which the train calls, in order. */
   readonly stations: readonly FeedStation[];
-  /** Arrival and departure at each, in seconds. */
+  /** The arrival (index 2i) and departure (index 2i + 1) at station i, in seconds since the start of the service day. */
   readonly times: Int32Array;
-  /** Who may board and alight at each. */
+  /** The boarding and alighting rules at each station. */
   readonly uses: readonly StopUses[];
   problem: TripProblem | undefined;
-  /** What GTFS alone calls it: trip_short_name, else trip_id. */
+  /** The train's name without any number detection: its trip_short_name, or else its trip_id. */
   readonly plainName: string;
-  /** One of the trains that frequencies.txt makes of the trip. */
+  /** True if this is one of the trains that frequencies.txt generates from a trip. */
   readonly repeated: boolean;
 }
 
@@ -42,13 +42,13 @@ export interface FeedParts {
   readonly stations: ReadonlyMap<string, FeedStation>;
   readonly routes: ReadonlyMap<string, FeedRoute>;
   readonly calendar: Calendar;
-  /** What is taken; the rest is left out. */
+  /** The transport modes to import. Trips of other modes are rejected. */
   readonly modes: ReadonlySet<Mode>;
-  /** The column with the train numbers, where one was named. */
+  /** The column that holds train numbers, if the user named one. */
   readonly numberBy: string | undefined;
 }
 
-/** In the order of trips.txt. @throws TimetableError when no train has a number in the column that was named */
+/** Returns the trips in the order of trips.txt. @throws TimetableError if the `numberBy` column is missing or always empty */
 export async function readTrips(parts: FeedParts): Promise<readonly FeedTrip[]> {
   const { feed, findings } = parts;
   const reader = new TripReader(parts);
@@ -70,11 +70,11 @@ const NAME = /^[^\p{Cc}\p{Cs}]{1,64}$/u;
 class TripReader {
   readonly #trips = new Map<string, FeedTrip>();
   readonly #calls = new Map<string, Call[]>();
-  /** When the trains of a trip leave that frequencies.txt repeats, and why others of it have no times. */
+  /** For each trip in frequencies.txt: its departure times, and the problem of the first row that was rejected. */
   readonly #repeats = new Map<string, { departures: number[]; problem: TripProblem | undefined }>();
-  /** Trips of other dates: known, not kept. */
+  /** The ids of trips that are skipped, mostly because they run on other dates. References to them cause no warning. */
   readonly #others = new Set<string>();
-  /** Whether any trip, of whatever date, has a trip_short_name, or something in the column that was named. */
+  /** Whether any trip, on any date, has a trip_short_name, and whether any has a value in the `numberBy` column. */
   #hasShortNames = false;
   #hasNamedColumn = false;
 
@@ -96,7 +96,7 @@ class TripReader {
         'DUPLICATE_ID',
         'trips.txt',
         row.line,
-        `trip_id "${id}" is ${id === '' ? 'empty' : 'there already'}: the row is left out`,
+        `trip_id "${id}" is ${id === '' ? 'empty' : 'defined twice'}: the row is left out`,
       );
     } else if (route === undefined)
       leaveOut('UNKNOWN_ROUTE', `route ${row.get('route_id')} is not in routes.txt`);
@@ -121,16 +121,19 @@ class TripReader {
   #modeProblem({ id, mode, routeType }: FeedRoute, fileLine: number): TripProblem | undefined {
     const { modes } = this.parts;
     if (modes.has(mode)) return undefined;
-    const message = `route ${id} is ${mode} by its route_type ${routeType}; --mode ${[...modes, mode].join(' ')} takes it too`;
+    const message = `route ${id} is ${mode} according to its route_type ${routeType}; to import it too, pass --mode ${[...modes, mode].join(' ')}`;
     return { reason: mode.toUpperCase() as Uppercase<Mode>, file: 'trips.txt', fileLine, message };
   }
 
-  /** Numbers the trains once all trips are known: only then is it clear whether routes are named after trains. */
+  /**
+   * Assigns the missing train numbers. It runs after all trips are read, because route names are used only if no trip has a
+   * trip_short_name.
+   */
   nameTrains(): void {
     const { numberBy, findings } = this.parts;
     if (numberBy !== undefined && !this.#hasNamedColumn)
       throw new TimetableError(
-        `train numbers are to be in ${numberBy}, but neither trips.txt nor routes.txt has anything in such a column`,
+        `--number-by ${numberBy}: neither trips.txt nor routes.txt has any value in such a column`,
       );
     for (const trip of this.#trips.values()) {
       if (trip.problem !== undefined) trip.train ||= trip.id;
@@ -195,14 +198,14 @@ class TripReader {
       refuse('BAD_NAME', `"${station.code}" cannot be a station code: 1 to 64 printable characters`);
     const sequence = wholeNumber(row.get('stop_sequence'));
     if (sequence === undefined)
-      refuse('BAD_TIME', `stop_sequence "${row.get('stop_sequence')}" is no whole number`);
+      refuse('BAD_TIME', `stop_sequence "${row.get('stop_sequence')}" is not a whole number`);
     const [arrival, departure] = (['arrival_time', 'departure_time'] as const).map((column) => {
       const text = row.get(column);
       const time = text === '' ? -1 : gtfsTime(text);
       if (time === undefined || time > STOP_TIME_S_MAX)
         refuse(
           'BAD_TIME',
-          `${column} "${text}" is no time such as 25:10:00, or over ${STOP_TIME_S_MAX / 86_400} days away`,
+          `${column} "${text}" is not a time such as 25:10:00, or is more than ${STOP_TIME_S_MAX / 86_400} days after the start`,
         );
       return time ?? -1;
     }) as [number, number];
@@ -226,7 +229,7 @@ class TripReader {
       const stations = calls.map((call) => call.station);
       const times = Int32Array.from(calls.flatMap((call) => [call.arrival, call.departure]));
       const uses = usesOnTheWay(calls);
-      if (uses === undefined) return [{ ...trip, problem: nobodyTravels(trip) }];
+      if (uses === undefined) return [{ ...trip, problem: noJourneyProblem(trip) }];
       const timed = { ...trip, stations, times, uses };
       const repeats = this.#repeats.get(trip.id);
       if (repeats === undefined) return [timed];
@@ -236,7 +239,7 @@ class TripReader {
   }
 }
 
-/** One trip for each departure that frequencies.txt gives. */
+/** Returns a copy of the trip for each departure in frequencies.txt, with its times shifted accordingly. */
 function repeated(trip: FeedTrip, departures: readonly number[]): readonly FeedTrip[] {
   const first = trip.times[1] ?? 0;
   const sorted = [...new Set(departures)].sort((a, b) => a - b);
@@ -261,14 +264,14 @@ function nameProblem(trip: FeedTrip): TripProblem | undefined {
   if (isRewritten(trip.train))
     return problem(
       'BAD_NAME',
-      `"${trip.train}" is what a table tool made of a train's number: save its column as text`,
+      `"${trip.train}" looks like a train number that a spreadsheet converted: save its column as text`,
     );
   return undefined;
 }
 
-const nobodyTravels = ({ fileLine }: FeedTrip): TripProblem => ({
+const noJourneyProblem = ({ fileLine }: FeedTrip): TripProblem => ({
   reason: 'NO_PASSENGERS',
   file: 'trips.txt',
   fileLine,
-  message: 'at no stop may anybody board who may alight at a later one',
+  message: 'no journey is possible: no stop that allows boarding comes before one that allows alighting',
 });

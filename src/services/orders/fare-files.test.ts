@@ -53,7 +53,7 @@ describe('fares between two stations', () => {
     const bytes = iconv.encode(PAIRS, 'gb18030');
     expect((await readFares([file('f', bytes, 'gb18030')])).of(JOURNEY, 'second')).toBe(55_300);
     await expect(readFares([file('f', bytes)])).rejects.toThrow(
-      /^f:2: a text that is not UTF-8.*save it as UTF-8/,
+      /^f:2: the text is not UTF-8.*save it as UTF-8/,
     );
   });
 
@@ -140,7 +140,11 @@ describe('a file of fares is refused with line and cause', () => {
     ['a currency that does not exist', [row('A,B,second,5,CNX')], 'fares.csv:4: there is no currency CNX'],
     ['two currencies', [row('A,B,second,5,EUR')], 'fares.csv:4: EUR, and CNY at fares.csv:2'],
     ['a journey to nowhere', [row('A,a,second,5,CNY')], 'fares.csv:4: from A to itself'],
-    ['a separator without quotes', [row('A,B,second,5,00,CNY')], 'fares.csv:4: 6 fields under 5 columns'],
+    [
+      'a separator without quotes',
+      [row('A,B,second,5,00,CNY')],
+      'fares.csv:4: the row has 6 fields, but the header has 5',
+    ],
     ['another table', ['stop_id,stop_name\nA,B\n'], 'fares.csv:1: no column fare'],
     ['a missing column', ['from,to,fare,currency\nA,B,5,CNY\n'], 'fares.csv:1: no column class'],
     ['an empty file', [''], 'fares.csv:1: the file is empty'],

@@ -42,7 +42,7 @@ const publishing = (published: RunPlan[]) => ({
 });
 
 describe('timetable import', () => {
-  it('publishes a day of the feed as another one, as whoever --caller says', async () => {
+  it('publishes a date of the feed as another date, as the caller given by --caller', async () => {
     const published: RunPlan[] = [];
     const ran = await runWith(
       ['timetable', 'import', feed(), '--from', '2016-03-10', '--as', '+28d', '--caller', 'railway'],
@@ -58,16 +58,16 @@ describe('timetable import', () => {
     expect(ran.stderr).toContain("2 runs on 1 line, 2026-12-20 to 2026-12-20 (the feed's 2016-03-10 and on)");
   });
 
-  it('says where every date is past, and publishes all the same', async () => {
+  it('warns when every date is in the past, but still publishes', async () => {
     const published: RunPlan[] = [];
     const line = ['timetable', 'import', feed(), '--from', '2016-03-10'];
     const ran = await runWith(line, publishing(published));
     expect([ran.code, published.length]).toEqual([EXIT.ok, 2]);
-    expect(ran.stderr).toContain('warning: 2016-03-10 is past: nobody can buy them');
+    expect(ran.stderr).toContain('warning: 2016-03-10 is in the past: these runs cannot be bought');
     const json = await runWith([...line, '-o', 'json'], publishing([]));
     expect(JSON.parse(json.stdout)).toMatchObject({ allInThePast: true });
     const dry = await runWith([...line, '--dry-run']);
-    expect(dry.stderr).toContain('is past');
+    expect(dry.stderr).toContain('is in the past');
     const coming = await runWith([...line, '--as', '+0d', '-o', 'json'], publishing([]));
     expect(JSON.parse(coming.stdout)).toMatchObject({ allInThePast: false });
   });

@@ -1,4 +1,4 @@
-/** `railkv timetable import`: a GTFS feed becomes lines and runs on sale. */
+/** `railkv timetable import`: registers the lines of a GTFS feed and puts its runs on sale. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { type Cli, examples } from '../../cli.js';
@@ -41,9 +41,9 @@ interface ImportValues {
   readonly dryRun?: true;
 }
 
-const NOTES = `An import that was interrupted is run again: what is published stays, the rest follows. Runs are compared by line,
-train and date; one that is there is left as it is. Seats come from a layout file, since timetables have none:
-examples/layouts/china-high-speed.yaml explains the form and is what is used without --layout.`;
+const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Runs are matched by line, train and
+date, and a published run is never changed. GTFS has no seat data, so seats come from a layout file. The default,
+examples/layouts/china-high-speed.yaml, also documents the format.`;
 
 export function addImport(timetable: Command, cli: Cli): void {
   const command = timetable
@@ -53,33 +53,41 @@ export function addImport(timetable: Command, cli: Cli): void {
     )
     .argument('<path>', 'folder or .zip of the feed')
     .requiredOption('--from <date>', 'first service date in the feed: 2016-03-10, today, +1d')
-    .option('--days <n>', 'how many service dates', '1')
+    .option('--days <n>', 'number of service dates to import', '1')
     .option(
       '--as <date>',
-      'publish the first one as this date and the rest after it: 2026-12-01, tomorrow, +28d',
+      'shift the dates so that --from is published as this date: 2026-12-01, tomorrow, +28d',
     )
-    .option('--line-by <column>', 'what is a line: route, agency, or a column of routes.txt', 'route')
+    .option(
+      '--line-by <column>',
+      'how to group trains into lines: by route, agency, or a column of routes.txt',
+      'route',
+    )
     .option(
       '--number-by <column>',
-      'where train numbers are: a column of trips.txt or routes.txt (default: trip_short_name, else what looks like one)',
+      'column of trips.txt or routes.txt that holds train numbers (default: trip_short_name, else a field that looks like a number)',
     )
     .option('--line <line...>', 'only these lines')
     .option(
       '--railway <key>',
-      'keep it apart from other railways in the cluster: goes before the ids of its lines and stations',
+      'prefix for line and station ids, which keeps this railway apart from others in the cluster',
     )
-    .option('--renamed', 'lines and stations have new names, and are those of the cluster all the same')
+    .option(
+      '--renamed',
+      "confirm that the feed's lines and stations are the cluster's existing ones under new names",
+    )
     .addOption(
-      new Option('--mode <mode...>', 'what is taken of the feed, told by route_type (default: rail)').choices(
-        [...MODES, 'all'],
-      ),
+      new Option('--mode <mode...>', 'transport modes to import, by route_type (default: rail)').choices([
+        ...MODES,
+        'all',
+      ]),
     )
-    .option('--layout <file>', 'coaches and seats of the trains')
+    .option('--layout <file>', 'layout file with the coaches and seats of the trains')
     .option(
       '--encoding <name>',
-      'of files that are no Unicode, where several are possible: windows-1252, gb18030',
+      'encoding of non-Unicode files, if it cannot be detected: windows-1252, gb18030',
     )
-    .option('--supplement', 'the timetable only adds trains: others on sale are not said to be cancelled')
+    .option('--supplement', 'the feed only adds trains: do not report other trains on sale as cancelled')
     .option('--dry-run', 'read and check everything, publish nothing');
   clusterOptions(command, '--caller <caller>')
     .addHelpText(
@@ -118,7 +126,7 @@ export function addImport(timetable: Command, cli: Cli): void {
           const past = isPast(plan, invocation);
           return {
             human: renderOutline(plan),
-            ...(plan.runCount === 0 ? sayNothing(plan) : past ? sayPast(plan) : {}),
+            ...(plan.runCount === 0 ? sayNothing(plan) : past ? pastDatesWarning(plan) : {}),
             json: { dryRun: true, allInThePast: past, feed: outlineJson(plan) },
             exitCode: plan.runCount === 0 ? EXIT.usage : EXIT.ok,
           };
@@ -147,8 +155,8 @@ export function addImport(timetable: Command, cli: Cli): void {
 function railwayKey(text: string | undefined): string | undefined {
   if (text === undefined || /^[\p{L}\p{N}_-]{1,16}$/u.test(text)) return text;
   throw new UsageError(
-    `'${text}' is no key of a railway`,
-    'take 1 to 16 letters and digits, such as --railway harbour',
+    `'${text}' is not a valid railway key`,
+    'use 1 to 16 letters and digits, such as --railway harbour',
   );
 }
 
@@ -176,8 +184,8 @@ async function publish(
       nowMs: () => terminal.now(),
       wait: (ms) => sleep(ms),
       onProgress: (done, note) => progress.update(done, note),
-      everySecond: (look) => {
-        const timer = setInterval(look, 1_000);
+      everySecond: (tick) => {
+        const timer = setInterval(tick, 1_000);
         return () => clearInterval(timer);
       },
     });
@@ -186,20 +194,20 @@ async function publish(
   }
 }
 
-/** Whether every date is before today, where the trains run. */
+/** True if every date of the plan is before today in the feed's time zone. */
 function isPast({ dates, timezone }: TimetablePlan, { terminal }: Invocation): boolean {
   const today = dateIn(timezone, terminal.now());
   return dates.length > 0 && dates.every(({ date }) => date < today);
 }
 
-const sayPast = ({ dates }: TimetablePlan) => ({
-  aside: `warning: ${dates.length === 1 ? `${dates[0]?.date} is past` : 'every date of these runs is past'}: nobody can buy them\n`,
-  next: 'publish them as days to come: the same import with --as tomorrow',
+const pastDatesWarning = ({ dates }: TimetablePlan) => ({
+  aside: `warning: ${dates.length === 1 ? `${dates[0]?.date} is in the past` : 'all dates are in the past'}: these runs cannot be bought\n`,
+  next: 'to publish them on future dates, repeat the import with --as tomorrow',
 });
 
 function result(plan: TimetablePlan, tally: Tally, past: boolean): Result {
   const left = sayLeft(tally);
-  const warning = past ? sayPast(plan) : undefined;
+  const warning = past ? pastDatesWarning(plan) : undefined;
   const next = [left.next, warning?.next].filter(Boolean).join('\n');
   return {
     human: renderTally(tally),

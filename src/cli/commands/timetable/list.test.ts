@@ -12,7 +12,7 @@ const route = (group: number, start: Uint8Array, end: Uint8Array) => ({
 });
 
 describe('railkv timetable list', () => {
-  it('tells times by the date of origin, of a train that leaves after its midnight too', async () => {
+  it('shows times relative to the date of origin, also for a train that leaves after midnight', async () => {
     const departureMs = Date.parse('2026-12-24T23:10:00Z');
     const run = {
       run: { line: 'north', train: '7', date: '2026-12-24' },

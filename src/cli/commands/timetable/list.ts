@@ -1,4 +1,4 @@
-/** `railkv timetable list`: the lines, or the trains of one line. */
+/** `railkv timetable list`: lists all lines, or the trains of one line. */
 import type { Command } from 'commander';
 import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
@@ -20,10 +20,10 @@ interface ListValues {
 export function addList(timetable: Command, cli: Cli): void {
   const command = timetable
     .command('list')
-    .description('List the lines; or, of one line, its trains.')
+    .description('List all lines, or the trains of one line.')
     .argument('[line]', 'key of a line, such as jinghu')
     .option('--date <date>', 'only trains that begin their journey on this date')
-    .option('--limit <n>', 'at most so many trains', '200');
+    .option('--limit <n>', 'maximum number of trains', '200');
   clusterOptions(timezoneOption(readOption(command, 'stale')))
     .addHelpText(
       'after',
@@ -77,7 +77,7 @@ interface Page {
 
 interface RunsAsked {
   readonly line: string;
-  /** As typed: a date, or a word such as `tomorrow`. */
+  /** The date as the user typed it, which may be a word such as `tomorrow`. */
   readonly date: string | undefined;
   readonly limit: number;
   readonly read: ReadLevel | undefined;

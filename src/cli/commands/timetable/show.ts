@@ -1,4 +1,4 @@
-/** `railkv timetable show`: one train's stops, and the seats of each class between them. */
+/** `railkv timetable show`: shows one train's stops, and the seat counts of each class on each segment. */
 import type { Command } from 'commander';
 import type { ReadLevel, RunDetail, StopTime } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
@@ -23,7 +23,7 @@ export function addShow(timetable: Command, cli: Cli): void {
     )
     .argument('<train>', 'train number')
     .requiredOption('--date <date>', 'date on which the train begins its journey')
-    .option('--line <line>', 'the line; without it every line is asked');
+    .option('--line <line>', "the train's line (default: search all lines)");
   clusterOptions(timezoneOption(readOption(command, 'session')))
     .addHelpText('after', examples(['railkv timetable show G1 --date +14d']))
     .action((train: string, values: ShowValues) =>
@@ -88,11 +88,11 @@ function present(detail: RunDetail, { colours, asideColours }: Invocation): Resu
 
 const RULES = {
   none: (what: string) => `no ${what}`,
-  phone: (what: string) => `${what} after a call`,
+  phone: (what: string) => `${what} by phone arrangement`,
   driver: (what: string) => `${what} on request`,
 } as const;
 
-/** Empty where anybody may board and alight. */
+/** Describes a stop's boarding and alighting restrictions. Returns an empty string if it has none. */
 function describeRules({ boarding, alighting }: StopTime): string {
   return [
     ...(boarding === undefined ? [] : [RULES[boarding]('boarding')]),

@@ -1,4 +1,4 @@
-/** `railkv timetable`: what is published, and publishing it. */
+/** `railkv timetable`: groups the subcommands that import a timetable and show the published lines and trains. */
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addImport } from './import.js';

@@ -108,7 +108,7 @@ describe('a layout file that is wrong', () => {
     [
       'misses a seat that is not there',
       file('{ coach: 1, class: second, rows: 2, letters: AB, missing: [3A] }'),
-      'l.yaml:4:68: layouts.one.coaches.0.missing.0: there is no seat 3A',
+      'l.yaml:4:68: layouts.one.coaches.0.missing.0: this coach has no seat 3A',
     ],
     [
       'misses all seats',
@@ -120,7 +120,7 @@ describe('a layout file that is wrong', () => {
       file(
         '{ coach: 1-3, class: second, rows: 2, letters: AB }\n      - { coach: 2, class: second, rows: 2, letters: AB }',
       ),
-      'l.yaml:5:18: layouts.one.coaches.1.coach: coach 2 is there already',
+      'l.yaml:5:18: layouts.one.coaches.1.coach: coach 2 is defined twice',
     ],
     [
       'counts coaches backwards',
@@ -135,14 +135,14 @@ describe('a layout file that is wrong', () => {
     ['has no rules', `layouts:\n  one: { coaches: [${COACH}] }\n`, 'rules'],
     ['is no YAML', 'layouts: [', 'l.yaml:1:'],
     ['names an alias that is not there', 'layouts: *a\n', 'l.yaml:1:1: Unresolved alias'],
-    ['is empty', '', 'l.yaml:1:1: the file: holds no keys with values: it is empty, or another file'],
-    ['is a table', 'stop_id,stop_name\nK,Ulm\n', 'it is empty, or another file'],
+    ['is empty', '', 'l.yaml:1:1: the file: is not a YAML mapping: it is empty, or it is the wrong file'],
+    ['is a table', 'stop_id,stop_name\nK,Ulm\n', 'it is empty, or it is the wrong file'],
     ['has a key twice', 'layouts: {}\nlayouts: {}\n', 'l.yaml:2:1: '],
   ])('%s', (_what, text, complaint) => {
     expect(complaints(text).join('\n')).toContain(complaint);
   });
 
-  it('is told of everything at once', () => {
+  it('reports all its errors together', () => {
     expect(complaints(file('{ coach: 0, class: a b, rows: 2, letters: AB }'))).toHaveLength(2);
   });
 });

@@ -1,4 +1,4 @@
-/** Reads a layout file; every complaint has its line and column. */
+/** Reads a seat layout file. Every error names its line and column. */
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,8 +8,10 @@ import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { parseYaml } from '../../../text/yaml-file.js';
 import { layoutFile, type SeatLayouts, seatLayouts } from './seat-layouts.js';
 
-/** @param encoding the code page of a file that is no Unicode
- *  @throws FileError when it cannot be read or is not right. */
+/**
+ * @param encoding The encoding to use if the file is not Unicode.
+ * @throws FileError if the file is unreadable or invalid
+ */
 export function readLayouts(path: string, encoding?: string): SeatLayouts {
   try {
     return parseLayouts(readTextFile(path, encoding), path);
@@ -19,16 +21,19 @@ export function readLayouts(path: string, encoding?: string): SeatLayouts {
   }
 }
 
-/** @param path only for the complaints. @throws FileError */
+/**
+ * @param path Used only in error messages.
+ * @throws FileError if the text is invalid
+ */
 export const parseLayouts = (text: string, path: string): SeatLayouts =>
   seatLayouts(parseYaml(text, path, layoutFile));
 
-/** The layout of a timetable that comes without one: China's high-speed trains. */
+/** Returns the layouts that apply without --layout, which are those of China's high-speed trains. */
 export function defaultLayouts(): SeatLayouts {
   return readLayouts(defaultLayoutPath());
 }
 
-/** Shipped with the package, beside package.json however deep the compiled file lies. */
+/** Finds the default layout file by walking up to package.json, because the source and the compiled file are at different depths. */
 function defaultLayoutPath(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) folder = dirname(folder);

@@ -1,33 +1,35 @@
-/** Which coaches and seats a train has, from a layout file: a timetable says nothing about seats. The form of the file is
- *  documented in examples/layouts/china-high-speed.yaml and checked here. */
+/**
+ * Validates a layout file and selects each train's coaches and seats from it, because GTFS has no seat data. The format is
+ * documented in examples/layouts/china-high-speed.yaml.
+ */
 import { z } from 'zod';
 import type { Coach } from '../../../client/index.js';
 import { trainPattern } from './train-pattern.js';
 
 export interface TrainAsked {
   readonly line: string;
-  /** route_id of the feed; '' when there is none. */
+  /** The feed's route_id, or an empty string if there is none. */
   readonly route: string;
   readonly train: string;
 }
 
 export interface SeatLayouts {
-  /** Names of the layouts, in file order, with their seats by class. */
+  /** The layouts by name, in file order. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
-  /** The layout of the first rule that fits; undefined when none does. */
+  /** Returns the layout of the first matching rule, or undefined if no rule matches. */
   layoutOf(train: TrainAsked): SeatLayout | undefined;
 }
 
 export interface SeatLayout {
   readonly name: string;
-  /** Shared: not to be changed. */
+  /** All runs with this layout share the array, so it must not be modified. */
   readonly coaches: readonly Coach[];
   readonly seatsByClass: ReadonlyMap<string, number>;
 }
 
 const ROWS_MAX = 99;
 const COACHES_MAX = 32;
-/** What a run may have, as the state machine has it. */
+/** These two limits match those that the state machine enforces for a run. */
 const SEATS_MAX = 10_000;
 const CLASSES_MAX = 16;
 
@@ -41,11 +43,14 @@ const LETTERS = /^[A-Z]{1,10}$/;
 const letters = z.string().regex(LETTERS, 'seat letters are 1 to 10 capitals, such as ABCDF');
 
 const coachNumbers = z
-  .union([z.int(), z.string().regex(/^\d+(-\d+)?$/, 'a coach is a number such as 3, or a span such as 3-8')])
+  .union([z.int(), z.string().regex(/^\d+(-\d+)?$/, 'a coach is a number such as 3, or a range such as 3-8')])
   .transform((value, context): number[] => {
     const [first = 0, last = first] = String(value).split('-').map(Number);
     if (first < 1 || last < first || last > COACHES_MAX) {
-      context.addIssue({ code: 'custom', message: `coach numbers go from 1 to ${COACHES_MAX}, upwards` });
+      context.addIssue({
+        code: 'custom',
+        message: `coach numbers go from 1 to ${COACHES_MAX}, and a range must be ascending`,
+      });
       return z.NEVER;
     }
     return Array.from({ length: last - first + 1 }, (_, at) => first + at);
@@ -75,9 +80,9 @@ const coach = z
     }
     for (const [at, seat] of (value.missing ?? []).entries()) {
       if (Number(seat.slice(0, -1)) > value.rows || !known.has(seat.slice(-1)))
-        complain(['missing', at], `there is no seat ${seat} to be missing`);
+        complain(['missing', at], `this coach has no seat ${seat}`);
     }
-    if (missing.size >= value.rows * known.size) complain(['missing'], 'no seat is left');
+    if (missing.size >= value.rows * known.size) complain(['missing'], 'no seat is left in this coach');
   });
 
 const layout = z
@@ -88,7 +93,7 @@ const layout = z
     let seats = 0;
     for (const [at, { coach: numbers, rows, letters: row }] of value.coaches.entries()) {
       const twice = numbers.find((number) => seen.has(number));
-      if (twice !== undefined) complain(['coaches', at, 'coach'], `coach ${twice} is there already`);
+      if (twice !== undefined) complain(['coaches', at, 'coach'], `coach ${twice} is defined twice`);
       for (const number of numbers) seen.add(number);
       seats += numbers.length * rows * row.length;
     }

@@ -1,7 +1,9 @@
-/** Train number patterns of layout files: `*` is any number of characters, `?` exactly one. A train of two numbers
- *  (C2909/C2912) matches when either does. */
+/**
+ * Matches train numbers against the patterns in layout files. `*` matches any number of characters, and `?` exactly one. A train
+ * with two numbers (C2909/C2912) matches if either number does.
+ */
 
-/** @returns a test for whole train numbers; letters of either case. */
+/** @returns a case-insensitive predicate that matches whole train numbers */
 export function trainPattern(pattern: string): (train: string) => boolean {
   const source = pattern
     .split('')

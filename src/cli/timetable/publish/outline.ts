@@ -1,4 +1,4 @@
-/** What a feed would publish, before anything is: for --dry-run, and above the result of an import. */
+/** Summarises what an import would publish. The summary is the output of --dry-run, and is also printed before a real import. */
 import type { Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 import { plural } from '../../output/quantities.js';
@@ -33,13 +33,13 @@ export function renderOutline(plan: TimetablePlan): string {
   ].join('');
 }
 
-/** Why nothing of the feed can be published, and what to do. */
+/** Returns the error and the next step for a feed whose runs were all rejected. */
 export function sayNothing(plan: TimetablePlan): Pick<Result, 'aside' | 'next'> {
   const [most] = plan.refused;
   const next =
     most?.reason === 'NO_LAYOUT'
-      ? 'say which seats these trains have: --layout FILE; examples/layouts/china-high-speed.yaml explains the form'
-      : 'correct what is named above, and import again';
+      ? 'define the seats of these trains with --layout FILE; examples/layouts/china-high-speed.yaml documents the format'
+      : 'correct the problems listed above, and import again';
   const aside = `error: nothing to publish: ${plural(plan.refusedCount, 'run')} left out${most === undefined ? '' : `, ${most.count} for ${most.reason}`}\n`;
   return { aside, next };
 }

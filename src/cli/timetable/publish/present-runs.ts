@@ -1,6 +1,10 @@
-/** Runs that are published already. A train may be there under another name, if the timetable was read by other rules or has
- *  new trip ids; on another line, if lines are numbered anew; and at other times, if it was changed. Published again, it would have
- *  every seat twice. */
+/**
+ * Matches the runs of a timetable with those that are already published, because publishing a train twice would sell each seat
+ * twice.
+ *
+ * The keys need not be equal. A train may be published under another name, if the feed was imported with other options or has new
+ * trip ids. It may be on another line, if the lines were renumbered. It may have other times, if the timetable changed.
+ */
 import type { RunKey, RunPlan, RunSummary } from '../../../client/index.js';
 import { isAlike } from '../../../proto/station-names.js';
 import { numbersOf } from '../../../proto/train-names.js';
@@ -8,11 +12,11 @@ import type { PlannedRun } from '../timetable-plan.js';
 
 export class PresentRuns {
   readonly #byName = new Map<string, RunSummary>();
-  /** By date and each of the train's numbers. */
+  /** The published runs by date and train number. A train with several numbers is listed under each. */
   readonly #byNumber = new Map<string, Set<RunSummary>>();
-  /** Runs that no plan of the whole timetable has; none before `compare`. */
+  /** Published runs that match no run of the timetable. It is empty until `compare` is called. */
   readonly #left = new Set<RunSummary>();
-  /** Lines of the timetable that are one of the cluster under a new id, by that line. */
+  /** For each line in the cluster that the timetable has renumbered, its new line ids. */
   readonly #renumbered = new Map<string, ReadonlySet<string>>();
 
   get isEmpty(): boolean {
@@ -22,13 +26,16 @@ export class PresentRuns {
   add(summary: RunSummary): void {
     const { train, date } = summary.run;
     this.#byName.set(nameOf(summary.run), summary);
-    // Earlier imports took 12.0, as table tools write it, for the number.
+    // Older versions published 12.0, as spreadsheets write it, for the train number 12.
     for (const number of numbersOf(train))
       addTo(this.#byNumber, `${date} ${number.replace(/^(\d+)\.0$/, '$1')}`, summary);
   }
 
-  /** Says which trains are in the timetable. Only after that can one that has changed be told from one that is added.
-   *  @param plans of all its trains */
+  /**
+   * Matches the whole timetable against the published runs. Only after this can `find` distinguish a changed train from a new
+   * one.
+   * @param plans All runs of the timetable.
+   */
   compare(plans: Iterable<PlannedRun>): void {
     const taken = new Set<RunSummary>();
     const changed = new Set<RunSummary>();
@@ -37,15 +44,16 @@ export class PresentRuns {
     for (const plan of plans) {
       const { line, date } = plan.run;
       dates.add(date);
-      const own = this.#own(plan);
+      const own = this.#exactMatch(plan);
       if (own === undefined) {
-        for (const other of this.#alike(plan)) if (isBetweenSame(other, plan)) changed.add(other);
+        for (const other of this.#withSameNumber(plan)) if (hasSameTermini(other, plan)) changed.add(other);
         continue;
       }
       taken.add(own);
       if (own.run.line !== line) addTo(moved, own.run.line, line);
     }
-    // Another railway may list a through train too: a line is the timetable's only if most of its trains are.
+    // Two railways may both list a through train. A line therefore counts as renumbered only if the timetable has most of its
+    // trains.
     const majority = new Map<string, number>();
     for (const each of this.#byName.values()) {
       const { line, date } = each.run;
@@ -56,40 +64,43 @@ export class PresentRuns {
     for (const [line, now] of moved) if ((majority.get(line) ?? 0) > 0) this.#renumbered.set(line, now);
   }
 
-  /** The plan's own run; else one of the same number that no other plan has: that is the train as it was before a change. */
+  /**
+   * Returns the published run for a plan. If none matches exactly, it claims the unmatched run with the same number and the
+   * closest departure, which is taken to be the same train before a timetable change.
+   */
   find(plan: PlannedRun): RunSummary | undefined {
-    const own = this.#own(plan);
+    const own = this.#exactMatch(plan);
     if (own !== undefined) return own;
-    const [changed] = this.#alike(plan)
+    const [changed] = this.#withSameNumber(plan)
       .filter((other) => this.#left.has(other) && this.linesOf(other).includes(plan.run.line))
       .sort((a, b) => minutesApart(a, plan) - minutesApart(b, plan));
     if (changed !== undefined) this.#left.delete(changed);
     return changed;
   }
 
-  /** Runs of these lines, under whatever id, that no plan has. */
+  /** Returns the published runs on these lines, including their former ids, that match no run of the timetable. */
   rest(lines: readonly string[]): readonly RunSummary[] {
     const meant = new Set(lines);
     return [...this.#left].filter((each) => this.linesOf(each).some((line) => meant.has(line)));
   }
 
-  /** The line of a run, and what the timetable calls it. */
+  /** Returns the run's line id in the cluster, followed by any new ids that the timetable gives that line. */
   linesOf({ run: { line } }: RunSummary): readonly string[] {
     return [line, ...(this.#renumbered.get(line) ?? [])];
   }
 
-  /** The run of this name, else the same train under another, else on another line. */
-  #own(plan: PlannedRun): RunSummary | undefined {
+  /** Finds the run with the same key. Failing that, it finds one with the same number and times, preferably on the same line. */
+  #exactMatch(plan: PlannedRun): RunSummary | undefined {
     const there = this.#byName.get(nameOf(plan.run));
     if (there !== undefined) return there;
-    const same = this.#alike(plan).filter((other) => looksLike(other, plan));
+    const same = this.#withSameNumber(plan).filter((other) => looksLike(other, plan));
     const onLine = same.filter(({ run }) => run.line === plan.run.line);
-    const isBetween = (other: RunSummary): boolean => isBetweenSame(other, plan);
-    // Trains of one number that go both ways may run at the same times.
+    const isBetween = (other: RunSummary): boolean => hasSameTermini(other, plan);
+    // Compare the termini too, because two trains with one number may run in opposite directions at the same times.
     return onLine.find(isBetween) ?? onLine[0] ?? same.find(isBetween);
   }
 
-  #alike({ run: { train, date }, alsoCalled = [] }: PlannedRun): readonly RunSummary[] {
+  #withSameNumber({ run: { train, date }, alsoCalled = [] }: PlannedRun): readonly RunSummary[] {
     return [...numbersOf(train), ...alsoCalled].flatMap((number) => [
       ...(this.#byNumber.get(`${date} ${number}`) ?? []),
     ]);
@@ -102,15 +113,15 @@ function addTo<T>(sets: Map<string, Set<T>>, key: string, value: T): void {
   else set.add(value);
 }
 
-/** Whether it begins and ends where the plan does. On another line the same number and times are no proof by themselves. */
-function isBetweenSame({ fromName, toName }: RunSummary, { stops }: RunPlan): boolean {
+/** True if the run starts and ends at the plan's stations. Across lines, the same number and times alone do not prove a match. */
+function hasSameTermini({ fromName, toName }: RunSummary, { stops }: RunPlan): boolean {
   return isAlike(fromName, stops[0]?.name ?? '') && isAlike(toName, stops.at(-1)?.name ?? '');
 }
 
 const minutesApart = (there: RunSummary, { dayStartMs, stops: [first] }: RunPlan): number =>
   Math.abs(there.departureMs - dayStartMs - 1_000 * (first?.departureS ?? 0)) / 60_000;
 
-/** Whether a listed run may be this plan: a list shows when it leaves and arrives and how often it stops, not its seats. */
+/** True if a published run has the plan's departure, arrival and number of stops. A run summary has no seats to compare. */
 export function looksLike(there: RunSummary, plan: RunPlan): boolean {
   const first = plan.stops[0];
   const last = plan.stops.at(-1);
@@ -121,8 +132,10 @@ export function looksLike(there: RunSummary, plan: RunPlan): boolean {
   );
 }
 
-/** Whether as many stops are closed to passengers as in the plan. A run that was published without closed stops sells trips
- *  that nobody may make. */
+/**
+ * True if the published run forbids boarding or alighting at as many stops as the plan does. A run that was published without
+ * these restrictions sells journeys that passengers are not allowed to make.
+ */
 export function isAsClosed({ closedStops = 0 }: RunSummary, { stops }: RunPlan): boolean {
   return closedStops === stops.filter((stop) => stop.boarding === 'none' || stop.alighting === 'none').length;
 }

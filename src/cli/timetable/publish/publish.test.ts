@@ -93,7 +93,7 @@ async function publish(
 }
 
 describe('an import', () => {
-  it('names runs that are on sale from stops where nobody may board', async () => {
+  it('reports published runs that sell from stops where boarding is not allowed', async () => {
     const plan = samplePlan('jinghu', 'G1');
     const stops = plan.stops.map((stop, at) => (at === 0 ? { ...stop, boarding: 'none' as const } : stop));
     const there = { runs: () => each([summaryOf(plan)]) };
@@ -103,7 +103,7 @@ describe('an import', () => {
     expect((await publish(['jinghu'], [{ ...plan, stops }], closed)).tally.alreadyThere).toBe(1);
   });
 
-  it('registers stations with the names that they had until now', async () => {
+  it('registers the former names of stations as aliases', async () => {
     const registered: unknown[] = [];
     const tickets: Partial<TicketsApi> = {
       registerLines: (batch) => {
@@ -133,7 +133,7 @@ describe('an import', () => {
     expect(tally).toMatchObject({ lines: LINES_PER_BATCH + 1, created: 2, published: 1 });
   });
 
-  it('leaves out what is there already', async () => {
+  it('skips runs that are already published', async () => {
     const plans = [samplePlan('jinghu', 'G1'), samplePlan('jinghu', 'G2')];
     const published: string[] = [];
     const { tally, progress } = await publish(['jinghu'], plans, {
@@ -148,7 +148,7 @@ describe('an import', () => {
     expect(progress.at(-1)).toBe(2);
   });
 
-  it('leaves out a train that is there under another of its names, and only that', async () => {
+  it('skips a train that is published under another of its names, and no other train', async () => {
     const there = ['4711', 'Star/old-id', '12.0'].map((train) => summaryOf(samplePlan('jinghu', train)));
     const published: string[] = [];
     const plans = [
@@ -169,7 +169,7 @@ describe('an import', () => {
     expect(tally).toMatchObject({ published: 2, alreadyThere: 3 });
   });
 
-  it('takes a train that leaves at another time under a new trip id for the one on sale, changed', async () => {
+  it('treats a train with a new time and trip id as a change of the published one', async () => {
     const [early, late] = [samplePlan('88', 'Star/t1'), samplePlan('88', 'Star/t2')].map(summaryOf);
     const plans = [
       later(samplePlan('88', 'Star/u1'), 300_000),
@@ -213,7 +213,7 @@ describe('an import', () => {
     expect(tally).toMatchObject({ alreadyThere: 2, cancelled: [] });
   });
 
-  it('takes a line that has most of its trains for the line under an earlier id', async () => {
+  it("recognises a renumbered line if it has most of the old line's trains", async () => {
     const there = [
       ...['G1', 'G2', 'G3', 'G5', 'G6'].map((train) => listed(samplePlan('17', train))),
       listed(samplePlan('other', 'G4'), 'Elsewhere'),
@@ -233,7 +233,7 @@ describe('an import', () => {
     expect(tally.cancelled).toMatchObject([{ line: '17', train: 'G3' }]);
   });
 
-  it('does not take the line of another railway for its own because both list a through train', async () => {
+  it("does not claim another railway's line just because both list a through train", async () => {
     const there = ['EC1', '2', '3'].map((train) => listed(samplePlan('harbour', train)));
     const plans = [samplePlan('88', 'EC1'), later(samplePlan('88', '3'), 7_200_000), samplePlan('88', '4')];
     const { tally, published } = await publishBeside(plans, [...there, listed(samplePlan('harbour', '5'))]);
@@ -262,7 +262,7 @@ describe('an import', () => {
     expect((await publish(['jinghu'], [kept!], there)).tally.cancelled).toEqual([]);
   });
 
-  it('goes on through the death of a leader, with the same request id', async () => {
+  it('retries through a leader failure with the same request id', async () => {
     const ids: (string | undefined)[] = [];
     const { tally } = await publish(['jinghu'], [samplePlan('jinghu', 'G1')], {
       publish: (_plan, options) => {
@@ -316,11 +316,11 @@ describe('an import', () => {
       otherPlan: ['jinghu G1 2026-12-01'],
     });
     expect(renderTally(tally)).toContain(
-      "1 run published with another plan than this timetable's, and left as they are:\n  jinghu G1 2026-12-01\n",
+      '1 run already published with a different plan, and left unchanged:\n  jinghu G1 2026-12-01\n',
     );
   });
 
-  it('lists a run that leaves at another time than this timetable says, without asking for it', async () => {
+  it('lists a published run whose departure differs, without sending a publish request', async () => {
     const plan = samplePlan('jinghu', 'G1');
     const { tally } = await publish(['jinghu'], [plan], {
       runs: () => each([{ ...summaryOf(plan), departureMs: summaryOf(plan).departureMs + 60_000 }]),
@@ -337,7 +337,7 @@ describe('an import', () => {
     expect(renderTally(tally)).toContain('and 2 more: -o json lists all');
   });
 
-  it('gives up when the cluster stays away, and says what is left', async () => {
+  it('gives up when the cluster stays unavailable, and reports the remaining runs', async () => {
     const plans = ['G1', 'G2'].map((train) => samplePlan('jinghu', train));
     const { tally, time } = await publish(['jinghu'], plans, {
       publish: () => Promise.reject(new RailkvError('UNREACHABLE', 'nobody answers')),
@@ -345,7 +345,7 @@ describe('an import', () => {
     expect(tally).toMatchObject({ published: 0, left: 2 });
     expect(time).toBeGreaterThan(5_000);
     expect(sayLeft(tally).aside).toContain(
-      'error: 2 runs left: nothing was answered any more: nobody answers',
+      'error: 2 runs left: the cluster stopped responding: nobody answers',
     );
     expect(sayLeft(tally).next).toContain('run the same import again');
   });
@@ -363,7 +363,7 @@ describe('an import', () => {
     expect(tried.size).toBeLessThan(2_000);
   });
 
-  it('says while nobody answers that it waits, for how long yet, and why', async () => {
+  it('reports a stall with the remaining wait and the cause', async () => {
     const notes: string[] = [];
     let time = 0;
     let look = (): void => undefined;
@@ -395,11 +395,11 @@ describe('an import', () => {
       },
       onProgress: (_done, note) => void notes.push(note),
     });
-    expect(notes).toContain('no answer; gives up in 55 s: nobody listens there');
+    expect(notes).toContain('no response; giving up in 55 s: nobody listens there');
     expect(looking).toBe(false);
   });
 
-  it('ends when lines are refused: without them no run could be found', async () => {
+  it('fails when the lines are rejected, because runs cannot be routed without them', async () => {
     const refused = publish(['jinghu'], [samplePlan('jinghu', 'G1')], {
       registerLines: () => Promise.reject(new RailkvError('INVALID_REQUEST', 'too many stations')),
     });

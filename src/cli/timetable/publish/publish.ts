@@ -1,6 +1,10 @@
-/** Brings a timetable into the cluster: lines first, in batches, since a run is only found through the catalogue; then the
- *  runs, many in flight. Safe to repeat and to interrupt: what is there already is left out, and a run's request id follows
- *  from its plan, so that a publication whose answer was lost is not done twice. Goes on through the death of a leader. */
+/**
+ * Publishes a timetable to the cluster. It registers the lines first, in batches, because runs are routed through the line
+ * catalogue. It then publishes many runs concurrently.
+ *
+ * The import is idempotent and may be interrupted. It skips runs that are already published, and it derives each request id from
+ * the run's plan, so a retry after a lost response does not publish twice. It retries through leader failures.
+ */
 import { createHash } from 'node:crypto';
 import {
   type LineRegistration,
@@ -17,35 +21,39 @@ import { isAsClosed, looksLike, nameOf, PresentRuns } from './present-runs.js';
 import type { Former } from './same-railway.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
-/** The most that placement takes at once. */
+/** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
-/** Publications under way at a time: enough to fill batches, few enough to wait little for each. */
+/** The number of concurrent publish requests. It is high enough to fill batches, and low enough to keep queueing short. */
 const RUNS_IN_FLIGHT = 1_024;
 const LISTS_IN_FLIGHT = 32;
 const RETRY_AFTER_MS = 500;
 /** How many request ids of one run are tried before the import counts it as refused. */
 const ATTEMPTS_MAX = 5;
-/** Without any answer for so long, the import gives up. */
-const PATIENCE_MS = 60_000;
-/** A silence of so long is said: shorter ones are elections. */
-const SILENCE_SAID_MS = 3_000;
+/** The import gives up after this long without any response. */
+const GIVE_UP_AFTER_MS = 60_000;
+/** A period without responses is reported once it lasts this long. Shorter ones are normal during leader elections. */
+const STALL_REPORT_MS = 3_000;
 
 export interface PublishOptions {
   readonly client: RailkvClient;
   readonly lines: readonly LineRegistration[];
-  /** The same each time. */
+  /** Returns the runs to publish. It is called more than once and must yield the same runs each time. */
   readonly runs: () => Iterable<PlannedRun>;
-  /** Where the timetable has all trains of its lines on its dates, so that others on sale are cancelled ones; absent: it adds
-   *  some. */
+  /**
+   * Present if the timetable is complete for its lines and dates. Other trains on sale there are then reported as cancelled. If
+   * absent, the timetable only adds trains.
+   */
   readonly whole?: Pick<TimetablePlan, 'dates' | 'idleLines' | 'leavesOut'>;
-  /** Before anything is changed: throws where the lines may not be registered. */
+  /** Runs before anything is changed, and throws if the lines must not be registered. */
   readonly check?: () => Promise<Former>;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly onProgress: (done: number, note: string) => void;
-  /** Calls `look` every second or so until what it returns is called: while nobody answers, nothing else happens that could be
-   *  told. */
-  readonly everySecond?: (look: () => void) => () => void;
+  /**
+   * Calls `tick` about once a second until the returned function is called. The import needs a timer to report a stall, because
+   * nothing else triggers a progress update while the cluster does not respond.
+   */
+  readonly everySecond?: (tick: () => void) => () => void;
   readonly patienceMs?: number;
 }
 
@@ -57,46 +65,46 @@ export async function publishTimetable(options: PublishOptions): Promise<Tally> 
 class Publication {
   readonly #options: PublishOptions;
   readonly #tally = newTally();
-  readonly #patienceMs: number;
+  readonly #giveUpAfterMs: number;
   #answeredMs: number;
   #done = 0;
   #waiting = 0;
-  /** Why the last call that may fare better later did not. */
+  /** The message of the most recent transient error. */
   #lastFailure = '';
 
   constructor(options: PublishOptions) {
     this.#options = options;
-    this.#patienceMs = options.patienceMs ?? PATIENCE_MS;
+    this.#giveUpAfterMs = options.patienceMs ?? GIVE_UP_AFTER_MS;
     this.#answeredMs = options.nowMs();
   }
 
   async run(): Promise<Tally> {
     const started = this.#options.nowMs();
-    const stopLooking = this.#options.everySecond?.(() => this.#saySilence());
+    const stopTimer = this.#options.everySecond?.(() => this.#reportStall());
     try {
-      const former = await this.#persist(async () => this.#options.check?.());
+      const former = await this.#withRetries(async () => this.#options.check?.());
       await this.#registerLines(former?.names);
       const own = [...this.#options.lines.map(({ line }) => line), ...(await this.#knownIdleLines())];
       const present = await this.#listPresent(new Set([...own, ...(former?.lines ?? [])]));
       await this.#publishRuns(present);
       await this.#findCancelled(present, own);
     } finally {
-      stopLooking?.();
+      stopTimer?.();
     }
     this.#tally.elapsedMs = this.#options.nowMs() - started;
     return this.#tally;
   }
 
-  #saySilence(): void {
+  #reportStall(): void {
     const silentMs = this.#options.nowMs() - this.#answeredMs;
-    if (silentMs < SILENCE_SAID_MS) return;
-    const left = Math.max(0, Math.ceil((this.#patienceMs - silentMs) / 1_000));
+    if (silentMs < STALL_REPORT_MS) return;
+    const left = Math.max(0, Math.ceil((this.#giveUpAfterMs - silentMs) / 1_000));
     const why = this.#lastFailure === '' ? '' : `: ${this.#lastFailure}`;
-    this.#options.onProgress(this.#done, `no answer; gives up in ${left} s${why}`);
+    this.#options.onProgress(this.#done, `no response; giving up in ${left} s${why}`);
   }
 
-  #outOfPatience(): boolean {
-    return this.#options.nowMs() - this.#answeredMs > this.#patienceMs;
+  #hasTimedOut(): boolean {
+    return this.#options.nowMs() - this.#answeredMs > this.#giveUpAfterMs;
   }
 
   async #registerLines(formerNames: Former['names'] = new Map()): Promise<void> {
@@ -113,21 +121,21 @@ class Publication {
     for (let at = 0; at < lines.length; at += LINES_PER_BATCH) {
       const batch = lines.slice(at, at + LINES_PER_BATCH);
       this.#options.onProgress(0, `registering lines ${at + 1} to ${at + batch.length}`);
-      const { created } = await this.#persist(() => client.tickets.registerLines(batch));
+      const { created } = await this.#withRetries(() => client.tickets.registerLines(batch));
       this.#tally.lines += batch.length;
       this.#tally.created += created;
     }
   }
 
-  /** The runs that are published already, as far as a list shows them. */
+  /** Fetches the summaries of the runs that are already published on these lines. */
   async #listPresent(lines: Iterable<string>): Promise<PresentRuns> {
     const { client } = this.#options;
     const present = new PresentRuns();
     const list = async (line: string): Promise<void> => {
       for await (const summary of client.tickets.runs(line, { read: 'linearizable' })) present.add(summary);
     };
-    this.#options.onProgress(0, 'looking at what is there already');
-    await inParallel(lines, LISTS_IN_FLIGHT, (line) => this.#persist(() => list(line)));
+    this.#options.onProgress(0, 'listing the published runs');
+    await inParallel(lines, LISTS_IN_FLIGHT, (line) => this.#withRetries(() => list(line)));
     if (this.#options.whole !== undefined && !present.isEmpty) present.compare(this.#options.runs());
     return present;
   }
@@ -135,11 +143,11 @@ class Publication {
   async #knownIdleLines(): Promise<readonly string[]> {
     const { client, whole } = this.#options;
     if (whole === undefined || whole.idleLines.length === 0) return [];
-    const known = new Set((await this.#persist(() => client.tickets.lines())).map(({ line }) => line));
+    const known = new Set((await this.#withRetries(() => client.tickets.lines())).map(({ line }) => line));
     return whole.idleLines.filter((line) => known.has(line));
   }
 
-  /** Lists trains that are on sale and not in the timetable: it has cancelled them since they were published. */
+  /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
   async #findCancelled(present: PresentRuns, lines: readonly string[]): Promise<void> {
     const { client, whole, nowMs } = this.#options;
     if (whole === undefined || this.#tally.left > 0) return;
@@ -150,7 +158,7 @@ class Publication {
       .rest(lines)
       .filter((each) => dates.has(each.run.date) && each.departureMs > nowMs() && !isLeftOut(each));
     await inParallel(others, LISTS_IN_FLIGHT, async ({ run }) => {
-      const { open } = await this.#persist(() => client.tickets.run(run, { read: 'linearizable' }));
+      const { open } = await this.#withRetries(() => client.tickets.run(run, { read: 'linearizable' }));
       if (open) this.#tally.cancelled.push(run);
     });
     this.#tally.cancelled.sort((a, b) => compareText(nameOf(a), nameOf(b)));
@@ -171,43 +179,43 @@ class Publication {
   }
 
   async #publish(plan: RunPlan, attempt = 1): Promise<void> {
-    // Another run has found that nobody answers, so this one is not tried.
+    // Another run has already timed out, so the cluster is unavailable. Count this run as remaining without trying it.
     if (this.#tally.left > 0) {
       this.#tally.left += 1;
       return;
     }
     const requestId = publicationId(plan, attempt);
     try {
-      await this.#persist(() => this.#options.client.tickets.publish(plan, { requestId }));
+      await this.#withRetries(() => this.#options.client.tickets.publish(plan, { requestId }));
       this.#tally.published += 1;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      // The publication came too late, or a question for its outcome came before it: the id cannot be used any more, and the
-      // run is not published.
+      // The request arrived too late, or an outcome query overtook it. In both cases the run was not published and the request id
+      // can never be used again, so retry with a new id.
       const spent = error.reason === 'ABANDONED' || error.reason === 'REQUEST_EXPIRED';
       if (spent && attempt < ATTEMPTS_MAX) await this.#publish(plan, attempt + 1);
       else if (error.reason === 'RUN_EXISTS') this.#tally.otherPlan.push(nameOf(plan.run));
-      else if (isPassing(error)) {
+      else if (isTransient(error)) {
         this.#tally.left += 1;
         this.#tally.leftBecause = error.message;
       } else countRefused(this.#tally, error.reason, error.message, nameOf(plan.run));
     }
   }
 
-  /** Tries until it is answered for good, or until nothing has been for as long as the patience lasts. */
-  async #persist<T>(work: () => Promise<T>): Promise<T> {
+  /** Retries `work` after transient errors. It gives up once no request of the import has had a response for `#giveUpAfterMs`. */
+  async #withRetries<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         const result = await work();
         this.#answeredMs = this.#options.nowMs();
         return result;
       } catch (error) {
-        if (!(error instanceof RailkvError) || !isPassing(error)) {
+        if (!(error instanceof RailkvError) || !isTransient(error)) {
           this.#answeredMs = this.#options.nowMs();
           throw error;
         }
         this.#lastFailure = error.message;
-        if (this.#outOfPatience()) throw error;
+        if (this.#hasTimedOut()) throw error;
         this.#waiting += 1;
         await this.#options.wait(Math.max(error.retryAfterMs, RETRY_AFTER_MS));
         this.#waiting -= 1;
@@ -216,13 +224,15 @@ class Publication {
   }
 }
 
-/** Whether the same request may fare better a little later. */
-function isPassing(error: RailkvError): boolean {
+/** True if the same request may succeed when it is retried. */
+function isTransient(error: RailkvError): boolean {
   return error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED';
 }
 
-/** The same plan always gets the same id, another plan of the run another one.
- *  @param attempt counts ids of the plan that turned out to be spent */
+/**
+ * Derives the request id from the plan's content. The same plan always gets the same id, and a changed plan gets a different one.
+ * @param attempt Starts at 1, and increases each time an id of this plan turns out to be unusable.
+ */
 export function publicationId(plan: RunPlan, attempt = 1): string {
   const { run, stops, coaches, dayStartMs, timezone } = plan;
   const content = JSON.stringify([run.line, run.train, run.date, stops, coaches, dayStartMs, timezone]);

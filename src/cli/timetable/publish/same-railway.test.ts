@@ -33,12 +33,12 @@ function knowing(...lines: readonly LineRegistration[]): RailkvClient {
 const VALLEY = line('1', 'Valley Line', ['1', 'Upper Mill'], ['2', 'Lower Mill'], ['3', 'Mouth']);
 
 describe('a timetable', () => {
-  it('of another railway with the same ids is refused, with what they are here and there', async () => {
+  it('of another railway with the same ids is rejected, showing both meanings of the ids', async () => {
     const island = line('1', 'Island Ring', ['1', 'Pier'], ['2', 'Lighthouse']);
     await expect(checkRailway(knowing(VALLEY), [island])).rejects.toMatchObject({
       reason: 'OTHER_RAILWAY',
       message: expect.stringMatching(
-        /station 1 is Upper Mill here and Pier there.*line 1 is Valley Line here and Island Ring/,
+        /station 1 is Upper Mill in the cluster and Pier in the feed.*line 1 is Valley Line in the cluster and Island Ring/,
       ),
       details: { next: expect.stringContaining('--railway KEY'), metadata: { stations: '1, 2', lines: '1' } },
     });
@@ -64,11 +64,11 @@ describe('a timetable', () => {
     ],
     ['with other codes', line('1', 'The Valley', ['UM', 'Upper Mill'], ['LM', 'Lower Mill'])],
     ['with ids of its own', line('9', 'Far Away', ['90', 'Here'], ['91', 'There'])],
-  ])('of a railway that is known, %s, is taken', async (_what, next) => {
+  ])('of a known railway, %s, is accepted', async (_what, next) => {
     await expect(checkRailway(knowing(VALLEY), [next])).resolves.toMatchObject({ lines: [] });
   });
 
-  it('of a railway that numbers its lines anew is taken, and told which lines they may be', async () => {
+  it('of a railway that renumbered its lines is accepted, and their possible former ids are returned', async () => {
     const next = line('7', 'Valley Line', ['1', 'UPPER MILL'], ['2', 'Lower Mill Central']);
     await expect(checkRailway(knowing(VALLEY), [next])).resolves.toMatchObject({ lines: ['1'] });
     const apart = { ...next, line: 'hill:7' };
@@ -77,20 +77,20 @@ describe('a timetable', () => {
     });
   });
 
-  it('of another railway is taken where the user knows that it is the same', async () => {
+  it('that looks like another railway is accepted with --renamed', async () => {
     const island = line('1', 'Island Ring', ['1', 'Pier'], ['2', 'Lighthouse']);
     await expect(checkRailway(knowing(VALLEY), [island], { isRenamed: true })).resolves.toMatchObject({
       lines: [],
     });
   });
 
-  it('with a station renamed tells what that is called until now', async () => {
+  it("with a renamed station returns the station's former name", async () => {
     const next = line('1', 'Valley Line', ['1', 'Upper Mill'], ['2', 'Lower Mill'], ['3', 'Harbour']);
     const { names } = await checkRailway(knowing(VALLEY), [next]);
     expect([...names]).toEqual([['3', 'Mouth']]);
   });
 
-  it('is taken by an empty cluster', async () => {
+  it('is accepted by an empty cluster', async () => {
     await expect(checkRailway(knowing(), [VALLEY])).resolves.toMatchObject({ lines: [] });
   });
 });

@@ -1,5 +1,7 @@
-/** Makes sure that an import does not sell its trains as those of another railway whose ids are the same by chance. Ids and
- *  numbers of lines prove nothing, nor do agencies: a railway is recognised by the names of its stations. */
+/**
+ * Prevents an import from mixing its trains with those of another railway that happens to use the same ids. Line ids, line
+ * numbers and agencies are not reliable evidence, so a railway is recognised by the names of its stations.
+ */
 import type { LineRegistration, RailkvClient, Station, StationLines } from '../../../client/index.js';
 import { isAlike } from '../../../proto/station-names.js';
 import { inParallel } from '../../in-parallel.js';
@@ -7,36 +9,39 @@ import { CommandFailed } from '../../output/errors.js';
 import { plural } from '../../output/quantities.js';
 import { publishedId } from '../stations.js';
 
-/** The placement driver takes no more at once. */
+/** The maximum number of stations that the placement driver accepts in one lookup. */
 const STATIONS_PER_QUESTION = 64;
 const QUESTIONS_IN_FLIGHT = 8;
 const SHOWN = 3;
 
-/** An id that both have for different things. */
-interface Taken {
+/** An id that means one station or line in the cluster (`here`) and a different one in the feed. */
+interface IdConflict {
   readonly id: string;
   readonly here: string;
   readonly feed: string;
 }
 
 export interface RailwayOptions {
-  /** Its key, where it is kept apart from others. */
+  /** The prefix of the railway's ids (--railway), if it has one. */
   readonly railway?: string | undefined;
-  /** Lines and stations have new names, and are those of the cluster all the same. */
+  /** True if the user confirmed that the feed's lines and stations are the cluster's existing ones under new names (--renamed). */
   readonly isRenamed?: boolean;
 }
 
-/** What a railway had under other names. */
+/** The earlier line ids and station names under which the cluster may know this railway. */
 export interface Former {
-  /** Lines of the cluster, besides the timetable's, that call at its stations: some may be its lines under earlier ids. */
+  /** Lines in the cluster that are not in the timetable but call at its stations. Some may be its lines under earlier ids. */
   readonly lines: readonly string[];
-  /** What stations are called until now, by code, where the timetable has another name: people go on typing it. */
+  /** The current name of each station that the timetable renames, by code. It is kept as an alias, because people still type it. */
   readonly names: ReadonlyMap<string, string>;
 }
 
 const NOTHING: Former = { lines: [], names: new Map() };
 
-/** @throws CommandFailed OTHER_RAILWAY, with what is taken  @throws RailkvError */
+/**
+ * @throws CommandFailed OTHER_RAILWAY, which lists the conflicting ids
+ * @throws RailkvError if a lookup fails
+ */
 export async function checkRailway(
   client: RailkvClient,
   lines: readonly LineRegistration[],
@@ -61,7 +66,7 @@ export async function checkRailway(
   };
 }
 
-/** What the cluster knows under the code or the name of each station, by its code. */
+/** Looks up each station in the cluster by both its code and its name. The results are keyed by the station's code. */
 async function find(
   client: RailkvClient,
   stations: readonly Station[],
@@ -83,7 +88,7 @@ async function find(
 
 type Found = ReadonlyMap<string, readonly StationLines[]>;
 
-/** Where a station of this name is known by its code or its name. */
+/** Returns the lines in the cluster that call at this station. Only lookup results with a similar name count. */
 const linesAt = (found: Found, { code, name }: Station): readonly string[] =>
   (found.get(code) ?? []).flatMap((each) =>
     each.station !== undefined && isAlike(each.station.name, name) ? each.lines : [],
@@ -92,14 +97,16 @@ const linesAt = (found: Found, { code, name }: Station): readonly string[] =>
 const ownerOf = (found: Found, code: string): StationLines | undefined =>
   found.get(code)?.find(({ station }) => station?.code === code);
 
-/** Codes that mean another station here. Railways rename some stations: where most names agree, a station may have another name
- *  if the same line calls there. */
+/**
+ * Returns the station codes that have a different name in the cluster. Railways do rename stations, so if most names agree, a
+ * changed name is accepted where the same line calls at that code.
+ */
 function takenStations(
   lines: readonly LineRegistration[],
   stations: ReadonlyMap<string, Station>,
   found: Found,
-): readonly Taken[] {
-  const other: (Taken & { readonly lines: readonly string[] })[] = [];
+): readonly IdConflict[] {
+  const other: (IdConflict & { readonly lines: readonly string[] })[] = [];
   let same = 0;
   for (const { code, name } of stations.values()) {
     const owner = ownerOf(found, code);
@@ -112,13 +119,15 @@ function takenStations(
   return other.filter((each) => !each.lines.some((line) => callsAt.has(`${line}\n${each.id}`)));
 }
 
-/** Lines whose id exists here and which share no station with the timetable's. Where the cluster knows most of the stations,
- *  the railway has only renumbered its lines. */
+/**
+ * Returns the lines whose id exists in the cluster but shares no station with the timetable's line. If the cluster knows most of
+ * the timetable's stations, there is no conflict, because the railway has only renumbered its lines.
+ */
 function takenLines(
   lines: readonly LineRegistration[],
   known: ReadonlyMap<string, string>,
   found: Found,
-): readonly Taken[] {
+): readonly IdConflict[] {
   const stations = new Map(lines.flatMap((line) => line.stations.map((station) => [station.code, station])));
   const familiar = [...stations.values()].filter((station) => linesAt(found, station).length > 0).length;
   if (2 * familiar > stations.size) return [];
@@ -130,18 +139,18 @@ function takenLines(
     .map(({ line, name }) => ({ id: line, here: known.get(line) ?? '', feed: name }));
 }
 
-function refusal(stations: readonly Taken[], lines: readonly Taken[]): CommandFailed {
-  const tell = (what: string, taken: readonly Taken[]): string[] => {
+function refusal(stations: readonly IdConflict[], lines: readonly IdConflict[]): CommandFailed {
+  const list = (what: string, taken: readonly IdConflict[]): string[] => {
     const some = taken
       .slice(0, SHOWN)
-      .map(({ id, here, feed }) => `${what} ${id} is ${here} here and ${feed} there`);
+      .map(({ id, here, feed }) => `${what} ${id} is ${here} in the cluster and ${feed} in the feed`);
     return taken.length > SHOWN ? [...some, `and ${plural(taken.length - SHOWN, `more ${what}`)}`] : some;
   };
   return new CommandFailed(
     'OTHER_RAILWAY',
-    `the timetable seems to be of another railway, whose ids are taken: ${[...tell('station', stations), ...tell('line', lines)].join('; ')}. Nothing was published`,
+    `the timetable seems to belong to another railway, and its ids are already in use: ${[...list('station', stations), ...list('line', lines)].join('; ')}. Nothing was published`,
     {
-      next: 'keep it apart with --railway KEY, which goes before the ids of its lines and stations, in every import of it; or, if it is the same railway with new names, say --renamed',
+      next: 'pass --railway KEY in every import of this railway, to prefix its line and station ids; or, if it is the same railway with new names, pass --renamed',
       metadata: {
         stations: stations.map(({ id }) => id).join(', '),
         lines: lines.map(({ id }) => id).join(', '),

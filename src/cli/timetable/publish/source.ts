@@ -1,4 +1,4 @@
-/** A timetable on its way into the cluster: read from a feed with its layouts. */
+/** Reads a feed and its seat layouts into a plan for publishing, and converts their errors into usage errors. */
 import type { LineRegistration } from '../../../client/index.js';
 import { encodingNamed } from '../../../text/encoding.js';
 import { FileError } from '../../../text/file-error.js';
@@ -11,11 +11,11 @@ import type { TimetableOptions, TimetablePlan } from '../timetable-plan.js';
 
 export interface SourceOptions extends Omit<TimetableOptions, 'layouts'> {
   readonly path: string;
-  /** Path of a layout file; absent: China's high-speed trains. */
+  /** The path of a layout file. If undefined, the layouts of China's high-speed trains are used. */
   readonly layout: string | undefined;
 }
 
-/** @throws UsageError when the feed or the layout file is not usable, with every complaint */
+/** @throws UsageError if the feed, the layout file or the encoding is not usable */
 export async function readSource(options: SourceOptions): Promise<TimetablePlan> {
   const { path, layout, ...rest } = options;
   const encoding = options.encoding === undefined ? undefined : codePage(options.encoding);
@@ -37,8 +37,8 @@ function codePage(text: string): string {
   const encoding = encodingNamed(text);
   if (encoding !== undefined) return encoding;
   throw new UsageError(
-    `--encoding ${text} is no code page that railkv knows`,
-    'name one such as windows-1252, windows-1250 or gb18030; files in UTF-8 and UTF-16 need none',
+    `--encoding ${text} is not a supported code page`,
+    'use one such as windows-1252, windows-1250 or gb18030; UTF-8 and UTF-16 are detected automatically',
   );
 }
 
@@ -49,7 +49,7 @@ function layoutsOf(path: string | undefined, encoding: string | undefined): Seat
     if (error instanceof FileError) {
       throw new UsageError(
         error.message,
-        'correct the layout file; examples/layouts shows one that is explained',
+        'correct the layout file; examples/layouts has a documented example',
       );
     }
     throw error;

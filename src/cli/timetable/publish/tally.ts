@@ -1,4 +1,4 @@
-/** What an import came to: counts, and of what was refused an example for each reason. */
+/** Counts and renders the results of an import, with one example run for each rejection reason. */
 import type { RunKey } from '../../../client/index.js';
 import type { Json } from '../../output/json.js';
 import { formatSpan, plural } from '../../output/quantities.js';
@@ -8,26 +8,26 @@ import { nameOf } from './present-runs.js';
 export interface Refused {
   readonly reason: string;
   readonly message: string;
-  /** One run that met it, as `jinghu G1 2026-12-01`. */
+  /** One run that was rejected for this reason, such as `jinghu G1 2026-12-01`. */
   readonly example: string;
   count: number;
 }
 
 export interface Tally {
   lines: number;
-  /** Groups that were made for lines. */
+  /** The number of groups that were created for new lines. */
   created: number;
   published: number;
-  /** With the same stops and times, as far as a list shows them: seats are not compared. */
+  /** The number of runs that were already published with the same end times and number of stops. Seats are not compared. */
   alreadyThere: number;
-  /** Published with another plan than this import's, and left as they are; as `jinghu G1 2026-12-01`. */
+  /** Runs that were already published with a different plan and were left unchanged, such as `jinghu G1 2026-12-01`. */
   readonly otherPlan: string[];
-  /** On sale, though the timetable does not have them on their date. */
+  /** Runs that are on sale although the timetable does not have them on their date. */
   readonly cancelled: RunKey[];
   readonly refused: Map<string, Refused>;
-  /** Runs that were not tried, because the cluster stayed away too long. */
+  /** The number of runs that remain to be published, because the cluster was unavailable for too long. */
   left: number;
-  /** What the last of them was told; absent: none is left. */
+  /** The last error that made the import give up. Absent if `left` is 0. */
   leftBecause?: string;
   elapsedMs: number;
 }
@@ -74,7 +74,7 @@ export function tallyJson(tally: Tally) {
   } satisfies Json;
 }
 
-/** Of more than these the terminal shows how many; `-o json` lists all. */
+/** The terminal output lists this many runs and counts the rest. `-o json` lists all. */
 const RUNS_SHOWN = 10;
 
 function renderRuns(what: string, runs: readonly string[]): string {
@@ -100,14 +100,14 @@ export function renderTally(tally: Tally): string {
     `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
     ` in ${formatSpan(tally.elapsedMs)}${rate}\n`,
     ...refusals,
-    renderRuns("published with another plan than this timetable's, and left as they are", tally.otherPlan),
+    renderRuns('already published with a different plan, and left unchanged', tally.otherPlan),
     renderRuns('on sale that this timetable does not have on that date', tally.cancelled.map(nameOf)),
   ].join('');
 }
 
 const closeSales = (runs: readonly RunKey[]): string =>
   [
-    'take what does not run off sale, or say --supplement if the timetable only adds trains:',
+    'close the sale of trains that do not run, or pass --supplement if the timetable only adds trains:',
     ...runs
       .slice(0, RUNS_SHOWN)
       .map(
@@ -116,7 +116,7 @@ const closeSales = (runs: readonly RunKey[]): string =>
       ),
   ].join('\n');
 
-/** What to know about runs that were not published. */
+/** Returns the warnings and the next step for runs that differ, were cancelled, or remain to be published. */
 export function sayLeft({ otherPlan, cancelled, left, leftBecause }: Tally): {
   readonly aside: string;
   readonly next?: string;
@@ -125,7 +125,7 @@ export function sayLeft({ otherPlan, cancelled, left, leftBecause }: Tally): {
     otherPlan.length > 0 ? 'An import changes no published run: compare with railkv timetable show.\n' : '';
   if (left === 0) return { aside: compare, ...(cancelled.length > 0 && { next: closeSales(cancelled) }) };
   return {
-    aside: `${compare}error: ${plural(left, 'run')} left: nothing was answered any more: ${leftBecause ?? 'the cluster is away'}\n`,
-    next: 'see who is away (railkv status), then run the same import again: it goes on where this one ended',
+    aside: `${compare}error: ${plural(left, 'run')} left: the cluster stopped responding: ${leftBecause ?? 'it is unavailable'}\n`,
+    next: 'check which nodes are down (railkv status), then run the same import again: it resumes where this one stopped',
   };
 }

@@ -1,4 +1,7 @@
-/** Small feeds for tests: a good one whose files a test can replace, written to a folder or packed as a zip archive. */
+/**
+ * Builds small GTFS feeds for tests, as a folder or a zip archive. A test starts from a valid feed and replaces some of its
+ * files.
+ */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +15,7 @@ export type FeedFiles = Readonly<Record<string, string | Uint8Array | undefined>
 
 const rows = (...lines: string[]): string => `${lines.join('\n')}\n`;
 
-/** Two lines, three trains: one on weekdays, one daily over midnight, one on a single date. */
+/** A valid feed with two lines and three trains. One runs on weekdays, one daily across midnight, and one on a single date. */
 export const GOOD_FEED: FeedFiles = {
   'agency.txt': rows('agency_id,agency_name,agency_url,agency_timezone', 'A,Bahn,https://x,Europe/Berlin'),
   'stops.txt': rows('stop_id,stop_name', 'K,Köln Hbf', 'D,Düsseldorf Hbf', 'B,Berlin Hbf', 'H,Hannover Hbf'),
@@ -53,11 +56,11 @@ rules: [{ layout: short }]
   'layout.yaml',
 );
 
-/** A stop_times.txt with the rows of `t1` only. */
+/** Builds a stop_times.txt from the given rows. */
 export const stopTimes = (...lines: string[]): string =>
   rows('trip_id,arrival_time,departure_time,stop_id,stop_sequence', ...lines);
 
-/** @returns the folder. */
+/** Writes `GOOD_FEED` with `files` replacing its own, and returns the folder. A file that is set to undefined is omitted. */
 export function writeFeed(files: FeedFiles): string {
   const folder = mkdtempSync(join(tmpdir(), 'railkv-feed-'));
   for (const [name, content] of Object.entries({ ...GOOD_FEED, ...files }))
@@ -65,13 +68,13 @@ export function writeFeed(files: FeedFiles): string {
   return folder;
 }
 
-/** @param prefix a folder within the archive, such as `feed/`. @returns the archive's path. */
+/** Like `writeFeed`, but returns the path of a zip archive. @param prefix A folder within the archive, such as `feed/`. */
 export function writeZip(files: FeedFiles, prefix = ''): string {
   const named = Object.entries({ ...GOOD_FEED, ...files }).map(([name, content]) => [prefix + name, content]);
   return writeArchive(Object.fromEntries(named) as FeedFiles);
 }
 
-/** A zip file with these files alone, by their paths in it. @returns its path. */
+/** Writes a zip archive with exactly these files, keyed by their paths in it, and returns its path. */
 export function writeArchive(files: FeedFiles): string {
   const path = join(mkdtempSync(join(tmpdir(), 'railkv-zip-')), 'feed.zip');
   const named = Object.entries(files).flatMap(([name, content]) =>
@@ -107,7 +110,7 @@ export function writeArchive(files: FeedFiles): string {
   return path;
 }
 
-/** Reads a good feed with these files instead of its own, a week from Tuesday 2026-12-01. */
+/** Plans one week from Tuesday 2026-12-01, using `GOOD_FEED` with `files` replacing its own. */
 export function planOf(files: FeedFiles, options: Partial<TimetableOptions> = {}): Promise<TimetablePlan> {
   return readTimetable(writeFeed(files), { ...DEFAULTS, ...options });
 }
@@ -119,6 +122,6 @@ export const DEFAULTS: TimetableOptions = {
   nowMs: Date.parse('2026-11-20T12:00:00Z'),
 };
 
-/** `line train date` of every run. */
+/** Returns `line train date` for every run of the plan. */
 export const namesOf = (plan: TimetablePlan): string[] =>
   [...plan.runs()].map(({ run }) => `${run.line} ${run.train} ${run.date}`);
