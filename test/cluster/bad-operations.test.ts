@@ -274,7 +274,9 @@ describe('railkv snapshot', () => {
     });
     const verified = await cluster.cli(['snapshot', 'verify', 'saved']);
     expect(verified).toMatchObject({ code: 0 });
-    expect(verified.out).toContain('ok 3 groups, every byte as it was saved, no hole and no overlap');
+    expect(verified.out).toContain(
+      'ok 3 groups, all checksums match, and the key ranges have no gap and no overlap',
+    );
     const config = cluster.nodes.configPath;
     const restored = await cluster.cli([
       'snapshot',
@@ -286,7 +288,7 @@ describe('railkv snapshot', () => {
       at('new'),
     ]);
     expect(restored).toMatchObject({ code: 0 });
-    expect(restored.out).toContain('audited: every copy is equal to what was saved');
+    expect(restored.out).toContain('audited: every replica matches the snapshot');
     expect(readdirSync(at('new')).filter((name) => /^n\d$/.test(name))).toEqual(['n1', 'n2', 'n3']);
   });
 
@@ -294,7 +296,7 @@ describe('railkv snapshot', () => {
     await refused(
       ['snapshot', 'save', 'saved'],
       1,
-      /saved is not empty \(ALREADY_EXISTS\)\n next: name a folder/,
+      /saved is not empty \(ALREADY_EXISTS\)\n next: pass a new or empty folder/,
     );
     const config = cluster.nodes.configPath;
     await refused(
@@ -309,7 +311,7 @@ describe('railkv snapshot', () => {
     [
       'a file cut short',
       (path: string) => truncateSync(groupFile(path), 100),
-      /is cut short: 100 of \d+ bytes are there, .* byte 100 \(SNAPSHOT_DAMAGED\)/,
+      /is truncated: it has 100 of \d+ bytes, .* byte 100 \(SNAPSHOT_DAMAGED\)/,
     ],
     [
       'a byte that flipped',
@@ -331,7 +333,7 @@ describe('railkv snapshot', () => {
         const manifest = join(path, 'manifest.json');
         writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('"ackQuorum": 2', '"ackQuorum": 1'));
       },
-      /is not as it was written \(SNAPSHOT_DAMAGED\)/,
+      /is corrupt or was edited: checksum mismatch \(SNAPSHOT_DAMAGED\)/,
     ],
     [
       'a manifest of a newer railkv',
@@ -342,7 +344,9 @@ describe('railkv snapshot', () => {
           readFileSync(manifest, 'utf8').replace(/"railkvSnapshot": \d+/, '"railkvSnapshot": 99'),
         );
       },
-      new RegExp(`has format 99, this railkv knows ${MANIFEST_FORMAT} \\(NEWER_FORMAT\\)`),
+      new RegExp(
+        `has format 99, but this railkv supports only formats up to ${MANIFEST_FORMAT} \\(NEWER_FORMAT\\)`,
+      ),
     ],
   ] as const)('refuses %s, to verify it and to restore it, and makes nothing', async (what, spoil, said) => {
     const name = what.replaceAll(' ', '-');

@@ -101,7 +101,7 @@ describe('a disk that fills up', () => {
       expect(books).not.toBe(await cluster.books());
       await cluster.nodes.end('n2', 'SIGTERM');
       const audit = await cluster.cli(['store', 'audit', disk]);
-      expect(audit.out).toContain('everything is as it was written');
+      expect(audit.out).toContain('no corruption found');
     } finally {
       if (problem === undefined && disk !== '') {
         await cluster.nodes.endAll('SIGKILL');

@@ -42,7 +42,7 @@ it('SIGTERM moves the leaders away, writes what is held, and ends with 0', async
   });
   // Everything is in its checkpoints: nothing is left to replay.
   const audit = await cluster.cli(['store', 'audit', cluster.nodes.dataDirectory(node)]);
-  expect(audit.out).toContain('everything is as it was written');
+  expect(audit.out).toContain('no corruption found');
 });
 
 it('a second signal ends it at once, which loses nothing', async () => {

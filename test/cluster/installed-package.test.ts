@@ -35,7 +35,7 @@ it('is installed from a git address with its command, which starts a cluster in 
 
   running = watch('npx', ['railkv', 'start'], { cwd: folder, detached: true });
   await running.printed(/^ready: 3 nodes/m);
-  expect(running.out).toMatch(/^made cluster\.yaml: three nodes on this machine$/m);
+  expect(running.out).toMatch(/^created cluster\.yaml: three nodes on this machine$/m);
   expect(readFileSync(join(folder, 'cluster.yaml'), 'utf8')).toBe(readFileSync(example, 'utf8'));
   expect(await watch('npx', ['railkv', 'kv', 'put', 'a', 'b'], { cwd: folder }).ended).toMatchObject({
     code: 0,

@@ -22,9 +22,9 @@ describe('a directory that is not what it was', () => {
     const said = cluster.nodes.logTail('n2', 6);
     expect(said).toContain(`error: n2 has no directory: ${cluster.nodes.dataDirectory('n2')} (NOT_FOUND)\n`);
     expect(said).toMatch(
-      /its disk is lost: railkv node decommission .*n2 --lost; then name this machine n4 /,
+      /its disk is lost: railkv node decommission .*n2 --lost; then rename the node to n4 /,
     );
-    expect(said).toContain('A node that begins again empty has forgotten its votes and sales');
+    expect(said).toContain('A node that restarts empty has lost its votes and sales');
     expect(existsSync(cluster.nodes.dataDirectory('n2'))).toBe(false);
     await cluster.buyEverywhere();
     expect(await cluster.client.tickets.order(sold.reference)).toMatchObject({ state: 'sold' });

@@ -85,14 +85,14 @@ describe('railkv start', () => {
     expect(third).toMatchObject({ code: 1, out: '' });
     expect(third.err).toBe(
       [
-        'error: n2 has no directory, but n1, n3 have. A node that comes back empty has forgotten its votes and the sales it acknowledged, ' +
-          'so nothing was started or made anew. (NODE_DIRECTORY_MISSING)',
+        'error: n2 has no directory, but n1, n3 have. Nothing was started or created, because a node that restarts empty ' +
+          'has lost its votes and the sales that it acknowledged. (NODE_DIRECTORY_MISSING)',
         ' next: choose one of these',
         `  - it was moved: move it back to ${join(directory, 'data/n2')}, or set dataDirectory in the cluster file`,
-        '  - its disk is lost: call it n4 instead of n2 in the cluster file, with the addresses it has, and start again: it joins as a new node; ' +
-          'then railkv node decommission n2 --lost',
-        '  - it is lost: serve with the nodes that are left, each by hand: railkv serve --node n1',
-        '    (lines whose majority is among them sell on), and keep the directories of all nodes',
+        '  - its disk is lost: rename n2 to n4 in the cluster file, keeping its addresses, and start again: it joins as a new node; ' +
+          'then run railkv node decommission n2 --lost',
+        '  - it is lost: start each remaining node by hand: railkv serve --node n1',
+        '    (lines with a majority of their replicas on these nodes keep selling), and keep the directories of all nodes',
         `  - nothing here is worth keeping: remove ${join(directory, 'data/n1')}, ${join(directory, 'data/n3')} and start again; every sale is then gone`,
         '',
       ].join('\n'),

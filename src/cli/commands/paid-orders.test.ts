@@ -172,9 +172,7 @@ describe('pay', () => {
     const back = placed({ state: 'refunded', money: money({ state: 'paid', paid: 55_300, debts }) });
     const ran = await runWith(['pay', REF], payable({ pay, get: () => Promise.resolve(back) }));
     expect(ran.code).toBe(EXIT.refused);
-    expect(ran.stderr).toContain(
-      'its tickets were given back, and it is not paid for again (ALREADY_REFUNDED)',
-    );
+    expect(ran.stderr).toContain('the order was refunded and cannot be paid again (ALREADY_REFUNDED)');
     expect(ran.stderr).toContain(`railkv order ${REF}\n`);
   });
 
@@ -182,7 +180,7 @@ describe('pay', () => {
     const pay = () => Promise.resolve({ payment: 'p1', url, amount: 55_300, currency: 'CNY', state: 'paid' });
     const ran = await runWith(['pay', REF], payable({ pay }));
     expect([ran.code, cards]).toEqual([EXIT.ok, []]);
-    expect(ran.stderr).toContain('it is paid already: nothing was charged');
+    expect(ran.stderr).toContain('the order is already paid: nothing was charged');
   });
 
   it('says that money goes back which came too late or was too little', async () => {
@@ -192,7 +190,7 @@ describe('pay', () => {
     const ran = await runWith(['pay', REF], payable({ get }));
     expect([ran.code, ran.stderr]).toEqual([
       EXIT.refused,
-      expect.stringContaining('which is expired: CNY 552.99 goes back'),
+      expect.stringContaining('which is expired: CNY 552.99 will be refunded'),
     ]);
   });
 
@@ -306,7 +304,7 @@ it('money that came in another currency goes back in that one', async () => {
   const changes = [{ kind: 'owed back', atMs: now, amount: 55_300 }];
   const order = sampleOrder({ state: 'expired', money: money({ debts }), changes });
   const get = () => Promise.resolve({ order, price: 55_300 });
-  expect((await runWith(['pay', REF], payable({ get }))).stderr).toContain('JPY 55300 goes back');
+  expect((await runWith(['pay', REF], payable({ get }))).stderr).toContain('JPY 55300 will be refunded');
   const { stdout } = await runWith(['order', REF], {
     tickets: { order: () => Promise.resolve(order) },
     messages: { list: () => Promise.resolve([]) },

@@ -1,4 +1,4 @@
-/** `railkv cert ca`: a cluster's two authorities and the key of its tokens. */
+/** `railkv cert ca`: creates a cluster's two certificate authorities (CAs) and the key pair that signs its tokens. */
 import type { Command } from 'commander';
 import { NAME_SHAPE } from '../../../proto/principal.js';
 import { type Cli, examples } from '../../cli.js';
@@ -7,15 +7,16 @@ import { UsageError } from '../../usage-error.js';
 import { makeAuthorities } from './authority.js';
 import { type MakingValues, makingOptions, validityOf, written } from './made-files.js';
 
-const NOTES = `Two authorities: peer-ca signs nodes towards each other, client-ca signs client listeners and clients. A client's
-certificate therefore never opens the port that nodes speak Raft on. token.key signs tokens, token.pub lets nodes check
-them. Nodes need the .crt and .pub files only: keep the .key files of both authorities and token.key away from them.`;
+const NOTES = `There are two certificate authorities (CAs). peer-ca signs the certificates that nodes present to each other, and client-ca
+signs those of clients and client listeners. A client certificate therefore never gives access to the Raft port.
+token.key signs tokens, and nodes verify them with token.pub.
+Nodes need only the .crt and .pub files. Keep the .key files of both CAs and token.key off the nodes.`;
 
 export function addCertAuthorities(parent: Command, cli: Cli): void {
   const command = parent
     .command('ca')
-    .description('Make the authorities of a cluster, and the key that signs its tokens.')
-    .requiredOption('--cluster-name <name>', "the cluster's name, as cluster.name of its cluster file");
+    .description("Create a cluster's certificate authorities (CAs) and the key that signs its tokens.")
+    .requiredOption('--cluster-name <name>', "the cluster's name (cluster.name in the cluster file)");
   makingOptions(command, 3_650)
     .addHelpText(
       'after',
@@ -29,12 +30,12 @@ export function addCertAuthorities(parent: Command, cli: Cli): void {
         const { clusterName: cluster, dir, force } = values;
         if (!NAME_SHAPE.test(cluster))
           throw new UsageError(
-            `'${cluster}' is no name of a cluster`,
-            'give cluster.name of the cluster file: letters, digits, ".", "_" and "-", at most 63',
+            `'${cluster}' is not a valid cluster name`,
+            'use cluster.name from the cluster file: at most 63 letters, digits, ".", "_" and "-"',
           );
         return written(makeAuthorities(dir, cluster, validityOf(values, terminal.now())), force === true, [
-          `make each node its certificates: railkv cert node n1 --host 10.0.0.1 --dir ${shellWord(dir)}`,
-          `then move ${dir}/*.key of the authorities to a place that no node can read`,
+          `create the certificates of each node: railkv cert node n1 --host 10.0.0.1 --dir ${shellWord(dir)}`,
+          `then move the CA keys (${dir}/*.key) to a place that no node can read`,
         ]);
       }),
     );

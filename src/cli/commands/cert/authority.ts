@@ -1,5 +1,9 @@
-/** A cluster's authorities and what they sign. Nodes and callers have an authority each, so that a peer listener refuses every
- *  client's certificate. Each certificate names its holder by railkv's own URI (src/proto/principal.ts). */
+/**
+ * Creates a cluster's certificate authorities (CAs) and issues certificates and tokens with them.
+ *
+ * Nodes and callers have separate CAs, so that a peer listener rejects every client certificate. Each certificate identifies its
+ * holder by a railkv URI in its subject alternative names (src/proto/principal.ts).
+ */
 import {
   createHash,
   createPrivateKey,
@@ -18,7 +22,7 @@ import { issue, type Usage } from './x509.js';
 
 export const DEFAULT_DIRECTORY = '.railkv/certs';
 
-/** A certificate is valid from a little before it was made, since clocks differ. */
+/** Certificates are backdated by this much to tolerate clock skew. */
 const BACKDATED_MS = 5 * 60_000;
 
 export interface Validity {
@@ -28,12 +32,12 @@ export interface Validity {
 
 type AuthorityName = 'peer-ca' | 'client-ca';
 
-interface Made {
+interface CertificateFiles {
   readonly certificate: NewFile;
   readonly key: NewFile;
 }
 
-/** Both authorities and the key that signs tokens. */
+/** Generates the files of both CAs and of the key pair that signs tokens. The caller writes them. */
 export function makeAuthorities(directory: string, cluster: string, validity: Validity): NewFile[] {
   const authority = (name: AuthorityName): NewFile[] => {
     const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -41,7 +45,7 @@ export function makeAuthorities(directory: string, cluster: string, validity: Va
       {
         subject: { commonName: `railkv ${name}`, organization: cluster },
         publicKey: keys.publicKey,
-        ...span(validity),
+        ...validityPeriod(validity),
       },
       { key: keys.privateKey },
     );
@@ -56,8 +60,11 @@ export function makeAuthorities(directory: string, cluster: string, validity: Va
   ];
 }
 
-/** One for the peer listener and for dialling other nodes, one for the client listener.
- *  @param hosts under which clients reach the node */
+/**
+ * Issues a node's two certificates: one for its peer listener and its connections to other nodes, and one for its client
+ * listener.
+ * @param hosts The host names and IP addresses at which clients reach the node.
+ */
 export function makeNode(
   directory: string,
   node: string,
@@ -66,7 +73,7 @@ export function makeNode(
 ): NewFile[] {
   const make = (name: AuthorityName, suffix: string, usages: readonly Usage[]): NewFile[] => {
     const authority = openAuthority(directory, name);
-    return signed(authority, join(directory, `${node}.${suffix}`), validity, {
+    return issueSigned(authority, join(directory, `${node}.${suffix}`), validity, {
       commonName: node,
       uri: formatPrincipal({ kind: 'node', cluster: authority.cluster, node }),
       usages,
@@ -76,7 +83,10 @@ export function makeNode(
   return [...make('peer-ca', 'peer', ['server', 'client']), ...make('client-ca', 'client', ['server'])];
 }
 
-/** @param hosts where it serves others too, as services do: under which buyers reach it */
+/**
+ * Issues a caller's client certificate.
+ * @param hosts For a caller that is also a server, as the services are: the addresses at which buyers reach it.
+ */
 export function makeCaller(
   directory: string,
   caller: string,
@@ -85,7 +95,7 @@ export function makeCaller(
   hosts: readonly string[] = [],
 ): NewFile[] {
   const authority = openAuthority(directory, 'client-ca');
-  return signed(authority, join(directory, encodeURIComponent(caller)), validity, {
+  return issueSigned(authority, join(directory, encodeURIComponent(caller)), validity, {
     commonName: caller,
     unit: role,
     uri: formatPrincipal({ kind: 'caller', cluster: authority.cluster, role, caller }),
@@ -93,7 +103,7 @@ export function makeCaller(
   });
 }
 
-/** @returns a JSON Web Token, as src/edge/identity/token.ts reads it */
+/** Returns a signed JSON Web Token in the form that src/edge/identity/token.ts verifies. */
 export function makeToken(
   directory: string,
   caller: string,
@@ -104,8 +114,8 @@ export function makeToken(
   const key = createPrivateKey(
     readPem(
       join(directory, 'token.key'),
-      'the key that signs tokens',
-      `make one with railkv cert ca --dir ${shellWord(directory)}`,
+      'the token signing key',
+      `create one with railkv cert ca --dir ${shellWord(directory)}`,
     ),
   );
   const seconds = (ms: number): number => Math.floor(ms / 1_000);
@@ -116,7 +126,7 @@ export function makeToken(
   return `${text}.${sign(null, Buffer.from(text), key).toString('base64url')}`;
 }
 
-/** What people compare two files by: SHA-256 of the whole certificate, or of a public key. */
+/** Returns the SHA-256 fingerprint of a whole certificate or of a public key, which lets operators compare two files. */
 export function fingerprint(pem: string): string {
   if (pem.includes('BEGIN CERTIFICATE')) return new X509Certificate(pem).fingerprint256;
   const spki = createPublicKey(pem).export({ type: 'spki', format: 'der' });
@@ -130,20 +140,25 @@ interface Authority {
   readonly cluster: string;
 }
 
-/** @throws UsageError when there is none */
+/** Reads a CA's certificate and key. @throws UsageError if they are missing, do not match, or name no cluster */
 function openAuthority(directory: string, name: AuthorityName): Authority {
-  const next = `make one with railkv cert ca --dir ${shellWord(directory)}, or name its directory with --dir`;
-  const certificate = new X509Certificate(readPem(join(directory, `${name}.crt`), 'the authority', next));
-  const key = createPrivateKey(readPem(join(directory, `${name}.key`), 'its key', next));
+  const next = `create one with railkv cert ca --dir ${shellWord(directory)}, or pass the CA's directory with --dir`;
+  const certificate = new X509Certificate(
+    readPem(join(directory, `${name}.crt`), 'the CA certificate', next),
+  );
+  const key = createPrivateKey(readPem(join(directory, `${name}.key`), 'the CA key', next));
   const cluster = /^O=(.+)$/m.exec(certificate.subject)?.[1] ?? '';
   if (!certificate.checkPrivateKey(key))
     throw new UsageError(`${name}.key in ${directory} is not the key of ${name}.crt`, next);
   if (!NAME_SHAPE.test(cluster))
-    throw new UsageError(`${name}.crt in ${directory} names no cluster in its organization (O)`, next);
+    throw new UsageError(
+      `${name}.crt in ${directory} has no valid cluster name in its organization (O) field`,
+      next,
+    );
   return { certificate, key, cluster };
 }
 
-interface Wanted {
+interface CertificateFields {
   readonly commonName: string;
   readonly unit?: string;
   readonly uri: string;
@@ -151,10 +166,15 @@ interface Wanted {
   readonly hosts?: readonly string[];
 }
 
-function signed(authority: Authority, path: string, validity: Validity, wanted: Wanted): NewFile[] {
+function issueSigned(
+  authority: Authority,
+  path: string,
+  validity: Validity,
+  fields: CertificateFields,
+): NewFile[] {
   const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const { commonName, unit, uri, usages, hosts } = wanted;
-  const { notBeforeMs, notAfterMs } = span(validity);
+  const { commonName, unit, uri, usages, hosts } = fields;
+  const { notBeforeMs, notAfterMs } = validityPeriod(validity);
   const text = issue(
     {
       subject: { commonName, organization: authority.cluster, ...(unit === undefined ? {} : { unit }) },
@@ -170,13 +190,13 @@ function signed(authority: Authority, path: string, validity: Validity, wanted: 
   return files(path, text, keys.privateKey);
 }
 
-function span({ nowMs, lengthMs }: Validity): { notBeforeMs: number; notAfterMs: number } {
+function validityPeriod({ nowMs, lengthMs }: Validity): { notBeforeMs: number; notAfterMs: number } {
   return { notBeforeMs: nowMs - BACKDATED_MS, notAfterMs: nowMs + lengthMs };
 }
 
-/** The key first: whoever sees the new certificate finds its key. */
+/** Lists the key before the certificate, so that a process that sees the new certificate on disk also finds the matching key. */
 function files(path: string, certificate: string, key: KeyObject): NewFile[] {
-  const made: Made = {
+  const made: CertificateFiles = {
     certificate: { path: `${path}.crt`, text: certificate, secret: false },
     key: { path: `${path}.key`, text: pemOf(key, 'pkcs8'), secret: true },
   };

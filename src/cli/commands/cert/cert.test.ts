@@ -21,10 +21,10 @@ async function run(...args: string[]): Promise<Ran> {
 }
 
 describe('railkv cert', () => {
-  it('makes two authorities and a key for tokens, secrets for their owner alone', async () => {
+  it('creates two CAs and a token key, with secrets readable only by their owner', async () => {
     const ran = await run('ca', '--cluster-name', 'main', '--dir', dir);
     expect(ran.stdout).toMatch(/peer-ca\.crt {2}SHA-256 ([0-9A-F]{2}:){31}/);
-    expect(ran.stderr).toContain(' next: make each node its certificates');
+    expect(ran.stderr).toContain(' next: create the certificates of each node');
     for (const name of ['peer-ca', 'client-ca']) {
       expect(cert(`${name}.crt`).ca).toBe(true);
       expect(statSync(at(`${name}.key`)).mode & 0o777).toBe(0o600);
@@ -37,11 +37,11 @@ describe('railkv cert', () => {
     const before = readFileSync(at('token.key'), 'utf8');
     const ran = await run('ca', '--cluster-name', 'main', '--dir', dir);
     expect(ran.code).toBe(EXIT.refused);
-    expect(ran.stderr).toMatch(/there is .*peer-ca\.key already, and nothing was written/);
+    expect(ran.stderr).toMatch(/peer-ca\.key already exists, and nothing was written/);
     expect(readFileSync(at('token.key'), 'utf8')).toBe(before);
   });
 
-  it('makes a node two certificates that name it, each signed by its own authority', async () => {
+  it('creates two certificates that name the node, each signed by its own CA', async () => {
     await run('node', 'n1', '--host', '10.0.0.1', 'n1.example', '2001:db8::7', '--dir', dir);
     const peer = cert('n1.peer.crt');
     const client = cert('n1.client.crt');
@@ -58,15 +58,15 @@ describe('railkv cert', () => {
     ['10.0.0.1:7201', 'leave the port out: 10.0.0.1'],
     ['[2001:db8::7]:7201', 'leave the port out: 2001:db8::7'],
     ['n1.example:7201', 'leave the port out: n1.example'],
-    ['10.0.0', 'give what clients dial, without the port'],
+    ['10.0.0', 'give the address that clients connect to, without the port'],
   ])('refuses --host %s, which no client could check', async (host, next) => {
     const ran = await run('node', 'n9', '--host', host, '--dir', dir);
     expect(ran.code).toBe(EXIT.usage);
-    expect(ran.stderr).toContain(`'${host}' is no IP address and no host name`);
+    expect(ran.stderr).toContain(`'${host}' is not a valid IP address or host name`);
     expect(ran.stderr).toContain(next);
   });
 
-  it('makes a caller a certificate with its role, which openssl takes for a client and for nothing else', async () => {
+  it('creates a caller certificate with its role, which openssl accepts only as a client certificate', async () => {
     await run('client', 'alice', '--role', 'buyer', '--dir', dir);
     expect(principalOfNames(cert('alice.crt').subjectAltName)).toMatchObject({
       role: 'buyer',
@@ -83,7 +83,7 @@ describe('railkv cert', () => {
     expect(() => verify('sslclient', 'alice.crt', 'peer-ca.crt')).toThrow();
   });
 
-  it('ends no certificate later than its authority', async () => {
+  it('never lets a certificate outlive its CA', async () => {
     await run('client', 'long', '--role', 'reader', '--days', '9999', '--dir', dir);
     expect(cert('long.crt').validTo).toBe(cert('client-ca.crt').validTo);
   });
@@ -108,7 +108,7 @@ describe('railkv cert', () => {
     expect((await run('show', at('bob.token'))).stdout).toContain('token of seller bob of cluster main');
   });
 
-  it('gives nobody a secret that it left half written, where others may read', async () => {
+  it('does not write a secret into a leftover temporary file that others can read', async () => {
     writeFileSync(at('carol.key.new'), 'half', { mode: 0o644 });
     await run('client', 'carol', '--role', 'buyer', '--dir', dir);
     expect(statSync(at('carol.key')).mode & 0o777).toBe(0o600);
@@ -116,9 +116,9 @@ describe('railkv cert', () => {
 
   it('says what is missing', async () => {
     const ran = await run('node', 'n1', '--dir', at('nowhere'));
-    expect(ran.stderr).toContain(`make one with railkv cert ca --dir ${at('nowhere')}`);
+    expect(ran.stderr).toContain(`create one with railkv cert ca --dir ${at('nowhere')}`);
     expect((await run('client', 'a b', '--role', 'buyer', '--dir', dir)).stderr).toContain(
-      'no name of a caller',
+      'not a valid caller name',
     );
     expect((await run('client', 'a', '--role', 'king', '--dir', dir)).code).toBe(EXIT.usage);
   });

@@ -1,4 +1,4 @@
-/** `railkv cert`: the authorities, certificates and tokens of a secure cluster. Files only; asks no node anything. */
+/** `railkv cert`: creates the CAs, certificates and tokens of a secure cluster. It works on files only and contacts no node. */
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addCertAuthorities } from './authorities.js';
@@ -10,7 +10,9 @@ export function addCert(parent: Command, cli: Cli): void {
   const cert = parent
     .command('cert')
     .helpGroup('Cluster:')
-    .description('Make what a secure cluster needs: authorities, certificates of nodes and clients, tokens.');
+    .description(
+      'Create the credentials of a secure cluster: CAs, node and client certificates, and tokens.',
+    );
   addCertAuthorities(cert, cli);
   addCertNode(cert, cli);
   addCertClient(cert, cli);

@@ -1,4 +1,4 @@
-/** `railkv cert node` and `railkv cert client`: certificates that an authority of the cluster signs. */
+/** `railkv cert node` and `railkv cert client`: issue certificates that are signed by one of the cluster's CAs. */
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -9,20 +9,24 @@ import { UsageError } from '../../usage-error.js';
 import { makeCaller, makeNode } from './authority.js';
 import { type MakingValues, makingOptions, roleOption, validityOf, written } from './made-files.js';
 
-/** RFC 1123. The last label may not be a number, so that a mistyped IP address is refused. */
+/** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
 const LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
 const HOST_NAME = new RegExp(`^(?=.{1,253}$)(?:${LABEL}\\.)*(?!\\d+$)${LABEL}$`);
 
-const NODE_NOTES = `Makes NODE.peer.crt, for the peer listener and for dialling other nodes, and NODE.client.crt, for the client
-listener. Both name the node, and others check that name: a certificate of n1 is no use to n2. --host names what clients
-dial: IP addresses and host names. A running node takes up replaced files within seconds.`;
+const NODE_NOTES = `Creates NODE.peer.crt, for connections between nodes, and NODE.client.crt, for the client listener. Both contain the
+node id, which the other side verifies, so n2 cannot use a certificate of n1. --host lists the IP addresses and host names that
+clients connect to. A running node reloads replaced files within seconds.`;
 
 export function addCertNode(parent: Command, cli: Cli): void {
   const command = parent
     .command('node')
-    .description('Make the certificates of a node.')
-    .argument('<node>', 'its id in the cluster file')
-    .option('--host <hosts...>', 'addresses under which clients reach it', ['127.0.0.1', '::1', 'localhost']);
+    .description('Create the certificates of a node.')
+    .argument('<node>', "the node's id in the cluster file")
+    .option('--host <hosts...>', 'addresses at which clients reach the node', [
+      '127.0.0.1',
+      '::1',
+      'localhost',
+    ]);
   makingOptions(command, 365)
     .addHelpText(
       'after',
@@ -35,23 +39,23 @@ export function addCertNode(parent: Command, cli: Cli): void {
       cli.run(command, 'reads', async ({ terminal }) => {
         const { dir, host, force } = values;
         if (!NAME_SHAPE.test(node))
-          throw new UsageError(`'${node}' is no id of a node`, 'give it as in the cluster file');
+          throw new UsageError(`'${node}' is not a valid node id`, 'use the id from the cluster file');
         for (const each of host) checkHost(each);
         return written(makeNode(dir, node, host, validityOf(values, terminal.now())), force === true, [
-          `name them in the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
+          `add the files to the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
         ]);
       }),
     );
 }
 
-/** @throws UsageError */
+/** @throws UsageError if `host` is neither an IP address nor a host name */
 function checkHost(host: string): void {
   if (isIP(host) !== 0 || HOST_NAME.test(host)) return;
   const withoutPort = /^\[?(.+?)\]?:\d+$/.exec(host)?.[1];
   throw new UsageError(
-    `'${host}' is no IP address and no host name`,
+    `'${host}' is not a valid IP address or host name`,
     withoutPort === undefined
-      ? 'give what clients dial, without the port'
+      ? 'give the address that clients connect to, without the port'
       : `leave the port out: ${withoutPort}`,
   );
 }
@@ -59,10 +63,10 @@ function checkHost(host: string): void {
 export function addCertClient(parent: Command, cli: Cli): void {
   const command = parent
     .command('client')
-    .description('Make the certificate of a caller, with its role.')
-    .argument('<caller>', 'who it is: orders belong to this name')
+    .description('Create a client certificate for a caller with a role.')
+    .argument('<caller>', "the caller's name; its orders belong to this name")
     .addOption(roleOption())
-    .option('--host <hosts...>', 'with the role service: addresses under which buyers reach the services');
+    .option('--host <hosts...>', 'for the role service only: addresses at which buyers reach the services');
   makingOptions(command, 90)
     .addHelpText(
       'after',
@@ -82,8 +86,8 @@ export function addCertClient(parent: Command, cli: Cli): void {
           checkCaller(caller);
           if (host.length > 0 && role !== 'service')
             throw new UsageError(
-              `a ${role} serves nobody, so its certificate is for no host`,
-              'leave --host out; railkv cert node makes the certificates of nodes',
+              `--host is only for the role service: a ${role} accepts no connections`,
+              'leave --host out; to create the certificates of a node, use railkv cert node',
             );
           for (const each of host) checkHost(each);
           const files = makeCaller(dir, caller, role, validityOf(values, terminal.now()), host);
@@ -95,11 +99,11 @@ export function addCertClient(parent: Command, cli: Cli): void {
     );
 }
 
-/** @throws UsageError */
+/** @throws UsageError if `caller` is not a valid caller name */
 export function checkCaller(caller: string): void {
   if (!CALLER_SHAPE.test(caller))
     throw new UsageError(
-      `'${caller}' is no name of a caller`,
-      'use 1 to 64 visible ASCII characters, without blanks',
+      `'${caller}' is not a valid caller name`,
+      'use 1 to 64 printable ASCII characters, without spaces',
     );
 }

@@ -1,5 +1,7 @@
-/** As much of DER (X.690) as a certificate needs: written from the inside out, read by walking from one value to the next.
- *  Knows nothing about certificates. */
+/**
+ * The subset of DER encoding (X.690) that certificates need. The encoders compose from the innermost value outwards, and `values`
+ * decodes one level of a structure. This module knows nothing about certificates.
+ */
 
 const SEQUENCE = 0x30;
 const SET = 0x31;
@@ -21,12 +23,12 @@ export const set = (...parts: readonly Uint8Array[]): Buffer => value(SET, ...pa
 export const octets = (bytes: Uint8Array): Buffer => value(0x04, bytes);
 export const utf8 = (text: string): Buffer => value(0x0c, Buffer.from(text, 'utf8'));
 export const boolean = (flag: boolean): Buffer => value(0x01, Buffer.of(flag ? 0xff : 0));
-/** [number], around a whole value. */
+/** Explicit tagging: wraps a complete encoded value in the context-specific tag [number]. */
 export const explicit = (number: number, inner: Uint8Array): Buffer => value(0xa0 + number, inner);
-/** [number], in place of a primitive value's own tag. */
+/** Implicit tagging: the context-specific tag [number] replaces the tag of a primitive value. */
 export const implicit = (number: number, content: Uint8Array): Buffer => value(0x80 + number, content);
 
-/** @param bytes big endian, not negative */
+/** Encodes an INTEGER. @param bytes An unsigned big-endian number. */
 export function integer(bytes: Uint8Array): Buffer {
   let start = 0;
   while (start < bytes.length - 1 && bytes[start] === 0) start += 1;
@@ -34,10 +36,10 @@ export function integer(bytes: Uint8Array): Buffer {
   return value(0x02, (digits[0] ?? 0) >= 0x80 ? Buffer.concat([Buffer.of(0), digits]) : digits);
 }
 
-/** @param unused bits at the end of the last byte that do not count */
+/** Encodes a BIT STRING. @param unused The number of padding bits at the end of the last byte. */
 export const bits = (bytes: Uint8Array, unused = 0): Buffer => value(0x03, Buffer.of(unused), bytes);
 
-/** @param dotted e.g. 2.5.4.3 */
+/** Encodes an OBJECT IDENTIFIER. @param dotted For example 2.5.4.3. */
 export function oid(dotted: string): Buffer {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   const bytes = [first * 40 + second];
@@ -50,7 +52,7 @@ export function oid(dotted: string): Buffer {
   return value(0x06, Buffer.from(bytes));
 }
 
-/** Whole seconds. Years before 2050 have two digits in certificates (RFC 5280, 4.1.2.5). */
+/** Encodes a time in whole seconds. Certificates use two-digit years (UTCTime) before 2050 (RFC 5280, 4.1.2.5). */
 export function time(ms: number): Buffer {
   const digits = new Date(ms).toISOString().replaceAll(/[-:T]|\.\d+/g, '');
   return new Date(ms).getUTCFullYear() < 2050
@@ -58,17 +60,17 @@ export function time(ms: number): Buffer {
     : value(0x18, Buffer.from(digits, 'ascii'));
 }
 
-/** One value among others. */
-export interface Found {
+/** One decoded tag-length-value element. */
+export interface DerValue {
   readonly tag: number;
-  /** With its tag and length. */
+  /** The complete encoding, including the tag and the length. */
   readonly whole: Buffer;
   readonly content: Buffer;
 }
 
-/** The values that stand one after another in `bytes`. @throws RangeError when they do not end where the bytes do */
-export function values(bytes: Buffer): Found[] {
-  const found: Found[] = [];
+/** Splits `bytes` into consecutive DER values. @throws RangeError if the last value is truncated */
+export function values(bytes: Buffer): DerValue[] {
+  const found: DerValue[] = [];
   for (let at = 0; at < bytes.length; ) {
     const start = at;
     const tag = bytes.readUInt8(at);
@@ -79,7 +81,7 @@ export function values(bytes: Buffer): Found[] {
       length = bytes.readUIntBE(at, digits);
       at += digits;
     }
-    if (at + length > bytes.length) throw new RangeError('a DER value that is cut off');
+    if (at + length > bytes.length) throw new RangeError('truncated DER value');
     found.push({ tag, whole: bytes.subarray(start, at + length), content: bytes.subarray(at, at + length) });
     at += length;
   }

@@ -1,4 +1,4 @@
-/** What the `cert` commands have in common: their options, and how they say what they made. */
+/** The options and the output that the `cert` subcommands share. */
 import { type Command, Option } from 'commander';
 import { type CallerRole, ROLES } from '../../../proto/principal.js';
 import { parseSpan } from '../../dates.js';
@@ -16,18 +16,22 @@ export interface MakingValues {
 const DAY_MS = 86_400_000;
 const DAYS_MAX = 36_500;
 
-/** @param days how long what is made is valid when --days does not say */
+/** Adds the options of a command that creates certificates. @param days The default of --days. */
 export function makingOptions(command: Command, days: number): Command {
   return outputOption(
     command
-      .option('--dir <directory>', 'where the authorities are and the files go', DEFAULT_DIRECTORY)
-      .option('--days <number>', 'for how many days it is valid', String(days))
-      .option('--force', 'replace files that are there'),
+      .option(
+        '--dir <directory>',
+        'directory that holds the CAs and receives the new files',
+        DEFAULT_DIRECTORY,
+      )
+      .option('--days <number>', 'validity period in days', String(days))
+      .option('--force', 'replace existing files'),
   );
 }
 
 export function roleOption(): Option {
-  return new Option('--role <role>', 'what it may do (docs/security.md)')
+  return new Option('--role <role>', "the caller's role, which sets its permissions (docs/security.md)")
     .choices([...ROLES])
     .makeOptionMandatory();
 }
@@ -42,22 +46,22 @@ export function spanValidity(span: string, nowMs: number): Validity {
 
 export type { CallerRole };
 
-/** Writes the files, and says which, with what people compare them by. */
+/** Writes the files and returns a result that lists them, with the fingerprint of each file that is not secret. */
 export function written(files: readonly NewFile[], force: boolean, next: readonly string[]): Result {
   writeNewFiles(files, force);
-  const told = files.map(({ path, text, secret }) => ({
+  const listed = files.map(({ path, text, secret }) => ({
     path,
     secret,
     ...(secret ? {} : { fingerprint: fingerprint(text) }),
   }));
   return {
-    human: told
+    human: listed
       .map(
         (file) =>
           `  ${file.path}  ${file.fingerprint === undefined ? 'secret, 0600' : `SHA-256 ${file.fingerprint}`}\n`,
       )
       .join(''),
     next: next.join('\n'),
-    json: { files: told },
+    json: { files: listed },
   };
 }

@@ -1,4 +1,4 @@
-/** Keys and certificates as files: keys are their owner's alone (0600), and nothing is overwritten by accident. */
+/** Reads and writes key and certificate files. Only the owner can read a key (mode 0600), and no file is overwritten by accident. */
 import {
   closeSync,
   existsSync,
@@ -18,32 +18,40 @@ import { UsageError } from '../../usage-error.js';
 export interface NewFile {
   readonly path: string;
   readonly text: string;
-  /** Readable by its owner alone. */
+  /** True if only the owner may read the file. */
   readonly secret: boolean;
 }
 
-/** All of them or, when one is there already, none. A node that rereads its files finds whole ones only.
- *  @throws CommandFailed ALREADY_EXISTS */
+/**
+ * Writes all the files, or none if one already exists and `force` is false. Each file is renamed into place, so a node that
+ * reloads its credentials never reads a partial file.
+ * @throws CommandFailed ALREADY_EXISTS
+ */
 export function writeNewFiles(files: readonly NewFile[], force: boolean): void {
   const present = files.find(({ path }) => existsSync(path));
   if (present !== undefined && !force) {
-    throw new CommandFailed('ALREADY_EXISTS', `there is ${present.path} already, and nothing was written`, {
-      next: 'keep it, or replace it with --force: who holds the old one stays known until it expires',
+    throw new CommandFailed('ALREADY_EXISTS', `${present.path} already exists, and nothing was written`, {
+      next: 'keep it, or replace it with --force; the old credential stays valid until it expires',
     });
   }
   for (const { path, text, secret } of files) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    const half = `${path}.new`;
-    rmSync(half, { force: true }); // one that is there keeps its mode, and may be a link
-    const file = openSync(half, 'wx', secret ? 0o600 : 0o644);
+    const temporary = `${path}.new`;
+    rmSync(temporary, { force: true }); // A leftover file would keep its mode, and might be a link.
+    const file = openSync(temporary, 'wx', secret ? 0o600 : 0o644);
     writeSync(file, text);
     fsyncSync(file);
     closeSync(file);
-    renameSync(half, path);
+    renameSync(temporary, path);
   }
 }
 
-/** @param what for the message @param next what to do when it is not there */
+/**
+ * Reads a PEM file.
+ * @param what Describes the file in the error message.
+ * @param next The next step that the error suggests.
+ * @throws UsageError if the file cannot be read
+ */
 export function readPem(path: string, what: string, next: string): string {
   try {
     return readFileSync(path, 'utf8');

@@ -1,4 +1,4 @@
-/** `railkv cert show`: what a certificate, key or token file says. Never prints a secret. */
+/** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import type { Command } from 'commander';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
@@ -21,8 +21,8 @@ const DAY_MS = 86_400_000;
 export function addCertShow(parent: Command, cli: Cli): void {
   const command = parent
     .command('show')
-    .description('Show what a certificate, key or token file says. Exit code 5 when it has expired.')
-    .argument('<file>', 'a file that railkv cert made, or another PEM');
+    .description('Describe a certificate, key or token file. Exit code 5 if it has expired.')
+    .argument('<file>', 'a file created by railkv cert, or any other PEM file');
   outputOption(command)
     .addHelpText(
       'after',
@@ -30,7 +30,7 @@ export function addCertShow(parent: Command, cli: Cli): void {
     )
     .action((path: string) =>
       cli.run(command, 'reads', async ({ terminal, colours }) => {
-        const text = readPem(path, 'the file', 'name a certificate, a key, or a token');
+        const text = readPem(path, 'the file', 'pass the path of a certificate, key or token');
         const all = partsOf(text).map((part) => shown(part, path, terminal.now()));
         const expired = all.some(({ expiresMs }) => expiresMs !== undefined && expiresMs <= terminal.now());
         return {
@@ -46,7 +46,7 @@ export function addCertShow(parent: Command, cli: Cli): void {
     );
 }
 
-/** Each PEM block of the file, which may be a bundle; a token is the whole file. */
+/** Splits a file, which may be a bundle, into its PEM blocks. A file without any is treated as a single token. */
 function partsOf(text: string): string[] {
   return text.match(/-----BEGIN ([A-Z ]+)-----[\s\S]*?-----END \1-----/g) ?? [text.trim()];
 }
@@ -62,9 +62,9 @@ function shown(text: string, path: string, nowMs: number): Shown {
     if (text.includes('PUBLIC KEY')) return showKey('public key', fingerprint(text));
     return showToken(text, nowMs);
   } catch (error) {
-    throw new CommandFailed('INVALID_REQUEST', `${path} is no certificate, key or token`, {
+    throw new CommandFailed('INVALID_REQUEST', `${path} is not a certificate, key or token`, {
       exitCode: EXIT.usage,
-      next: 'name a file that railkv cert made',
+      next: 'pass a file that railkv cert created',
       cause: error,
     });
   }
@@ -112,7 +112,7 @@ function showKey(what: string, print: string): Shown {
   };
 }
 
-/** Shows what the token claims. Only nodes have the key that checks its signature. */
+/** Shows the token's claims without verifying the signature, because the verification key is kept on the nodes. */
 function showToken(text: string, nowMs: number): Shown {
   const claims = JSON.parse(Buffer.from(text.split('.')[1] ?? '', 'base64url').toString('utf8')) as {
     readonly sub?: unknown;

@@ -1,4 +1,4 @@
-/** `railkv cert token`: a signed token says who calls, where a certificate is too much. */
+/** `railkv cert token`: issues a signed bearer token, which identifies a caller more simply than a client certificate does. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
@@ -18,19 +18,19 @@ interface TokenValues {
   readonly force?: true;
 }
 
-const NOTES = `A JSON Web Token signed with Ed25519: who holds it is the caller, until it expires. It is printed, or with --out
-written to a file that its owner alone can read. Whoever can read token.key can make any caller.`;
+const NOTES = `The token is a JSON Web Token signed with Ed25519. Anyone who holds it can act as the caller until it expires. It is printed,
+or with --out written to a file that only its owner can read. Anyone who can read token.key can issue a token for any caller.`;
 
 export function addCertToken(parent: Command, cli: Cli): void {
   const command = parent
     .command('token')
-    .description('Make a token of a caller, with its role.')
-    .argument('<caller>', 'who it is: orders belong to this name')
+    .description('Create a bearer token for a caller with a role.')
+    .argument('<caller>', "the caller's name; its orders belong to this name")
     .addOption(roleOption())
-    .option('--for <span>', 'how long it is valid, such as 30m or 12h', '12h')
-    .option('--dir <directory>', 'where token.key is', DEFAULT_DIRECTORY)
-    .option('--out <file>', 'write it there')
-    .option('--force', 'replace the file when it is there');
+    .option('--for <duration>', 'how long the token is valid, such as 30m or 12h', '12h')
+    .option('--dir <directory>', 'directory that holds token.key', DEFAULT_DIRECTORY)
+    .option('--out <file>', 'write the token to this file instead of printing it')
+    .option('--force', 'replace the file if it exists');
   outputOption(command)
     .addHelpText(
       'after',
@@ -48,7 +48,10 @@ export function addCertToken(parent: Command, cli: Cli): void {
         checkCaller(caller);
         const validity = spanValidity(values.for, terminal.now());
         if (validity.lengthMs < 1_000)
-          throw new UsageError('a token of no time is no use', 'give --for a second or more');
+          throw new UsageError(
+            `--for ${values.for} is too short for a token`,
+            'use a duration of at least one second',
+          );
         const token = makeToken(dir, caller, role, validity);
         const expires = new Date(validity.nowMs + validity.lengthMs).toISOString();
         if (out === undefined) return { human: `${token}\n`, json: { caller, role, expires, token } };

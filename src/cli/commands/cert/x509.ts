@@ -1,5 +1,8 @@
-/** X.509 certificates of the one shape railkv makes: ECDSA keys on P-256, version 3, few extensions (RFC 5280). Keys and
- *  signatures are node:crypto's; what is written here is read and verified by OpenSSL wherever it is used. */
+/**
+ * Issues X.509 version 3 certificates (RFC 5280) of the one kind that railkv needs: ECDSA keys on P-256 and a few extensions.
+ * Keys and signatures come from node:crypto. This module only encodes, and OpenSSL parses and verifies the certificates wherever
+ * they are used.
+ */
 import { createHash, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import {
@@ -19,9 +22,9 @@ import {
 
 export interface Subject {
   readonly commonName: string;
-  /** The cluster. */
+  /** The cluster name. */
   readonly organization: string;
-  /** The role, of a caller. */
+  /** The role. Only a caller's certificate has one. */
   readonly unit?: string;
 }
 
@@ -32,15 +35,15 @@ export interface CertificateRequest {
   readonly publicKey: KeyObject;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** Absent: an authority, which signs others and nothing else. */
+  /** The extended key usages. If absent, the certificate is a CA, which may only sign other certificates. */
   readonly usages?: readonly Usage[];
   readonly uris?: readonly string[];
-  /** Names and IP addresses. */
+  /** Host names and IP addresses, which become subject alternative names. */
   readonly hosts?: readonly string[];
 }
 
 export interface Issuer {
-  /** Absent: the certificate signs itself. */
+  /** Absent for a self-signed certificate. */
   readonly certificate?: X509Certificate;
   readonly key: KeyObject;
 }
@@ -51,14 +54,14 @@ const USAGES = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as c
 const DIGITAL_SIGNATURE = bits(Buffer.of(0x80), 7);
 const SIGNS_CERTIFICATES = bits(Buffer.of(0x06), 1);
 
-/** @returns PEM */
+/** Signs a certificate and returns it in PEM format. */
 export function issue(request: CertificateRequest, issuer: Issuer): string {
   const spki = spkiOf(request.publicKey);
   const subject = nameOf(request.subject);
   const issuerName = issuer.certificate === undefined ? subject : subjectOf(issuer.certificate);
   const issuerSpki = issuer.certificate === undefined ? spki : spkiOf(issuer.certificate.publicKey);
   const serial = randomBytes(16);
-  serial[0] = 0x40 + ((serial[0] ?? 0) & 0x3f); // positive, and always as long
+  serial[0] = 0x40 + ((serial[0] ?? 0) & 0x3f); // Keeps the serial number positive and exactly 16 bytes long.
   const body = sequence(
     explicit(0, integer(Buffer.of(2))),
     integer(serial),
@@ -111,15 +114,15 @@ function nameOf({ commonName, organization, unit }: Subject): Buffer {
 
 const spkiOf = (key: KeyObject): Buffer => key.export({ type: 'spki', format: 'der' });
 
-/** The identifier of a key may be chosen freely (RFC 5280, 4.2.1.2). */
+/** Derives a key identifier from SHA-256. RFC 5280 (4.2.1.2) allows any method. */
 const keyId = (spki: Buffer): Buffer => createHash('sha256').update(spki).digest().subarray(0, 20);
 
-/** The encoded name of the certificate's subject: what it signs has to name it with the same bytes. */
+/** Returns the encoded subject of a CA certificate. The issuer field of a certificate that it signs must have the same bytes. */
 function subjectOf(certificate: X509Certificate): Buffer {
   const [whole] = values(certificate.raw);
   const [body] = values(whole?.content ?? Buffer.alloc(0));
-  const subject = values(body?.content ?? Buffer.alloc(0))[5]; // after version, serial, algorithm, issuer, validity
-  if (subject === undefined) throw new RangeError('a certificate without a subject');
+  const subject = values(body?.content ?? Buffer.alloc(0))[5]; // It follows version, serial, algorithm, issuer and validity.
+  if (subject === undefined) throw new RangeError('the certificate has no subject');
   return subject.whole;
 }
 

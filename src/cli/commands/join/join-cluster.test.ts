@@ -48,12 +48,12 @@ function partsOf(client: RailkvClient): JoinParts {
 }
 
 describe('a machine that joins', () => {
-  it('waits for a cluster that is busy moving copies to those that came before it', async () => {
+  it('waits for a cluster that is busy moving replicas to nodes that joined earlier', async () => {
     const { node } = await joinCluster(partsOf(clusterThatTakes(45_000)));
     expect(node).toMatchObject({ phase: 'made', nodeId: 'n1', clusterId: 'c-1' });
   });
 
-  it('may come again with other addresses after the cluster refused those it asked with', async () => {
+  it('may retry with other addresses after the cluster rejected the first ones', async () => {
     const asked: string[] = [];
     const client = clusterThatTakes(0);
     const { join: enter } = client.operations;
@@ -74,7 +74,7 @@ describe('a machine that joins', () => {
     expect([...new Set(asked)]).toEqual(['127.0.0.1:1', '127.0.0.1:3']);
   });
 
-  it('waits for the addresses of a dead node that it replaces until the cluster misses that one', async () => {
+  it('waits until the cluster releases the addresses of the dead node that it replaces', async () => {
     const client = clusterThatTakes(0);
     const { join: enter } = client.operations;
     const said: string[] = [];
@@ -92,7 +92,7 @@ describe('a machine that joins', () => {
     expect(said).toEqual([expect.stringContaining('n3 has not been silent'), 'node n1 joined cluster c-1']);
   });
 
-  it('is not let in where it could not listen, and may come again with another port', async () => {
+  it('is not registered if it cannot listen, and may retry with another port', async () => {
     const client = clusterThatTakes(0);
     const { join: enter } = client.operations;
     const asked: string[] = [];
@@ -113,7 +113,7 @@ describe('a machine that joins', () => {
     expect(asked).toEqual(['127.0.0.1:3']);
   });
 
-  it('stays who it is while nobody knows whether the cluster took it in', async () => {
+  it('keeps its identity while the outcome of its join request is unknown', async () => {
     const client = clusterThatTakes(0);
     Object.assign(client.operations, {
       join: () => Promise.reject(new RailkvError('UNKNOWN', 'no answer came')),

@@ -1,6 +1,10 @@
-/** A new machine becomes a node: it draws an identity of its own, asks any node of the cluster to enter it in group 0, and
- *  makes its store. Each step is written down before the next, so that the same command again goes on where one was cut
- *  short, and a node that has served never begins again empty. */
+/**
+ * Joins a new node to a running cluster. The node generates a join id, asks any member to register it in the placement driver
+ * (group 0), and creates its store.
+ *
+ * Each step is persisted in node.json before the next begins. Running the same command again therefore resumes an interrupted
+ * join, and a node that has already served never restarts with an empty store.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
@@ -21,7 +25,7 @@ import {
 
 import { nextId } from './next-id.js';
 
-/** What the command line says of the node; absent where a second start leaves it out. */
+/** The node's settings from the command line. A setting is undefined if it was omitted, which is allowed on later starts. */
 export interface NodeWishes {
   readonly id: string | undefined;
   readonly peer: string | undefined;
@@ -30,20 +34,20 @@ export interface NodeWishes {
   readonly labels: Readonly<Record<string, string>> | undefined;
   readonly certs: JoinedNode['certs'];
   readonly logLevel: JoinedNode['logLevel'] | undefined;
-  /** The cluster file that says all of this, if the node stands in one. */
+  /** The path of the cluster file that these settings came from, if the node is listed in one. */
   readonly clusterFile?: string;
 }
 
 export interface JoinParts {
-  /** --data */
+  /** The data directory (--data). */
   readonly data: string;
   readonly wishes: NodeWishes;
-  /** Connects to the seeds of --join; undefined without it. */
+  /** Connects to the seed addresses in --join. Undefined if that option was not given. */
   readonly connect: (() => Promise<RailkvClient>) | undefined;
   readonly version: string;
-  /** @throws where the node could not listen */
+  /** Throws if the node cannot listen on one of its addresses. */
   readonly checkPorts: (node: ListeningNode) => Promise<void>;
-  /** Makes the store, empty. @param peers the nodes of the cluster, without this one */
+  /** Creates the node's empty store. @param peers The other nodes of the cluster. */
   readonly makeStore: (node: JoinedNode, directory: string, peers: readonly NodeAddress[]) => Promise<void>;
   readonly say: (text: string) => void;
   readonly wait: (ms: number) => Promise<void>;
@@ -51,49 +55,56 @@ export interface JoinParts {
 
 export interface Entered {
   readonly node: JoinedNode;
-  /** Where the other nodes listen for it, by id, as the cluster said just now; empty where it was not asked. */
+  /** The current peer address of each node, by node id, as the cluster just reported it. Empty if the cluster was not asked. */
   readonly peers: ReadonlyMap<string, string>;
 }
 
 const IDS_MAX = 64;
-/** A machine that takes the place of a dead node has its addresses. The cluster gives them away once that node has been silent for
- *  20 s, which it may only have begun to notice. */
+/**
+ * Retries for a machine that replaces a dead node and reuses its addresses. The cluster releases the addresses only after the old
+ * node has been unreachable for 20 s, and that period may only just have begun.
+ */
 const TAKE_OVER = { tries: 20, pauseMs: 2_000 };
-/** For each question to the cluster, which may be busy moving copies to a node that joined just before. All of them are safe to
- *  repeat. */
-const PATIENCE = { timeoutMs: 60_000 };
+/**
+ * The timeout of each request to the cluster. It is long because the cluster may be busy moving replicas to a node that has just
+ * joined. All of these requests are idempotent.
+ */
+const CALL_OPTIONS = { timeoutMs: 60_000 };
 
-/** @returns the node, whole, as it may be served
- *  @throws UsageError, CommandFailed or RailkvError, with nothing half done that the same command would not finish */
+/**
+ * Starts or resumes the join, or checks the options of a node that has already joined.
+ * @returns the node, with a complete store and ready to serve
+ * @throws UsageError, CommandFailed or RailkvError. Running the same command again finishes any step that was left incomplete.
+ */
 export async function joinCluster(parts: JoinParts): Promise<Entered> {
   const held = readJoinedNode(parts.data);
-  if (held !== undefined) checkWishes(parts, held);
+  if (held !== undefined) checkOptions(parts, held);
   if (held?.phase === 'made') {
-    if (!existsSync(storeOf(parts.data, held))) throw vanished(parts.data, held);
+    if (!existsSync(storeOf(parts.data, held))) throw storeMissing(parts.data, held);
     const peers = await checkSameCluster(parts, held);
-    return { node: asWished(parts, held), peers };
+    return { node: applyOptions(parts, held), peers };
   }
   if (parts.connect === undefined)
     throw new UsageError(
       held === undefined
         ? `${parts.data} holds no node yet`
-        : `node ${held.nodeId} in ${parts.data} has not joined its cluster to the end`,
-      'name client addresses of the cluster: --join host:port,host:port',
+        : `node ${held.nodeId} in ${parts.data} has not finished joining its cluster`,
+      "pass the cluster's client addresses: --join host:port,host:port",
     );
-  // Nobody would reach it, and the cluster would count on it.
+  // Check the ports first, because otherwise the cluster would count on a node that is unreachable.
   const { peer = '', client: clientAddress = '', http = '' } = held ?? parts.wishes;
   const id = held?.nodeId ?? parts.wishes.id ?? 'the new node';
   await parts.checkPorts({ id, peer, client: clientAddress, http });
   const client = await parts.connect();
   try {
     const begun = held ?? (await begin(parts, client));
-    const { node, peers } = await enter(parts, client, begun).catch((error: unknown) => {
-      // The cluster does not know the node, so the next try may name it otherwise.
+    const { node, peers } = await register(parts, client, begun).catch((error: unknown) => {
+      // The cluster has not registered the node, so the next attempt is free to use different options.
       if (begun.phase === 'asking' && wasRefused(error)) forgetJoinedNode(parts.data);
       throw error;
     });
     const directory = storeOf(parts.data, node);
-    rmSync(directory, { recursive: true, force: true }); // left by a try that was cut short; it has never served
+    rmSync(directory, { recursive: true, force: true }); // Left by an interrupted attempt. It has never served.
     await parts.makeStore(node, directory, peers);
     const made: JoinedNode = { ...node, phase: 'made' };
     writeJoinedNode(parts.data, made);
@@ -104,12 +115,12 @@ export async function joinCluster(parts: JoinParts): Promise<Entered> {
   }
 }
 
-/** Draws the node's identity and writes it down, before anybody hears of it. */
+/** Chooses the node's identity and persists it before the cluster learns of it. */
 async function begin({ data, wishes }: JoinParts, client: RailkvClient): Promise<JoinedNode> {
   const { peer, client: clientAddress } = wishes;
   if (peer === undefined || clientAddress === undefined)
     throw new UsageError(
-      `a node that joins has to say where it listens: ${peer === undefined ? '--peer' : '--client'} is missing`,
+      `a joining node needs its listen addresses: ${peer === undefined ? '--peer' : '--client'} is missing`,
       'give both: --peer host:port for the other nodes, --client host:port for clients',
     );
   const node: JoinedNode = {
@@ -131,14 +142,16 @@ async function begin({ data, wishes }: JoinParts, client: RailkvClient): Promise
   return node;
 }
 
-/** Asks the cluster to enter the node. The join id makes it safe to ask again when an answer was lost. Where the node's name
- *  was not asked for and somebody else took it meanwhile, it gets another. */
-async function enter(
+/**
+ * Asks the cluster to register the node. The join id makes the request idempotent, so it can be retried after a lost response. If
+ * the node id was chosen automatically and another node took it in the meantime, the next free id is used.
+ */
+async function register(
   { data, wishes, version, say, wait }: JoinParts,
   client: RailkvClient,
   begun: JoinedNode,
 ): Promise<{ node: JoinedNode; peers: readonly NodeAddress[] }> {
-  const { clusterId } = await client.cluster.describe(PATIENCE);
+  const { clusterId } = await client.cluster.describe(CALL_OPTIONS);
   const taken = new Set<string>();
   let waited = 0;
   for (let node = begun; ; ) {
@@ -153,7 +166,7 @@ async function enter(
       level: VERSIONS.level,
     };
     try {
-      const answer = await client.operations.join(clusterId, asked, PATIENCE);
+      const answer = await client.operations.join(clusterId, asked, CALL_OPTIONS);
       const entered: JoinedNode = {
         ...node,
         phase: 'entered',
@@ -171,9 +184,11 @@ async function enter(
       }));
       return { node: entered, peers: peers.filter((each) => each.nodeId !== nodeId) };
     } catch (error) {
-      // Nobody listens there on this machine, or the ports had been refused.
+      // The port check passed, so the node that is registered at this address is not running here. Wait for its address to be
+      // released.
       if (error instanceof RailkvError && error.reason === 'ADDRESS_IN_USE' && waited < TAKE_OVER.tries) {
-        if (waited === 0) say(`${error.message}\nwaiting up to 40 s for the cluster to miss that node`);
+        if (waited === 0)
+          say(`${error.message}\nwaiting up to 40 s for the cluster to detect that the old node is down`);
         waited += 1;
         await wait(TAKE_OVER.pauseMs);
         continue;
@@ -188,29 +203,31 @@ async function enter(
   }
 }
 
-/** Whether the cluster refused the node for good and does not know it. A join that may have been done, or may be done later, is
- *  not refused. */
+/**
+ * True if the cluster definitely rejected the join and so has not registered the node. An error with an unknown outcome is not a
+ * rejection, because the join may have been applied or may still be.
+ */
 const wasRefused = (error: unknown): boolean =>
   error instanceof RailkvError && exitCodeOfReason(error.reason, true) === EXIT.refused;
 
-/** That no node has or had. */
+/** Returns an id that no current or former node has used. */
 async function freeId(client: RailkvClient, taken: ReadonlySet<string>): Promise<string> {
-  const nodes = await client.cluster.nodes(PATIENCE);
+  const nodes = await client.cluster.nodes(CALL_OPTIONS);
   return nextId([...nodes.map(({ nodeId }) => nodeId), ...taken]);
 }
 
-/** Refuses options that contradict what the node joined with. Where it listens may change; who it is may not. */
-function checkWishes({ data, wishes }: JoinParts, held: JoinedNode): void {
+/** Rejects options that contradict those that the node joined with. Its addresses may change after the join, but its identity may not. */
+function checkOptions({ data, wishes }: JoinParts, held: JoinedNode): void {
   if (held.clusterFile !== undefined && wishes.clusterFile === undefined)
     throw new UsageError(
-      `node ${held.nodeId} in ${data} goes by the cluster file ${held.clusterFile}`,
-      `start it by that: railkv serve --config ${held.clusterFile} --node ${held.nodeId}`,
+      `node ${held.nodeId} in ${data} is configured by the cluster file ${held.clusterFile}`,
+      `start it with that file: railkv serve --config ${held.clusterFile} --node ${held.nodeId}`,
     );
   const differs = (name: string, asked: string | undefined, is: string): void => {
     if (asked === undefined || asked === is) return;
     throw new UsageError(
       `the node in ${data} has ${name} ${is}, not ${asked}`,
-      `leave ${name} out: a node keeps what it joined with; for another node name another directory with --data`,
+      `leave ${name} out, because a node keeps the value that it joined with; for a different node, pass another directory with --data`,
     );
   };
   differs('--id', wishes.id, held.nodeId);
@@ -222,8 +239,8 @@ function checkWishes({ data, wishes }: JoinParts, held: JoinedNode): void {
     differs('--certs', wishes.certs?.directory, held.certs?.directory ?? 'none: it joined without TLS');
 }
 
-/** Takes over where the node listens from now on. It tells the cluster itself. */
-function asWished({ data, wishes }: JoinParts, held: JoinedNode): JoinedNode {
+/** Persists changed addresses, labels and log level. The running node reports its new addresses to the cluster itself. */
+function applyOptions({ data, wishes }: JoinParts, held: JoinedNode): JoinedNode {
   const { peer, client, http, labels, logLevel, clusterFile } = wishes;
   const node: JoinedNode = {
     ...held,
@@ -238,7 +255,7 @@ function asWished({ data, wishes }: JoinParts, held: JoinedNode): JoinedNode {
   return node;
 }
 
-/** Refuses a --join that names another cluster than the node's own. When nobody answers there, the node starts all the same. */
+/** Rejects a --join that points to a different cluster than the node's own. If no seed responds, the node starts anyway. */
 async function checkSameCluster({ connect, data }: JoinParts, held: JoinedNode): Promise<Entered['peers']> {
   if (connect === undefined) return new Map();
   let client: RailkvClient;
@@ -256,7 +273,7 @@ async function checkSameCluster({ connect, data }: JoinParts, held: JoinedNode):
       'WRONG_CLUSTER',
       `${data} holds node ${held.nodeId} of cluster ${held.clusterId}, and --join names cluster ${clusterId}`,
       {
-        next: 'name an empty directory with --data to join that cluster, or leave --join out to start this node',
+        next: 'pass an empty directory with --data to join that cluster, or leave --join out to start this node',
       },
     );
   } finally {
@@ -264,7 +281,7 @@ async function checkSameCluster({ connect, data }: JoinParts, held: JoinedNode):
   }
 }
 
-const vanished = (data: string, { nodeId }: JoinedNode): CommandFailed =>
+const storeMissing = (data: string, { nodeId }: JoinedNode): CommandFailed =>
   new CommandFailed('NOT_FOUND', `the store of node ${nodeId} has vanished from ${data}`, {
-    next: `bring ${nodeId}/ back; if it is lost, decommission ${nodeId} and join as a new node with an empty directory: a node that begins again empty has forgotten its votes and sales`,
+    next: `restore ${nodeId}/. If it is lost, decommission ${nodeId} and join as a new node with an empty directory, because a node that restarts empty has lost its votes and sales`,
   });

@@ -1,4 +1,4 @@
-/** The options of `serve` for a node that no cluster file names: one that joined, or wants to. */
+/** The options of `serve` for a node that is not listed in a cluster file, because it joins or has joined a running cluster. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -35,15 +35,15 @@ export interface JoinValues {
   readonly token?: string;
 }
 
-/** Options that make no sense without --data: for nodes of a cluster file, the file says the same. */
+/** Options that require --data. A node that is listed in a cluster file takes these settings from the file. */
 export const JOIN_ONLY = ['peer', 'client', 'http', 'id', 'label', 'logLevel', 'certs'] as const;
 
 export interface JoinRequest {
   readonly data: string;
   readonly wishes: NodeWishes;
-  /** Of --join. */
+  /** The addresses given with --join. */
   readonly seeds: readonly string[] | undefined;
-  /** What the node shows to the cluster that it joins. */
+  /** Returns the credentials that authenticate the join request. */
   securityOf(host: CliHost): SecurityOptions;
 }
 
@@ -51,7 +51,7 @@ const GROUP = 'A node that joins, or has joined:';
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 const CONNECT_MS = 15_000;
 
-/** How to reach the cluster to join; undefined without --join. */
+/** Returns a function that connects to the cluster to join, or undefined without --join. */
 export const connectorOf = (
   { seeds, securityOf }: JoinRequest,
   host: CliHost,
@@ -68,29 +68,30 @@ export const connectorOf = (
 export function joinOptions(command: Command): Command {
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   const options = [
-    new Option('--data <dir>', 'its data directory: empty at first, its own ever after'),
+    new Option('--data <dir>', "the node's data directory; must be empty on the first start"),
     new Option(
       '--join <host:port,...>',
-      'client addresses of the cluster to join; needed until it has joined',
+      'client addresses of the cluster to join; required until the node has joined',
     ),
-    new Option('--peer <host:port>', 'where it listens for the other nodes'),
-    new Option('--client <host:port>', 'where it listens for clients'),
-    new Option('--http <host:port>', 'where it listens for metrics and probes (default: any free port)'),
-    new Option('--id <id>', 'its id (default: the next free n1, n2, ...)'),
-    new Option('--label <key=value>', 'keeps copies apart: zone=b, host=h1; may be repeated').argParser(
-      collect,
-    ),
-    new Option('--log-level <level>', 'how much it logs').choices([...LOG_LEVELS]),
+    new Option('--peer <host:port>', 'listen address for the other nodes'),
+    new Option('--client <host:port>', 'listen address for clients'),
+    new Option('--http <host:port>', 'listen address for metrics and health probes (default: any free port)'),
+    new Option('--id <id>', 'node id (default: the next free one of n1, n2, ...)'),
+    new Option(
+      '--label <key=value>',
+      'failure domain for spreading replicas, such as zone=b or host=h1; may be repeated',
+    ).argParser(collect),
+    new Option('--log-level <level>', 'log level').choices([...LOG_LEVELS]),
     new Option(
       '--certs <dir>',
-      'of a cluster with TLS: its certificates as railkv cert node made them for --id, and the .crt files of both authorities',
+      'for a cluster with TLS: directory with the certificates that railkv cert node created for --id, and the .crt files of both CAs',
     ),
   ];
   for (const option of [...options, ...securityOptions()]) command.addOption(option.helpGroup(GROUP));
   return command;
 }
 
-/** @throws UsageError */
+/** Validates the join options. @throws UsageError for an invalid address, id or label, or for missing certificates */
 export function readJoin(values: JoinValues): JoinRequest {
   const seeds = values.join === undefined ? undefined : splitSeeds(values.join, '--join');
   for (const name of ['peer', 'client', 'http'] as const) {
@@ -104,8 +105,8 @@ export function readJoin(values: JoinValues): JoinRequest {
   }
   if (values.id !== undefined && !NODE_ID.test(values.id))
     throw new UsageError(
-      `--id '${values.id}' is no id of a node`,
-      'letters, digits, ".", "_" and "-", at most 63, such as n4',
+      `--id '${values.id}' is not a valid node id`,
+      'use at most 63 letters, digits, ".", "_" and "-", such as n4',
     );
   const certs = values.certs === undefined ? undefined : certsOf(resolve(values.certs), values.id);
   return {
@@ -124,7 +125,7 @@ export function readJoin(values: JoinValues): JoinRequest {
   };
 }
 
-/** Credentials of an operator: only an operator may let a node in. */
+/** Finds the credentials for the join request. They must have the operator role, because only an operator may add a node. */
 function credentialsOf(
   { ca, cert, key, token, join: seeds }: JoinValues,
   certs: JoinedNode['certs'],
@@ -135,15 +136,15 @@ function credentialsOf(
   return findSecurity({ ca: authority, cert, key, token, cluster: seeds, config: undefined, env });
 }
 
-/** @throws UsageError when they are not a node's of that name */
+/** Reads the cluster name from the node's peer certificate. @throws UsageError if that is missing or was not issued for node `id` */
 function certsOf(directory: string, id: string | undefined): NonNullable<JoinedNode['certs']> {
   if (id === undefined)
     throw new UsageError(
-      'certificates name the node they are for, and --id is missing',
-      'give the name that the certificates were made for, such as --id n4',
+      '--certs needs --id, because each certificate is issued for one node id',
+      'pass the id that the certificates were created for, such as --id n4',
     );
   const path = join(directory, `${id}.peer.crt`);
-  const made = `make them: railkv cert node ${shellWord(id)} --host HOST --dir DIR, where the authorities are`;
+  const made = `create them: railkv cert node ${shellWord(id)} --host HOST --dir DIR, where DIR holds the CAs`;
   let names: string | undefined;
   try {
     names = new X509Certificate(readFileSync(path)).subjectAltName;
@@ -152,12 +153,12 @@ function certsOf(directory: string, id: string | undefined): NonNullable<JoinedN
   }
   const principal = principalOfNames(names);
   if (principal?.kind !== 'node' || principal.node !== id)
-    throw new UsageError(`${path} is no certificate of node ${id}`, made);
+    throw new UsageError(`${path} is not a certificate of node ${id}`, made);
   return { directory, clusterName: principal.cluster };
 }
 
-/** A node without certificates speaks plain text, and may listen on this machine only. */
+/** A node without certificates uses no TLS, so it may listen only on a loopback address. */
 const reachProblem = (address: string): string | undefined =>
   isLoopback(parseAddress(address)?.host ?? '')
     ? undefined
-    : `${address} is not a loopback address, and a node that joins without --certs speaks plain text: use 127.0.0.1, [::1] or localhost, or give it certificates`;
+    : `${address} is not a loopback address, and a node that joins without --certs does not use TLS: use 127.0.0.1, [::1] or localhost, or give it certificates`;

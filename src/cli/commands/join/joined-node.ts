@@ -1,5 +1,7 @@
-/** node.json in the data directory of a node that joined, or is about to. It has what the cluster file has of other nodes. It
- *  is written before the cluster is asked, so that a second try is made as the same node. */
+/**
+ * Reads and writes node.json, which a joining or joined node keeps in its data directory. It holds the settings that other nodes
+ * take from the cluster file. It is written before the join request is sent, so that a retry uses the same identity.
+ */
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -10,23 +12,27 @@ import { readIfThere, writeDurably } from '../../../server/main/durable-file.js'
 import { UsageError } from '../../usage-error.js';
 
 const shape = z.object({
-  /** `asking`: the cluster may know the node. `entered`: it does, and the node has no store yet. `made`: the store is
-   *  complete. */
+  /**
+   * The progress of the join.
+   * - `asking`: the request may have been sent, so the cluster may have registered the node.
+   * - `entered`: the cluster has registered the node, but its store does not exist yet.
+   * - `made`: the store is complete.
+   */
   phase: z.enum(['asking', 'entered', 'made']),
   joinId: z.string().min(1),
   nodeId: z.string(),
-  /** Empty while asking. */
+  /** Empty in the phase `asking`. */
   clusterId: z.string(),
   peer: z.string(),
   client: z.string(),
   http: z.string(),
   labels: z.record(z.string(), z.string()),
-  /** Of a cluster with TLS: where its certificates are, and the cluster's name as they say it. */
+  /** Present if the cluster uses TLS: the directory of the node's certificates, and the cluster name in them. */
   certs: z.object({ directory: z.string(), clusterName: z.string() }).optional(),
   logLevel: z.enum(LOG_LEVELS),
   replicas: z.int(),
   ackQuorum: z.int(),
-  /** The cluster file that names the node, if one does: its certificates and limits stand there. */
+  /** The cluster file that lists the node, if there is one. The node then takes its certificates and limits from that file. */
   clusterFile: z.string().optional(),
 });
 
@@ -38,8 +44,10 @@ export const holdsJoinedNode = (data: string): boolean => existsSync(join(data, 
 
 export const storeOf = (data: string, node: Pick<JoinedNode, 'nodeId'>): string => join(data, node.nodeId);
 
-/** @returns undefined when no node of ours is or was about to be here.
- *  @throws UsageError when the file is not as it was written, or something else is in the directory */
+/**
+ * @returns undefined if the directory is empty or missing
+ * @throws UsageError if node.json is invalid, or if the directory has other files but no node.json
+ */
 export function readJoinedNode(data: string): JoinedNode | undefined {
   const path = join(data, FILE);
   const text = readIfThere(path);
@@ -47,15 +55,15 @@ export function readJoinedNode(data: string): JoinedNode | undefined {
     const strange = entriesOf(data).find((name) => name !== 'lost+found' && name !== `${FILE}.new`);
     if (strange === undefined) return undefined;
     throw new UsageError(
-      `${data} is not empty (${strange}), and no node that joined has written it`,
-      'a new node begins with an empty directory: name another one with --data',
+      `${data} is not empty (${strange}), and it does not belong to a joined node`,
+      'a new node needs an empty directory: pass another one with --data',
     );
   }
   const read = shape.safeParse(parse(text));
   if (read.success) return read.data;
   throw new UsageError(
-    `${path} is not as this program wrote it`,
-    'bring it back from where it was changed; a node whose directory is lost joins as a new one, with an empty directory',
+    `${path} is corrupt or was edited`,
+    'restore the original file; if the directory is lost, join as a new node with an empty directory',
   );
 }
 
@@ -64,12 +72,12 @@ export function writeJoinedNode(data: string, node: JoinedNode): void {
   writeDurably(join(data, FILE), `${JSON.stringify(node, undefined, 2)}\n`);
 }
 
-/** After a refused try, when the node has no store yet. */
+/** Deletes node.json after the cluster has rejected the join. The node has no store at that point. */
 export function forgetJoinedNode(data: string): void {
   rmSync(join(data, FILE), { force: true });
 }
 
-/** The node in the form of a cluster file. */
+/** Converts the node's settings into the configuration that a cluster file would give. */
 export function configOf(data: string, node: JoinedNode): ClusterConfig {
   const { nodeId, peer, client, http, labels, certs } = node;
   return {
@@ -78,7 +86,7 @@ export function configOf(data: string, node: JoinedNode): ClusterConfig {
       name: certs?.clusterName ?? node.clusterId,
       replicas: node.replicas,
       ackQuorum: node.ackQuorum,
-      sales: 'open', // of clusters that begin
+      sales: 'open', // This setting only affects the initialisation of a new cluster.
     },
     security: certs && securityOf(certs.directory, nodeId),
     dataDirectory: data,
@@ -89,7 +97,7 @@ export function configOf(data: string, node: JoinedNode): ClusterConfig {
   };
 }
 
-/** The files as `railkv cert` names them. */
+/** Returns the paths of the node's credentials, using the file names that `railkv cert` gives them. */
 function securityOf(certs: string, nodeId: string): ConfiguredSecurity {
   const tls = (use: 'peer' | 'client') => ({
     ca: join(certs, `${use}-ca.crt`),

@@ -1,4 +1,4 @@
-/** `railkv pay`: pays for an order, at the sandbox bank right here. */
+/** `railkv pay`: pays for an order at the sandbox bank. With any other provider it prints the payment link. */
 import type { Command } from 'commander';
 import {
   type BuyerOption,
@@ -21,9 +21,9 @@ import { checkReference } from '../../references.js';
 import { UsageError } from '../../usage-error.js';
 import { payOnPage } from './bank-page.js';
 
-/** How long the bank may take to decide. */
-const DECIDES_MS = 15_000;
-const LOOK_EVERY_MS = 300;
+/** How long to wait for the result of a payment to appear in the order. */
+const RESULT_TIMEOUT_MS = 15_000;
+const POLL_MS = 300;
 
 export interface PayValues {
   readonly card?: string;
@@ -33,7 +33,7 @@ export interface PayValues {
 export function cardOption(command: Command): Command {
   return command.option(
     '--card <card>',
-    `for the sandbox bank: ${Object.keys(CARDS).join(', ')} (default: good)`,
+    `test card for the sandbox bank: ${Object.keys(CARDS).join(', ')} (default: good)`,
   );
 }
 
@@ -41,14 +41,14 @@ export function addPay(parent: Command, cli: Cli): void {
   const command = parent
     .command('pay')
     .helpGroup('Tickets:')
-    .description('Pay for an order that waits for money.')
+    .description('Pay for an order that is awaiting payment.')
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID');
   clusterOptions(timezoneOption(buyerOption(cardOption(command))))
     .addHelpText(
       'after',
       examples(
         ['railkv pay jinghu/G1/2026-12-01/4711', 'railkv pay jinghu/G1/2026-12-01/4711 --card declined'],
-        `What a card of the sandbox bank does:\n${Object.entries(CARDS)
+        `Test cards of the sandbox bank:\n${Object.entries(CARDS)
           .map(([name, { does }]) => `  ${name.padEnd(12)} ${does}`)
           .join('\n')}`,
       ),
@@ -62,16 +62,16 @@ export function addPay(parent: Command, cli: Cli): void {
     );
 }
 
-/** @throws UsageError */
+/** @throws UsageError if `card` is not one of the sandbox bank's test cards */
 export function checkCard(card: string | undefined): void {
   if (card === undefined || Object.hasOwn(CARDS, card)) return;
   throw new UsageError(
-    `the sandbox bank knows no card '${card}'`,
-    `take one of ${Object.keys(CARDS).join(', ')}`,
+    `the sandbox bank has no test card '${card}'`,
+    `use one of ${Object.keys(CARDS).join(', ')}`,
   );
 }
 
-/** Pays, and waits until the order says what became of the money. */
+/** Pays for the order, then polls it until it shows the result of the payment. */
 export async function payOrder(
   client: RailkvClient,
   reference: string,
@@ -82,12 +82,12 @@ export async function payOrder(
   const call = { ...invocation.call, ...buyerOf(values) };
   const which = `${shellWord(reference)}${buyer === undefined ? '' : ` --buyer ${shellWord(buyer)}`}`;
   const { url, state, amount, currency } = await client.orders.pay(reference, call);
-  if (state === 'paid') invocation.note('it is paid already: nothing was charged\n');
+  if (state === 'paid') invocation.note('the order is already paid: nothing was charged\n');
   if (state === 'open') {
     const paid = await payOnPage(url, card ?? 'good');
     if (paid.outcome === 'declined')
       throw new CommandFailed('DECLINED', `${paid.why}: nothing was paid`, {
-        next: `pay with another one: railkv pay ${which}`,
+        next: `pay with another card: railkv pay ${which}`,
       });
     if (paid.outcome === 'elsewhere') {
       if (card !== undefined) throw new UsageError('--card is for the sandbox bank', `pay at ${url}`);
@@ -98,42 +98,42 @@ export async function payOrder(
       };
     }
   }
-  const { order } = await decided(client, reference, call, invocation);
+  const { order } = await awaitResult(client, reference, call, invocation);
   if (order.state === 'sold') return orderResult(order, invocation.timezone, invocation, buyer);
-  throw unsold(order, which);
+  throw notSoldError(order, which);
 }
 
-async function decided(
+async function awaitResult(
   client: RailkvClient,
   reference: string,
   call: CallOptions & BuyerOption,
   { terminal }: Invocation,
 ): Promise<PlacedOrder> {
-  const untilMs = terminal.now() + DECIDES_MS;
+  const untilMs = terminal.now() + RESULT_TIMEOUT_MS;
   for (;;) {
     const placed = await client.orders.get(reference, call);
     const { state, money } = placed.order;
     const isOpen = state === 'held' && (money?.debts.length ?? 0) === 0;
     if (!isOpen || terminal.now() >= untilMs) return placed;
-    await terminal.pause(LOOK_EVERY_MS);
+    await terminal.pause(POLL_MS);
   }
 }
 
-/** Why there is no ticket, and where the money is. */
-function unsold({ state, money }: Order, which: string): CommandFailed | RailkvError {
+/** Builds the error for an order that was not sold. It explains why, and what happens to any payment. */
+function notSoldError({ state, money }: Order, which: string): CommandFailed | RailkvError {
   if (state === 'refunded')
-    return new RailkvError('ALREADY_REFUNDED', 'its tickets were given back, and it is not paid for again');
+    return new RailkvError('ALREADY_REFUNDED', 'the order was refunded and cannot be paid again');
   const [debt] = money?.debts ?? [];
   if (debt !== undefined)
     return new CommandFailed(
       'PAID_IN_VAIN',
-      `what came in could not pay for the order${state === 'held' ? '' : `, which is ${state}`}: ${formatAmount(debt.amount, debt.currency ?? money?.currency ?? '')} goes back`,
-      { next: `see when it is back: railkv order ${which}; then order anew` },
+      `the payment could not be applied to the order${state === 'held' ? '' : `, which is ${state}`}: ${formatAmount(debt.amount, debt.currency ?? money?.currency ?? '')} will be refunded`,
+      { next: `check the refund: railkv order ${which}; then place a new order` },
     );
   if (state === 'held')
-    return new CommandFailed('UNKNOWN', 'the bank has not said yet whether the money came', {
+    return new CommandFailed('UNKNOWN', 'the bank has not yet reported whether the payment succeeded', {
       exitCode: EXIT.unknown,
-      next: `look again: railkv order ${which}`,
+      next: `check again: railkv order ${which}`,
     });
   return new RailkvError('HOLD_EXPIRED', `the order is ${state}: it cannot be paid any more`);
 }

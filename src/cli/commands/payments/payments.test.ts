@@ -37,7 +37,7 @@ const owed: OwedList = {
 const REF = 'jinghu/G1/2026-12-01/o1';
 
 describe('railkv payments', () => {
-  it('shows what waits and what failed, with the way to send it anew', async () => {
+  it('lists pending and failed refunds, with the command to retry', async () => {
     const [failed, late] = owed.orders;
     const ledger: Partial<LedgerApi> = {
       owed: async ({ givenUp } = {}) => ({ ...owed, orders: [givenUp ? failed! : late!] }),
@@ -50,7 +50,7 @@ describe('railkv payments', () => {
     expect(ran.stderr).toBe(`1 order waiting, 1 failed\n next: railkv payments retry ${REF} --buyer alice\n`);
   });
 
-  it('shows what failed alone, and an order once that waits for both', async () => {
+  it('lists only failures with --failed, and lists an order with both kinds of task once', async () => {
     const ledger: Partial<LedgerApi> = { owed: async () => owed };
     const all = await runWith(['payments', '-o', 'json'], { ledger });
     expect(JSON.parse(all.stdout).payments).toHaveLength(2);
@@ -63,7 +63,7 @@ describe('railkv payments', () => {
     expect(asked).toEqual([true]);
   });
 
-  it('says whether money that is sent anew goes back this time', async () => {
+  it('reports whether a retried refund failed again', async () => {
     const answer = (state: 'back' | 'failed') => ({
       payments: {
         payBackAgain: async () =>
@@ -93,7 +93,7 @@ describe('railkv payments reconcile', () => {
     },
   });
 
-  it('shows a person what it would do, and does it only when told to', async () => {
+  it('shows the planned repairs on a terminal, and applies them only after confirmation', async () => {
     const asked: { readonly onlyLook?: boolean }[] = [];
     const payments: Partial<PaymentsApi> = {
       async *reconcile(options = {}) {
@@ -111,15 +111,17 @@ describe('railkv payments reconcile', () => {
     };
     const refused = await run('n');
     expect(refused).toMatchObject({ code: EXIT.refused, looks: [true] });
-    expect(refused.stderr).toMatch(/the money goes back[\s\S]*1 difference can be mended\nGo on\? \[y\/N\]/);
+    expect(refused.stderr).toMatch(
+      /the money goes back[\s\S]*1 difference can be repaired\nGo on\? \[y\/N\]/,
+    );
     expect(await run('y')).toMatchObject({ code: EXIT.ok, looks: [true, false] });
     expect(await run('n', '--yes')).toMatchObject({ code: EXIT.ok, looks: [false] });
   });
 
-  it('exits 0 when all was mended, and 5 when something is left', async () => {
+  it('exits 0 when all differences were repaired, and 5 when some remain', async () => {
     const asked: unknown[] = [];
     const ran = await runWith(['payments', 'reconcile', '--last', '48h'], found(true, asked));
-    expect(ran).toMatchObject({ code: EXIT.ok, stderr: '40 payments compared: 1 mended, 0 left\n' });
+    expect(ran).toMatchObject({ code: EXIT.ok, stderr: '40 payments compared: 1 repaired, 0 left\n' });
     expect(asked).toEqual([{ sinceMs: now - 48 * 3_600_000, onlyLook: false }]);
     const left = await runWith(['payments', 'reconcile', '--only-look', '-o', 'json'], found(false));
     expect(left.code).toBe(EXIT.attention);

@@ -1,4 +1,4 @@
-/** `railkv payments`: the money of orders that waits, what failed, and what to do about it. */
+/** `railkv payments`: lists pending and failed payment tasks (refunds, and payments to close), and retries failed refunds. */
 import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
 import type { OrderDebt, OwedList, OwedOrder } from '../../../client/index.js';
@@ -27,7 +27,7 @@ export function addPayments(parent: Command, cli: Cli): void {
     .command('payments')
     .helpGroup('Tickets:')
     .description(
-      'The money of orders: what waits (without a subcommand), what failed, and a bank to try it with.',
+      'List pending and failed refunds (without a subcommand), retry or reconcile them, or run the sandbox bank.',
     );
   addList(payments, cli);
   addRetry(payments, cli);
@@ -39,9 +39,9 @@ export function addPayments(parent: Command, cli: Cli): void {
 function addList(parent: Command, cli: Cli): void {
   const command = parent
     .command('list', { isDefault: true })
-    .description('Show money that waits: to be given back, or for a payment to be closed; and what failed.')
-    .option('--failed', 'only what waits for a person')
-    .option('--limit <count>', `at most so many orders, up to ${LIMIT_MAX}`, '100');
+    .description('List pending refunds, payments that are waiting to be closed, and failed refunds.')
+    .option('--failed', 'list only failed refunds, which need an operator')
+    .option('--limit <count>', `maximum number of orders, up to ${LIMIT_MAX}`, '100');
   clusterOptions(timezoneOption(command))
     .addHelpText('after', examples(['railkv payments', 'railkv payments list --failed']))
     .action((values: ListValues) =>
@@ -60,8 +60,8 @@ function addList(parent: Command, cli: Cli): void {
 function addRetry(parent: Command, cli: Cli): void {
   const command = parent
     .command('retry')
-    .description('Send money anew that failed to go back, once it is known why it failed.')
-    .argument('<reference>', 'of the order: LINE/TRAIN/DATE/ID');
+    .description('Retry the failed refunds of an order, after you have fixed the cause.')
+    .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID');
   clusterOptions(buyerOption(command))
     .addHelpText('after', examples(['railkv payments retry jinghu/G1/2026-12-01/4711 --buyer alice']))
     .action((reference: string, values: { readonly buyer?: string }) =>
@@ -77,7 +77,7 @@ function addRetry(parent: Command, cli: Cli): void {
         return {
           human: failed
             ? `failed again  ${reference}  ${failed.failure ?? ''}\n`
-            : `on its way back  ${reference}\n`,
+            : `refund in progress  ${reference}\n`,
           json: { reference, debts: debts.map((debt) => ({ ...debt })) },
           ...(failed && { exitCode: EXIT.refused }),
         };
@@ -85,13 +85,16 @@ function addRetry(parent: Command, cli: Cli): void {
     );
 }
 
-/** Nodes list what waits for a service apart from what waits for a person; an order may do both. */
+/**
+ * Removes duplicates and returns the oldest `limit` orders. Nodes list pending tasks and failed tasks separately, and one order
+ * can appear in both lists.
+ */
 function oldestOf(orders: readonly OwedOrder[], limit: number): readonly OwedOrder[] {
   const byOrder = new Map(orders.map((owed) => [`${owed.buyer} ${owed.order.reference}`, owed]));
   return [...byOrder.values()].sort((a, b) => a.sinceMs - b.sinceMs).slice(0, limit);
 }
 
-/** A debt, or the payment that is to be closed. */
+/** One row of the listing: a refund, or a payment that has to be closed at the provider. */
 interface Waiting {
   readonly owed: OwedOrder;
   readonly amount: number;
@@ -128,13 +131,13 @@ function listed({ orders, waiting, givenUp, unanswered = [] }: OwedList, invocat
   const rows = orders.flatMap(waitingOf);
   const failed = rows.find(({ what }) => what === 'failed');
   const silent =
-    unanswered.length === 0 ? '' : `; ${unanswered.join(', ')} did not answer, so some may be missing`;
+    unanswered.length === 0 ? '' : `; ${unanswered.join(', ')} did not answer, so the list may be incomplete`;
   return {
     human:
       rows.length === 0
         ? ''
         : renderTable(
-            ['FOR', 'BUYER', right('AMOUNT'), 'STATE', 'ORDER', 'WHY'],
+            ['AGE', 'BUYER', right('AMOUNT'), 'STATE', 'ORDER', 'WHY'],
             rows.map(({ owed: { buyer, order, sinceMs }, amount, currency, what, failure = '' }) => [
               formatSpan(Math.max(0, terminal.now() - sinceMs)),
               buyer,

@@ -1,4 +1,4 @@
-/** `railkv payments reconcile`: compares what the provider has with what orders say, and mends what differs. */
+/** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
 import type { Command } from 'commander';
 import type { PaymentDifference } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
@@ -10,9 +10,9 @@ import { clusterOptions } from '../../options.js';
 import { plural } from '../../output/quantities.js';
 import { renderTable } from '../../output/table.js';
 
-const NOTES = `The payment service does the same by itself every ten minutes, but for one thing: money for which there is no order goes back only
-when a person asks for it here. That is what is left where a disaster took sales from the store. On a terminal it shows first what it would do,
-and asks; a script is not asked.`;
+const NOTES = `The payment service reconciles automatically every ten minutes, with one exception: a payment that has no order is refunded
+only by this command. Such payments remain after a disaster recovery that lost sales. On a terminal, the command first shows what
+it would do and asks for confirmation. In a script it does not ask.`;
 
 const PROGRESS_EVERY_MS = 2_000;
 
@@ -26,11 +26,11 @@ export function addReconcile(parent: Command, cli: Cli): void {
   const command = parent
     .command('reconcile')
     .description(
-      "Compare the provider's payments with the orders, and mend what differs. Exit code 5 when something is left.",
+      "Compare the provider's payments with the orders, and repair the differences. Exit code 5 if any remain.",
     )
-    .option('--last <span>', 'only payments that were made or changed in so long, such as 48h')
-    .option('--only-look', 'change nothing')
-    .option('--yes', 'mend without asking');
+    .option('--last <duration>', 'only payments created or changed within this period, such as 48h')
+    .option('--only-look', 'dry run: report the differences and change nothing')
+    .option('--yes', 'repair without asking for confirmation');
   clusterOptions(command)
     .addHelpText(
       'after',
@@ -51,11 +51,11 @@ async function reconcile(
   if (onlyLook || yes === true || !invocation.terminal.inIsTty || invocation.json)
     return shown(await compare({ sinceMs, onlyLook }, invocation), onlyLook, invocation);
   const found = await compare({ sinceMs, onlyLook: true }, invocation);
-  const mendable = found.differences.filter(({ remedy }) => remedy !== undefined).length;
-  if (mendable === 0) return shown(found, true, invocation);
+  const repairable = found.differences.filter(({ remedy }) => remedy !== undefined).length;
+  if (repairable === 0) return shown(found, true, invocation);
   await confirm(
     invocation,
-    `${tableOf(found.differences, invocation)}${plural(mendable, 'difference')} can be mended`,
+    `${tableOf(found.differences, invocation)}${plural(repairable, 'difference')} can be repaired`,
   );
   return shown(await compare({ sinceMs, onlyLook: false }, invocation), false, invocation);
 }
@@ -72,12 +72,12 @@ async function compare(
   const client = await connected();
   const differences: PaymentDifference[] = [];
   let payments = 0;
-  let saidMs = terminal.now();
+  let reportedMs = terminal.now();
   for await (const reconciled of client.payments.reconcile({ ...call, ...options })) {
     payments = reconciled.compared;
     differences.push(...reconciled.differences);
-    if (terminal.now() - saidMs < PROGRESS_EVERY_MS) continue;
-    saidMs = terminal.now();
+    if (terminal.now() - reportedMs < PROGRESS_EVERY_MS) continue;
+    reportedMs = terminal.now();
     terminal.err(`reconcile: ${plural(payments, 'payment')} compared, ${differences.length} differ\n`);
   }
   return { payments, differences };
@@ -89,7 +89,7 @@ function tableOf(differences: readonly PaymentDifference[], { colours }: Invocat
   return renderTable(
     ['STATE', 'PAYMENT', 'ORDER', 'WHAT', ...(hasRemedy ? ['WOULD BE DONE'] : [])],
     differences.map(({ mended, payment, reference, what, remedy = '' }) => [
-      mended ? colours.green('mended') : colours.red('differs'),
+      mended ? colours.green('repaired') : colours.red('differs'),
       payment,
       reference,
       what,
@@ -103,10 +103,10 @@ function shown({ payments, differences }: Found, onlyLook: boolean, invocation: 
   const left = differences.filter(({ mended }) => !mended).length;
   return {
     human: tableOf(differences, invocation),
-    aside: `${plural(payments, 'payment')} compared: ${differences.length === 0 ? 'all as the orders say' : `${differences.length - left} mended, ${left} left`}\n`,
+    aside: `${plural(payments, 'payment')} compared: ${differences.length === 0 ? 'all match their orders' : `${differences.length - left} repaired, ${left} left`}\n`,
     ...(onlyLook &&
       differences.some(({ remedy }) => remedy !== undefined) && {
-        next: 'mend what can be mended: railkv payments reconcile',
+        next: 'apply the repairs: railkv payments reconcile',
       }),
     json: { compared: payments, differences: differences.map((difference) => ({ ...difference })) },
     exitCode: left === 0 ? EXIT.ok : EXIT.attention,

@@ -1,4 +1,4 @@
-/** `railkv payments sandbox` runs the bank that takes no real money, `railkv payments ledger` lists all that it has. */
+/** `railkv payments sandbox` runs a test bank that moves no real money. `railkv payments ledger` lists that bank's payments. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ import { writeNewFiles } from '../cert/secret-files.js';
 export const BANK_DIRECTORY = '.railkv/bank';
 const SEED_MAX = 2 ** 32 - 1;
 
-const CARD_NOTES = `What a card does:
+const CARD_NOTES = `Test cards:
 ${Object.entries(CARDS)
   .map(([name, { does }]) => `  ${name.padEnd(12)} ${does}\n`)
   .join('')}`;
@@ -45,15 +45,19 @@ interface SandboxValues {
 export function addSandbox(payments: Command, cli: Cli): void {
   const command = payments
     .command('sandbox')
-    .description('Run a bank that takes no real money, until it is told to stop.')
-    .option('--directory <dir>', 'where its ledger is kept', BANK_DIRECTORY)
-    .option('--listen <host:port>', 'port 0: one that is free', '127.0.0.1:0')
+    .description('Run a test bank that takes no real money, until it is stopped.')
+    .option('--directory <dir>', "directory of the bank's ledger", BANK_DIRECTORY)
+    .option('--listen <host:port>', 'listen address; port 0 picks a free port', '127.0.0.1:0')
     .option(
       '--secret <file>',
-      'what shops show it (default: secret in its directory, made when it is missing)',
+      'file with the secret that merchants authenticate with (default: secret in --directory, created if missing)',
     )
-    .option('--trouble <percent>', 'how many calls, good cards and webhooks go wrong', '0')
-    .option('--seed <number>', 'of what goes wrong', '1');
+    .option(
+      '--trouble <percent>',
+      'fault rate: the percentage of API calls, good cards and webhooks that fail',
+      '0',
+    )
+    .option('--seed <number>', 'random seed of the injected faults', '1');
   outputOption(command)
     .addHelpText(
       'after',
@@ -68,7 +72,7 @@ async function serveBank(values: SandboxValues, { terminal, json }: Invocation):
   const { directory, listen } = values;
   const address = parseAddress(listen);
   if (address === undefined)
-    throw new UsageError(`--listen ${listen} is no address`, 'write it as 127.0.0.1:7400');
+    throw new UsageError(`--listen ${listen} is not a valid address`, 'write it as 127.0.0.1:7400');
   const trouble = parseCount(values.trouble, '--trouble', 0, 100) / 100;
   const seed = parseCount(values.seed, '--seed', 0, SEED_MAX);
   const secretFile = values.secret ?? join(directory, 'secret');
@@ -89,9 +93,13 @@ async function serveBank(values: SandboxValues, { terminal, json }: Invocation):
   return { human: '', json: undefined };
 }
 
-/** @param makes it where it is missing @throws UsageError */
-export function bankSecret(path: string, makes: boolean): string {
-  if (makes && !existsSync(path))
+/**
+ * Reads the sandbox bank's secret from a file.
+ * @param create Whether to generate the file if it is missing.
+ * @throws UsageError if the file is unreadable or holds no valid secret
+ */
+export function bankSecret(path: string, create: boolean): string {
+  if (create && !existsSync(path))
     writeNewFiles([{ path, text: `whsec_${randomBytes(32).toString('base64')}\n`, secret: true }], false);
   let secret: string;
   try {
@@ -99,18 +107,21 @@ export function bankSecret(path: string, makes: boolean): string {
   } catch (error) {
     throw new UsageError(
       `the secret ${path} cannot be read: ${whyUnreadable(error)}`,
-      'name a file with --secret',
+      'pass the secret file with --secret',
     );
   }
   if (/^whsec_[A-Za-z0-9+/]{16,}={0,2}$/.test(secret)) return secret;
-  throw new UsageError(`${path} holds no secret`, 'it has whsec_ and at least 16 letters of base64 in it');
+  throw new UsageError(
+    `${path} does not hold a valid secret`,
+    'a secret is whsec_ followed by at least 16 base64 characters',
+  );
 }
 
 export function addLedger(payments: Command, cli: Cli): void {
   const command = payments
     .command('ledger')
-    .description('List every payment in the ledger of a sandbox bank, whether or not it runs.')
-    .argument('[dir]', 'its directory', BANK_DIRECTORY);
+    .description("List every payment in a sandbox bank's ledger. The bank does not have to be running.")
+    .argument('[dir]', "the bank's directory", BANK_DIRECTORY);
   outputOption(command)
     .addHelpText('after', examples(['railkv payments ledger', 'railkv payments ledger -o json']))
     .action((directory: string) =>
@@ -119,7 +130,7 @@ export function addLedger(payments: Command, cli: Cli): void {
           if (!(error instanceof Error && 'syscall' in error)) throw error;
           throw new CommandFailed('NOT_FOUND', `${directory} has no ledger: ${whyUnreadable(error)}`, {
             exitCode: EXIT.usage,
-            next: 'name the directory of a sandbox bank',
+            next: 'pass the directory of a sandbox bank',
           });
         });
         return listed([...book.accounts.values()], invocation);
@@ -133,9 +144,9 @@ function listed(accounts: readonly Account[], { colours, timezone, terminal }: I
       [
         { title: 'PAYMENT', spare: 2 },
         'STATE',
-        { ...right('ASKED'), spare: 1 },
-        right('CAME IN'),
-        right('WENT BACK'),
+        { ...right('AMOUNT'), spare: 1 },
+        right('PAID'),
+        right('REFUNDED'),
         'ORDER',
       ],
       accounts.map((account) => {
@@ -168,7 +179,7 @@ function listed(accounts: readonly Account[], { colours, timezone, terminal }: I
   };
 }
 
-/** What the shops have, by currency. */
+/** Formats the merchants' total balance (payments minus refunds) in each currency. */
 function sums(accounts: readonly Account[]): string {
   const byCurrency = new Map<string, number>();
   for (const account of accounts) {

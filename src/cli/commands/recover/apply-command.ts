@@ -1,4 +1,7 @@
-/** `railkv recover apply` and `verify`: a plan that still fits is carried out, node by node, and looked at afterwards. */
+/**
+ * `railkv recover apply` and `railkv recover verify`. Apply checks that a recovery plan still matches the cluster and executes it
+ * node by node. Verify checks that the plan has taken full effect.
+ */
 
 import type { RailkvClient } from '../../../client/index.js';
 import type { pb } from '../../../proto/index.js';
@@ -23,8 +26,8 @@ export interface ApplyValues extends ClusterValues {
   readonly yes?: true;
 }
 
-const LED_WITHIN_MS = 30_000;
-const LOOK_MS = 500;
+const ELECTION_WAIT_MS = 30_000;
+const POLL_MS = 500;
 
 export async function applyPlan(invocation: Invocation, path: string, values: ApplyValues): Promise<Result> {
   const plan = readPlan(path);
@@ -33,10 +36,10 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
   if (stale.length > 0)
     throw new CommandFailed(
       'PLAN_STALE',
-      `things are not as the plan says:\n       ${stale.join('\n       ')}`,
+      `the cluster no longer matches the plan:\n       ${stale.join('\n       ')}`,
       {
         exitCode: EXIT.refused,
-        next: `nothing was changed; look at it, then make a new plan: railkv recover plan --lost ${shellWord(plan.lostNodes.join(','))}`,
+        next: `nothing was changed; review the differences, then make a new plan: railkv recover plan --lost ${shellWord(plan.lostNodes.join(','))}`,
       },
     );
   invocation.note(renderPlan(plan, survey, invocation.asideColours));
@@ -55,18 +58,18 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
   } finally {
     progress.stop();
   }
-  const { verified, survey: now } = await whenLed(invocation, plan, values);
+  const { verified, survey: now } = await verifyUntilLed(invocation, plan, values);
   const { colours } = invocation;
   const word = verified.problems.length === 0 ? colours.green('done') : colours.red('not verified');
   return {
     human: [
       renderVerified(verified, now, invocation),
-      `${word}: ${changed} replicas changed, the others were so already\n`,
+      `${word}: ${changed} replicas changed, the others needed no change\n`,
     ].join(''),
     next: [
-      `railkv recover verify ${shellWord(path)}; placement gives each group its copies back where nodes are left`,
-      ...sayAckQuorum(plan, verified),
-      `the directories of ${plan.lostNodes.join(', ')} are out of date for good: wipe them; their machines join under new names`,
+      `railkv recover verify ${shellWord(path)}; the placement driver restores each group's replica count if enough nodes remain`,
+      ...ackQuorumAdvice(plan, verified),
+      `the directories of ${plan.lostNodes.join(', ')} can never be used again: wipe them, and join their machines under new node ids`,
     ].join('\n'),
     json: { applied: path, changed, ...verifiedJson(verified) },
     exitCode: verified.problems.length === 0 ? EXIT.ok : EXIT.attention,
@@ -74,15 +77,15 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
 }
 
 export const whatIsLost = (plan: RecoveryPlan): string =>
-  `${plan.lostNodes.join(', ')} will be refused for good. ${worstOf(plan)}`;
+  `${plan.lostNodes.join(', ')} will be permanently excluded from the cluster. ${worstOf(plan)}`;
 
 function worstOf({ groups }: RecoveryPlan): string {
   const lines = groups.filter(({ group }) => group > 0);
   if (lines.some(({ loss }) => loss.mayLose))
-    return 'Sales that were answered may be lost, and their seats sold again.';
+    return 'Acknowledged sales may be lost, and their seats may be sold again.';
   return lines.some(({ loss }) => loss.unlessLowered === true)
-    ? 'No answered sale can be lost, unless an ack quorum was lowered while the nodes that are left were away.'
-    : 'No answered sale can be lost.';
+    ? 'No acknowledged sale can be lost, unless an ack quorum was lowered while the surviving nodes were down.'
+    : 'No acknowledged sale can be lost.';
 }
 
 type Order = Parameters<RailkvClient['cluster']['recover']>[1];
@@ -103,18 +106,18 @@ const orderOf = (request: pb.RecoverRequest.$Properties): Order => ({
   })),
 });
 
-/** Verifies again and again until all groups have a leader, since elections take a moment. */
-async function whenLed(
+/** Repeats the verification until it passes or times out, because the recovered groups need a moment to elect leaders. */
+async function verifyUntilLed(
   invocation: Invocation,
   plan: RecoveryPlan,
   values: ClusterValues,
 ): Promise<{ verified: Verified; survey: Surveyed }> {
-  const untilMs = invocation.terminal.now() + LED_WITHIN_MS;
+  const untilMs = invocation.terminal.now() + ELECTION_WAIT_MS;
   for (;;) {
     const survey = await surveyCluster(invocation, values);
     const verified = verifyRecovery(plan, survey);
     if (verified.problems.length === 0 || invocation.terminal.now() >= untilMs) return { verified, survey };
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }
 
@@ -136,18 +139,18 @@ export async function verifyPlan(
   const { colours } = invocation;
   const ok = verified.problems.length === 0;
   const next = ok
-    ? sayAckQuorum(plan, verified).join('\n')
-    : `railkv recover apply ${shellWord(path)} again, once the nodes answer`;
+    ? ackQuorumAdvice(plan, verified).join('\n')
+    : `railkv recover apply ${shellWord(path)} again, once the nodes are reachable`;
   return {
-    human: `${renderVerified(verified, survey, invocation)}${ok ? `${colours.green('ok')} nothing is half done\n` : ''}`,
+    human: `${renderVerified(verified, survey, invocation)}${ok ? `${colours.green('ok')} the plan is fully applied\n` : ''}`,
     ...(next !== '' && { next }),
     json: { plan: path, ...verifiedJson(verified) },
     exitCode: ok ? EXIT.ok : EXIT.attention,
   };
 }
 
-/** The next step for groups whose ack quorum is lower than before the recovery. */
-function sayAckQuorum(plan: RecoveryPlan, { groups }: Verified): string[] {
+/** Returns the next steps for groups whose ack quorum is lower than before the recovery. */
+function ackQuorumAdvice(plan: RecoveryPlan, { groups }: Verified): string[] {
   const before = new Map(plan.groups.map(({ group, loss }) => [group, loss.ackQuorum]));
   const waiting = new Map<number, number>();
   for (const { group, ackQuorum, leader } of groups) {
@@ -159,7 +162,7 @@ function sayAckQuorum(plan: RecoveryPlan, { groups }: Verified): string[] {
     .sort(([a], [b]) => a - b)
     .map(
       ([had, count]) =>
-        `ack quorum below ${had} in ${plural(count, 'group')}: placement sets it back once ${had} copies of each are caught up (railkv group list, railkv group why GROUP); by hand: railkv group set-ack-quorum ${had} --all --only-raise`,
+        `ack quorum below ${had} in ${plural(count, 'group')}: the placement driver restores it once ${had} replicas of each are caught up (railkv group list, railkv group why GROUP); by hand: railkv group set-ack-quorum ${had} --all --only-raise`,
     );
 }
 

@@ -1,18 +1,21 @@
-/** Whether the copies of a group have the same rows, read whole at one position each; copies that sold on in between are read
- *  again. */
+/**
+ * Checks that the running replicas of each group have the same rows, by scanning them and comparing their digests. Digests are
+ * comparable only at the same applied index, so the scans are repeated if the group applied entries in between. A group that
+ * keeps advancing during all attempts is skipped.
+ */
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import { runs } from '../../../server/recovery/survey.js';
 import type { Surveyed } from './survey-cluster.js';
 
-const TURNS = 5;
+const ATTEMPTS_MAX = 5;
 
-interface Copy {
+interface ScannedReplica {
   readonly node: string;
   readonly index: number;
   readonly digest: string;
 }
 
-/** @returns what differs; each a sentence */
+/** @returns one message for each group whose replicas differ or cannot be read */
 export async function compareCopies(
   client: RailkvClient,
   groups: readonly number[],
@@ -24,7 +27,7 @@ export async function compareCopies(
       .filter((node) => node.groups.some((each) => each.group === group && runs(each)))
       .map(({ nodeId }) => nodeId);
     if (nodes.length < 2) continue;
-    for (let turn = 0; turn < TURNS; turn += 1) {
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       const difference = await compareOnce(client, group, nodes, survey);
       if (difference === 'moved') continue;
       if (difference !== undefined) found.push(difference);
@@ -40,32 +43,32 @@ async function compareOnce(
   nodes: readonly string[],
   survey: Surveyed,
 ): Promise<string | 'moved' | undefined> {
-  const copies: Copy[] = [];
+  const replicas: ScannedReplica[] = [];
   for (const node of nodes) {
-    const minIndex = Math.max(0, ...copies.map(({ index }) => index));
+    const minIndex = Math.max(0, ...replicas.map(({ index }) => index));
     try {
-      copies.push(await readCopy(client, group, node, survey.addressOf.get(node) ?? node, minIndex));
+      replicas.push(await scanReplica(client, group, node, survey.addressOf.get(node) ?? node, minIndex));
     } catch (error) {
       if (error instanceof RailkvError)
         return `group ${group} on node ${node} cannot be read: ${error.message}`;
       throw error;
     }
   }
-  const [first] = copies;
-  if (first === undefined || copies.some(({ index }) => index !== first.index)) return 'moved';
-  const other = copies.find(({ digest }) => digest !== first.digest);
+  const [first] = replicas;
+  if (first === undefined || replicas.some(({ index }) => index !== first.index)) return 'moved';
+  const other = replicas.find(({ digest }) => digest !== first.digest);
   return other === undefined
     ? undefined
     : `group ${group}: the rows of ${first.node} and ${other.node} differ at index ${first.index}`;
 }
 
-async function readCopy(
+async function scanReplica(
   client: RailkvClient,
   group: number,
   node: string,
   address: string,
   minIndex: number,
-): Promise<Copy> {
+): Promise<ScannedReplica> {
   let index = 0;
   let digest = '';
   for await (const { header, footer } of client.cluster.scanReplica(address, group, { minIndex })) {

@@ -47,10 +47,10 @@ const incarnationOf = async (id: string): Promise<number> =>
   (await NodeStore.identityOf(new LevelDisk(directory(id)))).incarnation;
 
 describe('recover placement', () => {
-  it('lets it go on from the directory that is left', async () => {
+  it('recovers the placement driver from the surviving directory', async () => {
     const ran = await recover('n2,n3', 'n1');
     expect(ran.code, ran.stderr).toBe(EXIT.ok);
-    expect(ran.stdout).toContain('placement goes on from');
+    expect(ran.stdout).toContain('the placement driver was recovered from');
   });
 
   it.runIf(process.getuid?.() === 0)(

@@ -1,5 +1,7 @@
-/** `railkv recover placement`: lets group 0 go on from the directories of stopped nodes. It plans and applies in one step,
- *  since nothing runs that could change meanwhile. */
+/**
+ * `railkv recover placement`: recovers the placement driver (group 0) offline, from the directories of stopped nodes. It plans
+ * and applies in one step, because no node is running that could invalidate the plan in between.
+ */
 
 import { silentLogger } from '../../../env/env.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
@@ -36,7 +38,7 @@ export async function recoverPlacement(invocation: Invocation, values: Placement
     if (values.yes !== true) await confirm(invocation, whatIsLost(plan));
     await applyToStores(stores, plan);
     return {
-      human: `${invocation.colours.green('done')} placement goes on from ${plan.groups[0]?.survivor.node ?? ''}\n`,
+      human: `${invocation.colours.green('done')} the placement driver was recovered from ${plan.groups[0]?.survivor.node ?? ''}\n`,
       next: `start these nodes, then: railkv recover plan --lost ${shellWord(plan.lostNodes.join(','))}`,
       json: planJson(plan),
     };
@@ -45,7 +47,7 @@ export async function recoverPlacement(invocation: Invocation, values: Placement
   }
 }
 
-/** All of them are looked at before one is opened. */
+/** Opens the stores and appends them to `stores`. It checks the identity and owner of every directory before it opens any. */
 async function openStores(directories: readonly string[], stores: NodeStore[]): Promise<void> {
   const found = [];
   for (const directory of directories) {
@@ -67,7 +69,7 @@ async function explained<T>(directory: string, opening: Promise<T>): Promise<T> 
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     throw new CommandFailed(error.code, `${directory}: ${error.message}`, {
-      next: 'stop the node that runs there, and name the own directory of each node that is left, such as .railkv/data/n1',
+      next: 'stop any node that is running there, and pass the directory of each surviving node, such as .railkv/data/n1',
       cause: error,
     });
   }

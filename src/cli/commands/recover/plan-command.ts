@@ -1,4 +1,4 @@
-/** `railkv recover plan`: asks every node and writes down what a recovery would do. Changes nothing. */
+/** `railkv recover plan`: surveys every node and writes a recovery plan to a file. It changes nothing in the cluster. */
 
 import { cryptoRandom } from '../../../server/main/real-env.js';
 import { planRecovery, type RecoveryPlan } from '../../../server/recovery/plan.js';
@@ -28,21 +28,23 @@ export function planOrFail(survey: Survey, lost: readonly string[]): RecoveryPla
   if (!('refused' in plan)) return plan;
   throw new CommandFailed('PLAN_REFUSED', plan.refused.join('\n       '), {
     exitCode: EXIT.refused,
-    next: 'railkv status shows who answers; --lost names every node whose disk is lost for good, and none other',
+    next: 'railkv status shows which nodes respond; --lost must list every node whose disk is permanently lost, and no other',
   });
 }
 
-/** Refuses lost nodes that nobody knows: with a mistyped name, the node that was meant would not count as lost. Directories of
- *  stopped nodes know only the nodes of group 0, so this is checked only where the whole cluster was asked. */
+/**
+ * Rejects a --lost node that the cluster does not know, because after a typo the intended node would not count as lost. The
+ * offline `recover placement` cannot make this check, because it sees only the members of group 0.
+ */
 function refuseUnknown({ known }: Surveyed, lost: readonly string[]): void {
   const unknown = lost.filter((node) => !known.includes(node));
   if (unknown.length === 0 || known.length === 0) return;
   throw new CommandFailed(
     'PLAN_REFUSED',
-    `no node ${unknown.join(', ')} is known: those that answer know ${known.join(', ')}`,
+    `unknown node ${unknown.join(', ')}: the responding nodes know ${known.join(', ')}`,
     {
       exitCode: EXIT.refused,
-      next: 'name the lost nodes as they are called there; one that is not known carries nothing, and is left out',
+      next: 'use the node ids from that list; leave out a node that is not in it, because such a node holds no replicas',
     },
   );
 }

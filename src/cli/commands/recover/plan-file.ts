@@ -1,4 +1,4 @@
-/** The plan as a file that people read and keep: JSON with a checksum, so that what is applied is what was looked at. */
+/** Reads and writes the recovery plan file. It is JSON with a checksum, so that the applied plan is the one that was reviewed. */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { RECOVERY_PLAN_FORMAT } from '../../../proto/versions.js';
@@ -26,7 +26,7 @@ export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void
   writeFileSync(path, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
 }
 
-/** @throws UsageError when it is no plan, of a newer format, or not as it was written */
+/** @throws UsageError if the file is unreadable, is not a plan, has a newer format, or fails its checksum */
 export function readPlan(path: string): RecoveryPlan {
   let read: Partial<PlanFile>;
   try {
@@ -34,21 +34,21 @@ export function readPlan(path: string): RecoveryPlan {
   } catch (error) {
     throw new UsageError(
       `cannot read the plan ${path}: ${error instanceof SyntaxError ? 'it is not JSON' : whyUnreadable(error)}`,
-      'name the file that railkv recover plan wrote',
+      'pass the file that railkv recover plan wrote',
     );
   }
   const { railkvRecoveryPlan: format, plan, sha256 } = read;
   if (typeof format !== 'number' || plan === undefined)
-    throw new UsageError(`${path} is no recovery plan`, 'name the file that railkv recover plan wrote');
+    throw new UsageError(`${path} is not a recovery plan`, 'pass the file that railkv recover plan wrote');
   if (format > RECOVERY_PLAN_FORMAT)
     throw new UsageError(
-      `${path} has format ${format}, this railkv knows ${RECOVERY_PLAN_FORMAT}`,
-      'use the newer railkv that made it',
+      `${path} has format ${format}, but this railkv supports only formats up to ${RECOVERY_PLAN_FORMAT}`,
+      'use the newer railkv that created it',
     );
   if (sha256 !== checksum(plan))
     throw new UsageError(
-      `${path} is not as it was written`,
-      'make a new plan: railkv recover plan; a plan is decided on, never edited',
+      `${path} is corrupt or was edited: checksum mismatch`,
+      'make a new plan with railkv recover plan; plans must not be edited',
     );
   return plan;
 }

@@ -39,7 +39,7 @@ const run = (args: readonly string[], apis: FakeApis, terminal = new FakeTermina
 const plan = (apis = survivor()): Promise<Ran> => run(['plan', '--lost', 'n2,n3', '--out', file], apis);
 
 describe('railkv recover', () => {
-  it('plans from who answers, writes the plan down and changes nothing', async () => {
+  it('plans from the responding nodes, writes the plan and changes nothing', async () => {
     const ran = await plan();
     expect(ran.code, ran.stderr).toBe(EXIT.ok);
     expect(ran.stdout).toContain('term 4, index 9');
@@ -54,7 +54,7 @@ describe('railkv recover', () => {
     const ran = await plan(survivor(leading));
     expect(ran.code, ran.stderr).toBe(EXIT.ok);
     expect(ran.stdout).toContain(
-      'has a leader: group 3 (-) is led by n1 with 1 of 3 voters, ack quorum 1: it sells on and is left alone',
+      'has a leader: group 3 (-) is led by n1 with 1 of 3 voters, ack quorum 1: it keeps selling and is left alone',
     );
     expect(ran.stdout).toContain('nothing to recover');
     const deposed = { role: 'leader', configuration: { ...configuration, ackQuorum: 2 } };
@@ -62,17 +62,17 @@ describe('railkv recover', () => {
     expect(stale.stdout).toContain('term 4, index 9');
   });
 
-  it('makes no plan while a node is neither here nor declared lost', async () => {
+  it('makes no plan while a node is neither reachable nor declared lost', async () => {
     const ran = await run(['plan', '--lost', 'n3', '--out', file], survivor());
     expect(ran.code).toBe(EXIT.refused);
     expect(ran.stderr).toContain('node n2 neither answers nor is declared lost');
   });
 
-  it('makes no plan for a node that nobody knows, and names those that are known', async () => {
+  it('makes no plan for an unknown node, and lists the known ones', async () => {
     const ran = await run(['plan', '--lost', 'n9', '--out', file], survivor());
     expect(ran.code).toBe(EXIT.refused);
     expect(ran.stderr).toContain('PLAN_REFUSED');
-    expect(ran.stderr).toContain('no node n9 is known: those that answer know n1, n2, n3');
+    expect(ran.stderr).toContain('unknown node n9: the responding nodes know n1, n2, n3');
     const empty = survivor();
     const [listedNode] = sampleCluster.nodes;
     if (listedNode === undefined) throw new Error('the sample has nodes');
@@ -88,10 +88,10 @@ describe('railkv recover', () => {
     writeFileSync(file, readFileSync(file, 'utf8').replace('"lastIndex": 9', '"lastIndex": 8'));
     const ran = await run(['apply', file, '--yes'], survivor());
     expect(ran.code).toBe(EXIT.usage);
-    expect(ran.stderr).toContain('not as it was written');
+    expect(ran.stderr).toContain('corrupt or was edited');
   });
 
-  it('refuses a plan once the log has moved, and asks nobody to do anything', async () => {
+  it('rejects a plan once the log has advanced, and sends no recovery request', async () => {
     await plan();
     const ran = await run(['apply', file, '--yes'], survivor({ lastIndex: 10 }));
     expect(ran.code).toBe(EXIT.refused);

@@ -1,4 +1,7 @@
-/** `railkv recover`: groups whose quorum is lost for good go on from a survivor. Plan, look at it, apply, verify. */
+/**
+ * `railkv recover`: disaster recovery for groups that have permanently lost their quorum. Each such group continues from one
+ * surviving replica. The operator makes a plan, reviews it, applies it and verifies it.
+ */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions, outputOption } from '../../options.js';
@@ -7,39 +10,41 @@ import { type PlacementValues, recoverPlacement } from './placement-command.js';
 import { makePlan, type PlanValues } from './plan-command.js';
 import type { ClusterValues } from './survey-cluster.js';
 
-const WHEN = `Only when disks are lost for good: nodes that can come back should, and then nothing is lost. Start every node that
-is left first. Of each group that can elect no leader without the lost nodes, the survivor whose log goes furthest goes on,
-with that log whole; older copies are refused from then on, and the lost nodes with them.`;
+const WHEN = `Use this only when disks are permanently lost. If a node can be restarted, restart it instead: that loses nothing.
+Start every surviving node first. Each group that cannot elect a leader without the lost nodes continues from the surviving
+replica with the most advanced log, and keeps that whole log. Its other replicas and the lost nodes are rejected from then on.`;
 
 export function addRecover(parent: Command, cli: Cli): void {
   const recover = parent
     .command('recover')
     .helpGroup('Cluster:')
-    .description('Groups that lost their quorum for good go on from a survivor: plan, apply, verify.');
+    .description('Recover groups that have permanently lost their quorum: plan, apply, verify.');
   const plan = recover
     .command('plan')
-    .description('Say what would go on from where, and what may be lost; changes nothing.')
-    .requiredOption('--lost <node,...>', 'nodes whose disks are lost for good')
-    .option('--out <file>', 'where the plan is written (default: recovery-plan-EPOCH.json here)');
+    .description('Show which replica each group would continue from, and what may be lost. Changes nothing.')
+    .requiredOption('--lost <node,...>', 'nodes whose disks are permanently lost')
+    .option('--out <file>', 'file to write the plan to (default: ./recovery-plan-EPOCH.json)');
   clusterOptions(plan)
     .addHelpText('after', examples(['railkv recover plan --lost n2,n3'], WHEN))
     .action((values: PlanValues) => cli.run(plan, 'reads', (invocation) => makePlan(invocation, values)));
   const apply = recover
     .command('apply')
-    .description('Carry a plan out. Asks first; refused when things are not as planned; safe to repeat.')
+    .description(
+      'Execute a plan after confirmation. Fails if the cluster no longer matches it. Safe to repeat.',
+    )
     .argument('<plan>', 'the file that recover plan wrote')
-    .option('-y, --yes', 'do not ask');
+    .option('-y, --yes', 'do not ask for confirmation');
   clusterOptions(apply)
     .addHelpText(
       'after',
-      examples(['railkv recover apply recovery-plan-1.json'], 'Cut short, it is simply applied again.'),
+      examples(['railkv recover apply recovery-plan-1.json'], 'If the command is interrupted, run it again.'),
     )
     .action((path: string, values: ApplyValues) =>
       cli.run(apply, 'changes', (invocation) => applyPlan(invocation, path, values)),
     );
   const verify = recover
     .command('verify')
-    .description('Whether a plan is wholly in effect. Exit code 5 when something is half done.')
+    .description('Check that a plan has taken full effect. Exit code 5 if it is only partly applied.')
     .argument('<plan>', 'the file that recover plan wrote');
   clusterOptions(verify)
     .addHelpText('after', examples(['railkv recover verify recovery-plan-1.json']))
@@ -48,16 +53,18 @@ export function addRecover(parent: Command, cli: Cli): void {
     );
   const placement = recover
     .command('placement')
-    .description('Let placement alone go on, from the directories of nodes that are stopped. Asks first.')
-    .requiredOption('--data <directory...>', 'the directory of each node that is left')
-    .requiredOption('--lost <node,...>', 'nodes whose disks are lost for good')
-    .option('-y, --yes', 'do not ask');
+    .description(
+      'Recover only the placement driver, from the directories of stopped nodes, after confirmation.',
+    )
+    .requiredOption('--data <directory...>', 'the directory of each surviving node')
+    .requiredOption('--lost <node,...>', 'nodes whose disks are permanently lost')
+    .option('-y, --yes', 'do not ask for confirmation');
   outputOption(placement)
     .addHelpText(
       'after',
       examples(
         ['railkv recover placement --lost n2,n3 --data .railkv/data/n1'],
-        'Where nodes run, recover plan and apply do the same for placement and all other groups at once.',
+        'If the nodes are running, use recover plan and recover apply, which recover the placement driver and all other groups together.',
       ),
     )
     .action((values: PlacementValues) =>

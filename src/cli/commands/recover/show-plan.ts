@@ -1,4 +1,4 @@
-/** A recovery plan for people: who goes on, who ends, and what may be lost. */
+/** Renders a recovery plan as text and as JSON: which replicas survive, which are discarded, and which sales may be lost. */
 import type { PlannedGroup, RecoveryPlan } from '../../../server/recovery/plan.js';
 import type { Survey } from '../../../server/recovery/survey.js';
 import { contentOf } from '../../group-content.js';
@@ -7,7 +7,7 @@ import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 
-/** By the range of the first replica that has one. */
+/** Describes the data that a group holds, using the key range of the first surveyed replica that reports one. */
 export function holdsOf({ nodes }: Pick<Survey, 'nodes'>, group: number): string {
   const known = nodes
     .flatMap(({ groups }) => groups)
@@ -17,7 +17,7 @@ export function holdsOf({ nodes }: Pick<Survey, 'nodes'>, group: number): string
 
 export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours): string {
   const table = renderTable(
-    [right('GROUP'), 'HOLDS', 'GOES ON FROM', 'LOG ENDS AT', 'ENDS', 'LOST', 'SALES'],
+    [right('GROUP'), 'HOLDS', 'SURVIVOR', 'LOG ENDS AT', 'DISCARDED', 'LOST', 'SALES'],
     plan.groups.map((group) => [
       String(group.group),
       holdsOf(survey, group.group),
@@ -34,7 +34,7 @@ export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours)
     plan.groups.length > 0 ? table : 'no group has lost its quorum\n',
     ...plan.gone.map(
       ({ group, nodes }) =>
-        `${colours.red('gone:')} group ${group} has no copy left (it was on ${nodes.join(', ')}): only a snapshot has it\n`,
+        `${colours.red('gone:')} group ${group} has no replica left (it was on ${nodes.join(', ')}): it can only be restored from a snapshot\n`,
     ),
     renderLed(plan, survey, colours),
     plan.healthy > 0
@@ -48,20 +48,20 @@ const paintOf = ({ loss }: PlannedGroup, { red, yellow, green }: Colours) =>
 
 const LED_SHOWN = 5;
 
-/** Groups that lost copies and still have a leader: they are not recovered, and lose nothing. */
+/** Lists the groups that lost replicas but still have a leader. They need no recovery and lose no data. */
 function renderLed({ led = [], lostNodes }: RecoveryPlan, survey: Survey, colours: Colours): string {
   if (led.length === 0) return '';
   const lines = led
     .slice(0, LED_SHOWN)
     .map(
       ({ group, leader, voters, votersLeft, ackQuorum }) =>
-        `${colours.yellow('has a leader:')} group ${group} (${holdsOf(survey, group)}) is led by ${leader} with ${votersLeft} of ${plural(voters, 'voter')}, ack quorum ${ackQuorum}: it sells on and is left alone\n`,
+        `${colours.yellow('has a leader:')} group ${group} (${holdsOf(survey, group)}) is led by ${leader} with ${votersLeft} of ${plural(voters, 'voter')}, ack quorum ${ackQuorum}: it keeps selling and is left alone\n`,
     );
   const more = led.length - LED_SHOWN;
   return [
     ...lines,
     more > 0 ? `  and ${more} more that have a leader\n` : '',
-    `  their leaders must not be stopped before the lost copies are replaced: railkv node decommission ${shellWord(lostNodes[0] ?? 'NODE')}${lostNodes.length > 1 ? ', and the other lost ones' : ''}\n`,
+    `  do not stop their leaders until the lost replicas are replaced: railkv node decommission ${shellWord(lostNodes[0] ?? 'NODE')}${lostNodes.length > 1 ? ', and likewise the other lost nodes' : ''}\n`,
   ].join('');
 }
 

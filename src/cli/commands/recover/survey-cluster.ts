@@ -1,5 +1,7 @@
-/** Asks every node whose address is known what it is and what it carries. A node that does not answer cannot be a survivor;
- *  whether it is lost for good, the operator says. */
+/**
+ * Asks every node with a known address for its identity and its replicas, as input for a recovery plan. A node that does not
+ * respond cannot be a survivor, but only the operator can declare it permanently lost.
+ */
 
 import { RailkvError } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
@@ -13,19 +15,19 @@ export interface ClusterValues {
 }
 
 export interface Surveyed extends Survey {
-  /** Of the nodes that answered. */
+  /** The client address of each node that responded, by node id. */
   readonly addressOf: ReadonlyMap<string, string>;
-  /** Every node that the answering ones know of, sorted. */
+  /** The sorted ids of all nodes that the responding nodes know of. */
   readonly known: readonly string[];
 }
 
 const NODE_TIMEOUT_MS = 3_000;
 
-/** @throws RailkvError UNREACHABLE when nobody answers */
+/** @throws RailkvError UNREACHABLE if no node responds */
 export async function surveyCluster(invocation: Invocation, values: ClusterValues): Promise<Surveyed> {
   const client = await invocation.client();
   const { timeoutMs = NODE_TIMEOUT_MS } = invocation.call;
-  const known = await client.cluster.nodes({ timeoutMs }).catch(ignoreSilence([]));
+  const known = await client.cluster.nodes({ timeoutMs }).catch(ifUnreachable([]));
   const addresses = new Set([
     ...findSeeds({ cluster: values.cluster, config: values.config, env: invocation.terminal.env }),
     ...known.map(({ clientAddress }) => clientAddress),
@@ -34,7 +36,7 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
     [...addresses].map(async (address) => {
       const status = await client.cluster
         .nodeStatus(address, { groups: true, timeoutMs })
-        .catch(ignoreSilence(undefined));
+        .catch(ifUnreachable(undefined));
       return status === undefined ? undefined : { address, status };
     }),
   );
@@ -45,7 +47,7 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
     nodes.set(answer.status.nodeId, answer.status);
     addressOf.set(answer.status.nodeId, answer.address);
   }
-  const placed = await client.cluster.routes(undefined, { timeoutMs }).catch(ignoreSilence([]));
+  const placed = await client.cluster.routes(undefined, { timeoutMs }).catch(ifUnreachable([]));
   const sorted = [...nodes.values()].sort((a, b) => compareText(a.nodeId, b.nodeId));
   const names = [
     ...known.map(({ nodeId }) => nodeId),
@@ -59,8 +61,8 @@ export async function surveyCluster(invocation: Invocation, values: ClusterValue
   return { nodes: sorted, placed, addressOf, known: [...new Set(names)].sort() };
 }
 
-/** A node that cannot be reached is left out; any other failure is thrown. */
-function ignoreSilence<Value>(instead: Value): (error: unknown) => Value {
+/** Returns a rejection handler that yields `instead` if a node is unavailable or times out, and rethrows any other error. */
+function ifUnreachable<Value>(instead: Value): (error: unknown) => Value {
   return (error) => {
     if (error instanceof RailkvError && ['elsewhere', 'later'].includes(error.retry)) return instead;
     if (error instanceof RailkvError && error.reason === 'DEADLINE_EXCEEDED') return instead;

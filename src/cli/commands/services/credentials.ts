@@ -1,5 +1,7 @@
-/** What services show to nodes and to buyers. One certificate with the role service does for both: it names who they are, and the
- *  addresses under which buyers reach them. */
+/**
+ * Loads the credentials that the services present to nodes and to buyers. One certificate with the role `service` covers both
+ * uses, because it contains the services' identity and the addresses at which buyers reach them.
+ */
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -14,19 +16,23 @@ import { UsageError } from '../../usage-error.js';
 import type { ClusterFile } from '../start/cluster-file.js';
 
 export interface ServicesCredentials {
-  /** Towards nodes. */
+  /** The credentials for connections to nodes. */
   readonly connect: SecurityOptions;
-  /** Towards buyers; absent: plain text. */
+  /** The TLS settings of the listener for buyers. Undefined if the cluster does not use TLS. */
   readonly listen: ClientSecurity | undefined;
-  /** Looks at the files from now on. */
+  /** Starts watching the credential files for changes. */
   start(): void;
   stop(): void;
 }
 
-const MAKE = 'make one: railkv cert client services --role service --host ADDRESS, and name it with --cert';
+const MAKE =
+  'create one with railkv cert client services --role service --host ADDRESS, and pass it with --cert';
 
-/** @param source as other commands take it @param file the cluster file, where there is one
- *  @throws UsageError, NodeStartError */
+/**
+ * @param source The credential options and environment variables, as other commands accept them.
+ * @param file The cluster file, if there is one.
+ * @throws UsageError or NodeStartError if the credentials are missing or unusable
+ */
 export function credentialsOfServices(
   source: SecuritySource,
   file: ClusterFile | undefined,
@@ -37,7 +43,8 @@ export function credentialsOfServices(
   const ca = source.ca ?? (source.env['RAILKV_CA'] || undefined) ?? (security && place(security.client.ca));
   if (ca === undefined) return { connect: {}, listen: undefined, start() {}, stop() {} };
   const beside = join(dirname(ca), 'service.crt');
-  // What a shell names for its commands is whoever types them, such as an operator, and no buyer could check it.
+  // Prefer service.crt to RAILKV_CERT. The variable usually names the certificate of the person at the shell, such as an
+  // operator, and buyers could not verify that as a server certificate.
   const cert = source.cert ?? (existsSync(beside) ? beside : source.env['RAILKV_CERT'] || undefined);
   if (cert === undefined)
     throw new UsageError('services of a secure cluster need a certificate of their own', MAKE);
@@ -60,7 +67,10 @@ export function credentialsOfServices(
   };
 }
 
-/** What the files hold now. Who shows a token is known by that: the certificate may then be any that buyers trust. */
+/**
+ * Returns a getter for the current TLS options, which follows reloads of the files. Services that use a token are identified by
+ * it and send no client certificate, so their certificate may then be any that buyers trust.
+ */
 function presentTls({ client }: CredentialFiles, withCertificate: boolean): () => TlsOptions {
   const read = (): TlsOptions => {
     const { ca, cert, key } = client.current;
@@ -73,7 +83,10 @@ function presentTls({ client }: CredentialFiles, withCertificate: boolean): () =
   return () => tls;
 }
 
-/** Tokens are short-lived: a new one may be put in the place of the old one at any time. @throws UsageError */
+/**
+ * Returns a getter that rereads the token file on each call, because tokens are short-lived and may be replaced at any time.
+ * @throws UsageError if the file cannot be read initially
+ */
 function tokenIn(path: string): () => string {
   const read = (): string => readCredential(path, '--token').trim();
   let token = read();
@@ -81,7 +94,7 @@ function tokenIn(path: string): () => string {
     try {
       token = read() || token;
     } catch {
-      // It is being replaced: the old one is as good as it was.
+      // The file is being replaced. Keep using the previous token.
     }
     return token;
   };
@@ -90,6 +103,7 @@ function tokenIn(path: string): () => string {
 function clusterIn(certificate: string, path: string): string {
   const principal = principalOfNames(new X509Certificate(certificate).subjectAltName);
   if (principal?.kind === 'caller' && principal.role === 'service') return principal.cluster;
-  const whose = principal === undefined ? 'names nobody' : `is of ${describePrincipal(principal)}`;
-  throw new UsageError(`${path} ${whose}, and not of a service`, MAKE);
+  const whose =
+    principal === undefined ? 'has no railkv identity' : `belongs to ${describePrincipal(principal)}`;
+  throw new UsageError(`${path} ${whose}, but a certificate with the role service is required`, MAKE);
 }

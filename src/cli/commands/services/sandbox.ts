@@ -1,5 +1,7 @@
-/** What `--sandbox` puts where nobody has named anything: the fares of the sample timetable, and a bank that takes no real money, in this
- *  very process. So one command serves orders on any cluster, to try them out. */
+/**
+ * The defaults that `railkv services --sandbox` supplies for settings that are not configured: the sample fares and rules, and a
+ * sandbox bank that runs in the same process. One command can then serve test orders on any cluster.
+ */
 import { dirname, join } from 'node:path';
 import type { Env } from '../../../env/env.js';
 import { LedgerInUse, type RunningBank, runBank } from '../../../services/payments/sandbox/main/run-bank.js';
@@ -8,18 +10,18 @@ import type { ClusterFile } from '../start/cluster-file.js';
 import type { ServicesValues } from './settings.js';
 
 export interface Sandbox {
-  /** As they were given, and completed. */
+  /** The given options, completed with the sandbox defaults. */
   readonly values: ServicesValues;
   stop(): Promise<void>;
 }
 
-/** Another process has it, and keeps it. */
+/** If another process already runs a bank on this ledger, returns that bank with a `stop` that does nothing. Otherwise rethrows. */
 function runningBank(error: unknown): RunningBank {
   if (error instanceof LedgerInUse) return { address: error.address, stop: async () => {} };
   throw error;
 }
 
-/** @param samples the folder of examples */
+/** @param samples The package's examples folder. */
 export async function openSandbox(
   values: ServicesValues,
   file: ClusterFile | undefined,
@@ -34,11 +36,11 @@ export async function openSandbox(
   };
   if (values.bank !== undefined || section?.bank !== undefined)
     return { values: completed, stop: async () => {} };
-  // Where `railkv start` keeps it: it may hold what was paid there.
+  // Use the same directory as `railkv start`, because its ledger may hold payments that were made under that command.
   const directory = file === undefined ? BANK_DIRECTORY : join(dirname(file.places.data), 'bank');
   const secretFile = join(directory, 'secret');
   const secret = bankSecret(secretFile, true);
   const bank = await runBank({ directory, host: '127.0.0.1', port: 0, secret }, env).catch(runningBank);
-  env.log.info({ bank: bank.address, directory }, 'the bank takes no real money');
+  env.log.info({ bank: bank.address, directory }, 'using the sandbox bank, which takes no real money');
   return { values: { ...completed, bank: bank.address, bankSecret: secretFile }, stop: () => bank.stop() };
 }

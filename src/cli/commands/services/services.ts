@@ -1,4 +1,4 @@
-/** `railkv services`: orders, payments and notifications around the store, until the process is told to stop. */
+/** `railkv services`: runs the order, payment and notification services until the process is stopped. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -30,37 +30,44 @@ import { credentialsOfServices } from './credentials.js';
 import { openSandbox } from './sandbox.js';
 import { type ServicesValues, settingsOf } from './settings.js';
 
-const NOTES = `Any number of these processes share the work, on any machine, and none of them keeps anything: one that ends at any moment loses
-nothing. They serve the one cluster whose id they are told (railkv status shows it): a copy restored from a snapshot has another, and
-its buyers are neither charged nor written to until somebody names it. What is not given here stands in the services section of the
-cluster file (docs/configuration.md). The log goes to standard output, a JSON object a line; SIGTERM finishes what was begun.`;
+const NOTES = `The services are stateless. Any number of these processes, on any machines, share the work, and a crash loses nothing.
+They serve only the cluster whose id they are given (railkv status shows it). A cluster restored from a snapshot has a new id,
+so its buyers are neither charged nor notified until you pass that id.
+Options that are not given here come from the services section of the cluster file (docs/configuration.md).
+The log goes to standard output, one JSON object per line. SIGTERM finishes the work in progress and then exits.`;
 
 export function addServices(parent: Command, cli: Cli): void {
   const command = parent
     .command('services')
     .helpGroup('Cluster:')
-    .description('Run what stands around the store: orders at a price, payments, messages to buyers.')
-    .option('--only <names>', 'some of orders, payments, notifications, with commas between them')
-    .option('--cluster-id <id>', 'the cluster whose buyers are charged and told')
-    .option('--client <host:port>', 'where buyers are served (default: 127.0.0.1:7401)')
-    .option('--advertise <host:port>', 'where buyers reach it, if that is another address than --client')
-    .option('--http <host:port>', 'for /webhooks/PROVIDER, /metrics, /healthz (default: 127.0.0.1:7402)')
-    .option('--fares <path>', 'what tickets cost: a CSV file, or a folder of them')
-    .option('--rules <file>', 'time to pay, limits and refund fees (default: as 12306 has them)')
-    .option('--bank <url>', 'the sandbox bank, as railkv payments sandbox prints it')
-    .option('--bank-secret <file>', 'its secret')
+    .description('Run the order, payment and notification services.')
+    .option('--only <names>', 'comma-separated services to run: orders, payments, notifications')
+    .option('--cluster-id <id>', 'id of the cluster whose buyers are charged and notified')
+    .option('--client <host:port>', 'listen address for buyers (default: 127.0.0.1:7401)')
+    .option('--advertise <host:port>', 'address that buyers connect to, if it differs from --client')
+    .option(
+      '--http <host:port>',
+      'listen address for /webhooks/PROVIDER, /metrics and /healthz (default: 127.0.0.1:7402)',
+    )
+    .option('--fares <path>', 'ticket prices: a CSV file, or a folder of CSV files')
+    .option(
+      '--rules <file>',
+      "payment deadline, purchase limits and refund fees (default: those of China's 12306)",
+    )
+    .option('--bank <url>', 'URL of the sandbox bank, as printed by railkv payments sandbox')
+    .option('--bank-secret <file>', "file with the bank's secret")
     .option(
       '--sandbox',
-      'to try it out: sample fares and a bank that takes no real money, where none are named',
+      'for trials: use the sample fares and a bank that takes no real money, unless others are configured',
     )
     .option('--smtp <url>', 'the mail server: smtps://NAME:PASSWORD@mail.example.com')
-    .option('--mail-from <address>', 'who mail is from')
-    .option('--messages <dir>', 'texts of messages, in place of those that come with railkv')
+    .option('--mail-from <address>', 'sender address of e-mails')
+    .option('--messages <dir>', 'folder of message templates that replace the built-in ones')
     .option('--queue <url>', 'a NATS server that order events go through: nats://127.0.0.1:4222')
-    .option('--console', 'show messages on standard error too')
+    .option('--console', 'also print notifications on standard error')
     .option(
       '--cluster <host:port,...>',
-      'client addresses of the nodes; one that answers is enough (env RAILKV_CLUSTER)',
+      'client addresses of the nodes; one reachable node is enough (env RAILKV_CLUSTER)',
     )
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
   for (const option of securityOptions()) command.addOption(option);
@@ -119,7 +126,7 @@ async function serveWith(
   );
   if (credentials.listen === undefined && !isLoopback(parseAddress(set.client)?.host ?? ''))
     throw new UsageError(
-      `${set.client} is not a loopback address, and services without certificates speak plain text`,
+      `${set.client} is not a loopback address, and services without certificates do not use TLS`,
       'use 127.0.0.1, [::1] or localhost, or give them certificates: docs/security.md',
     );
   const seeds = findSeeds({ cluster, config, env: terminal.env });
@@ -156,7 +163,7 @@ async function serveWith(
   }
 }
 
-/** Where nodes are named otherwise, no cluster file is needed. */
+/** Reads the cluster file if --config names one. The default file is optional, and is ignored when --cluster is given. */
 function clusterFileOf({ config, cluster }: CommonValues): ClusterFile | undefined {
   return config !== undefined || (cluster === undefined && existsSync(DEFAULT_CONFIG))
     ? readClusterFile(config)

@@ -39,7 +39,7 @@ const refusal = (values: ServicesValues, lines?: string): string => {
 };
 
 describe('settings of services', () => {
-  it('are those of the cluster file, from its folder, unless an option says otherwise', () => {
+  it('come from the cluster file, relative to its folder, unless an option overrides them', () => {
     expect(set({ client: '127.0.0.1:0', clusterId: 'copy-2' })).toMatchObject({
       clusterId: 'copy-2',
       client: '127.0.0.1:0',
@@ -50,33 +50,33 @@ describe('settings of services', () => {
     });
   });
 
-  it('bound the pauses between the tries of a message', () => {
+  it('limit the backoff between delivery attempts', () => {
     const withPause = (pause: string) => `  clusterId: main-1\n  retryPauseMax: ${pause}`;
     expect(set({ only: 'notifications' }, withPause('30s')).notifications.pauseMsMax).toBe(30_000);
     expect(refusal({ only: 'notifications' }, withPause('30'))).toMatch(/retryPauseMax.* must be a duration/);
     expect(refusal({ only: 'notifications' }, withPause('5ms'))).toMatch(/retryPauseMax.* must be 1s to /);
   });
 
-  it('listen on every address where another one is named for buyers', () => {
+  it('allow a wildcard listen address if another address is advertised', () => {
     expect(set({ client: '0.0.0.0:7401', advertise: 'h1.example:7401' })).toMatchObject({
       client: '0.0.0.0:7401',
       advertise: 'h1.example:7401',
     });
   });
 
-  it('need only what the services need that are to run', () => {
+  it('require only what the selected services need', () => {
     const { only, bank, tariff } = set({ only: 'notifications' }, '  clusterId: main-1');
     expect([[...only], bank, tariff]).toEqual([['notifications'], undefined, undefined]);
     expect(refusal({ only: 'payments' }, '  clusterId: main-1')).toBe('payments need a bank');
-    expect(refusal({}, '  clusterId: main-1')).toMatch(/^orders need fares/);
+    expect(refusal({}, '  clusterId: main-1')).toMatch(/^the order service needs fares/);
   });
 
   it.each<[ServicesValues, string]>([
     [{ only: 'orders,refunds' }, "there is no service 'refunds'"],
     [{ client: '7401' }, '--client must be host:port'],
-    [{ client: '0.0.0.0:7401' }, '0.0.0.0:7401 stands for every address of this machine'],
-    [{ client: '10.0.0.1:7401', advertise: '[::]:7401' }, '[::]:7401 stands for every address'],
-    [{ bank: 'localhost:7500' }, '--bank localhost:7500 is no address'],
+    [{ client: '0.0.0.0:7401' }, '0.0.0.0:7401 is a wildcard address'],
+    [{ client: '10.0.0.1:7401', advertise: '[::]:7401' }, '[::]:7401 is a wildcard address'],
+    [{ bank: 'localhost:7500' }, '--bank localhost:7500 is not a valid URL'],
     [{ queue: 'http://127.0.0.1:4222' }, '--queue must be the address of a NATS server'],
     [{ bankSecret: join(folder, 'nothing') }, 'cannot read'],
   ])('refuse %j', (values, message) => {

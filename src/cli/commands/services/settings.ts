@@ -1,4 +1,4 @@
-/** How a process of services is set: by the services section of the cluster file, and by options, which come first. */
+/** Resolves the settings of a services process. Command-line options override the `services` section of the cluster file. */
 import { dirname, resolve } from 'node:path';
 import { isEverywhere, parseAddress } from '../../../edge/address.js';
 import type { ConfiguredServices } from '../../../server/config/services-section.js';
@@ -34,34 +34,39 @@ export interface SetServices {
   readonly client: string;
   readonly advertise: string | undefined;
   readonly http: string;
-  /** Its own certificate and key, where the file names one. */
+  /** The paths of the services' own certificate and key, if the cluster file names them. */
   readonly cert: string | undefined;
   readonly key: string | undefined;
   readonly tariff: { readonly fares: string; readonly rules: string | undefined } | undefined;
   readonly bank: BankSettings | undefined;
   readonly formerly: readonly string[];
   readonly notifications: Omit<NotificationsOptions, 'show'>;
-  /** Messages are shown on standard error too. */
+  /** True if notifications are also printed on standard error. */
   readonly console: boolean;
 }
 
 const UNSET: ConfiguredServices = servicesSchema.parse({});
 
-/** @param section of the cluster file, and the path of that @param shippedTexts of messages, a folder of the package
- *  @throws FileError, TextFileError for texts of messages; UsageError for what is wrong, or missing for the services that are to run */
+/**
+ * @param section The `services` section of the cluster file.
+ * @param path The path of the cluster file. Relative paths in `section` are resolved against its folder.
+ * @param shippedTexts The package's folder of built-in message templates.
+ * @throws FileError or TextFileError for invalid message templates
+ * @throws UsageError for a setting that is invalid, or that a selected service needs and that is missing
+ */
 export function settingsOf(
   values: ServicesValues,
   section: ConfiguredServices = UNSET,
   path: string,
   shippedTexts: string,
 ): SetServices {
-  const place: Placed = (named) => named && resolve(dirname(path), named);
+  const place: PathResolver = (named) => named && resolve(dirname(path), named);
   const only = onlyOf(values.only);
   const fares = values.fares ?? place(section.fares);
   if (only.has('orders') && fares === undefined)
     throw new UsageError(
-      'orders need fares: what each ticket costs',
-      'name a file or a folder of them with --fares (examples/sample-fares shows one), or run other services alone: --only notifications',
+      'the order service needs fares, and none are configured',
+      'pass a CSV file or a folder with --fares (see examples/sample-fares), or run only other services: --only notifications',
     );
   const client = listens('--client', values.client) ?? section.client;
   return {
@@ -87,18 +92,18 @@ function onlyOf(text: string | undefined): ReadonlySet<ServiceName> {
   if (unknown === undefined) return new Set(found);
   throw new UsageError(
     `there is no service '${unknown}'`,
-    `name some of ${SERVICE_NAMES.join(', ')}, with commas between them`,
+    `use a comma-separated list of ${SERVICE_NAMES.join(', ')}`,
   );
 }
 
-/** Nodes send buyers there. */
+/** Validates the address to which nodes redirect buyers. @throws UsageError if it is a wildcard address such as 0.0.0.0 */
 function advertised(client: string, named: string | undefined): string | undefined {
   const isNowhere = (address: string): boolean => isEverywhere(parseAddress(address)?.host ?? '');
   if (named === undefined ? !isNowhere(client) : !isNowhere(named)) return named;
   const port = client.slice(client.lastIndexOf(':') + 1);
   throw new UsageError(
-    `${named ?? client} stands for every address of this machine, and no buyer can be sent there`,
-    `name the one at which buyers reach it: --advertise HOST:${port}, or advertise under services in the cluster file`,
+    `${named ?? client} is a wildcard address, so buyers cannot be redirected to it`,
+    `set the address that buyers connect to: --advertise HOST:${port}, or services.advertise in the cluster file`,
   );
 }
 
@@ -108,37 +113,40 @@ function listens(option: string, address: string | undefined): string | undefine
   throw new UsageError(`${option} ${problem}`, 'port 0 lets the system pick one');
 }
 
-function bankOf(values: ServicesValues, { bank }: ConfiguredServices, place: Placed): BankSettings {
+function bankOf(values: ServicesValues, { bank }: ConfiguredServices, place: PathResolver): BankSettings {
   const address = values.bank ?? bank?.address;
   const secret = values.bankSecret ?? place(bank?.secret);
   if (address === undefined || secret === undefined)
     throw new UsageError(
       `payments need a bank${address === undefined ? '' : ', and its secret'}`,
-      'run one that takes no real money, railkv payments sandbox, and name it: --bank http://127.0.0.1:PORT --bank-secret FILE',
+      'run a test bank with railkv payments sandbox, and pass it: --bank http://127.0.0.1:PORT --bank-secret FILE',
     );
   if (!/^https?:\/\//.test(address) || !URL.canParse(address))
-    throw new UsageError(`--bank ${address} is no address`, 'write it as http://127.0.0.1:7500');
+    throw new UsageError(`--bank ${address} is not a valid URL`, 'write it as http://127.0.0.1:7500');
   return { address: address.replace(/\/+$/, ''), secret: secretIn(secret), webhooks: bank?.webhooks };
 }
 
-type Placed = (path: string | undefined) => string | undefined;
+type PathResolver = (path: string | undefined) => string | undefined;
 
 function notificationsOf(
   { smtp, mailFrom, messages, queue }: ServicesValues,
   { mail, messages: folder, webhookNetworks, retryPauseMax, queue: configuredQueue }: ConfiguredServices,
-  place: Placed,
+  place: PathResolver,
   shippedTexts: string,
 ): SetServices['notifications'] {
   const url = smtp ?? mail?.server;
   const from = mailFrom ?? mail?.from;
   if (url !== undefined && from === undefined)
     throw new UsageError(
-      '--smtp names who takes mail, and nobody says who it is from',
+      '--smtp is set, but the sender address is missing',
       'add --mail-from tickets@example.com',
     );
   const problem = queue === undefined ? undefined : queueProblem(queue);
   if (problem !== undefined)
-    throw new UsageError(`--queue ${problem}`, 'without --queue, messages need no other server');
+    throw new UsageError(
+      `--queue ${problem}`,
+      'correct the URL, or leave --queue out: notifications work without a queue',
+    );
   return {
     webhookNetworks,
     pauseMsMax: retryPauseMax,
@@ -153,6 +161,6 @@ function secretIn(path: string): string {
     return readTextFile(path).trim();
   } catch (error) {
     if (!(error instanceof TextFileError)) throw error;
-    throw new UsageError(error.message, 'name the secret of the bank with --bank-secret FILE');
+    throw new UsageError(error.message, "pass the bank's secret with --bank-secret FILE");
   }
 }

@@ -1,4 +1,4 @@
-/** One group's file of a snapshot, streamed to and from the disk. */
+/** Streams one group's file of a cluster snapshot to and from the disk. */
 import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -17,7 +17,11 @@ import { damaged, fileOf, type SavedGroup } from './manifest.js';
 
 type Chunk = pb.SnapshotChunk.$Properties;
 
-/** Verified while it is written; durable when it returns. @throws StoreError DAMAGED when the sender's rows are wrong */
+/**
+ * Writes a group's file and verifies the chunks as they arrive. The file is synced before this returns.
+ * @param seen Called with each verified chunk.
+ * @throws StoreError DAMAGED if the sender's rows fail verification
+ */
 export async function writeGroup(
   directory: string,
   group: number,
@@ -70,7 +74,10 @@ export function readGroup(directory: string, { file }: SavedGroup): AsyncIterabl
   return decodeFrames(path, createReadStream(path, { highWaterMark: 1 << 20 }));
 }
 
-/** Reads all of it. @throws CommandFailed SNAPSHOT_DAMAGED, naming the file and the first byte that is wrong */
+/**
+ * Reads a group's whole file and checks it against its manifest entry.
+ * @throws CommandFailed SNAPSHOT_DAMAGED, which names the file and the offset of the first corrupt data
+ */
 export async function verifyGroup(
   directory: string,
   saved: SavedGroup,
@@ -81,7 +88,7 @@ export async function verifyGroup(
     const { size } = statSync(path);
     if (size < saved.bytes)
       throw damaged(
-        `${path} is cut short: ${size} of ${saved.bytes} bytes are there, the first that is missing is byte ${size}`,
+        `${path} is truncated: it has ${size} of ${saved.bytes} bytes, so the first missing byte is byte ${size}`,
       );
     const checked = checkedChunks(saved.group, readGroup(directory, saved));
     for (;;) {
@@ -94,7 +101,7 @@ export async function verifyGroup(
       const found = savedOf(meta, rows);
       const differs = (Object.keys(found) as (keyof typeof found)[]).find((key) => found[key] !== saved[key]);
       if (differs !== undefined || size !== saved.bytes)
-        throw damaged(`${path} is another file than the manifest's: its ${differs ?? 'length'} differs`);
+        throw damaged(`${path} does not match the manifest: its ${differs ?? 'length'} differs`);
       return meta;
     }
   } catch (error) {

@@ -28,5 +28,5 @@ it('a manifest of an older format is read, one of a newer format is refused', ()
     expect(readManifest(folder)).toEqual(saved);
   }
   ofFormat(MANIFEST_FORMAT + 1);
-  expect(() => readManifest(folder)).toThrow(/this railkv knows/);
+  expect(() => readManifest(folder)).toThrow(/this railkv supports only formats up to/);
 });

@@ -1,4 +1,4 @@
-/** The manifest of a cluster's snapshot: written last, so that a folder without one is an unfinished save. */
+/** Reads and writes the manifest of a cluster snapshot. It is written last, so a folder without one is an unfinished snapshot. */
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -14,12 +14,12 @@ export interface SavedGroup {
   readonly file: string;
   readonly bytes: number;
   readonly sha256: string;
-  /** The position at which it was cut. */
+  /** The applied log index at which the group was saved. */
   readonly index: number;
   readonly term: number;
   readonly rows: number;
   readonly digest: string;
-  /** Hex of encoded keys; an empty end is open. */
+  /** The bounds of the key range, as hex of the encoded keys. An empty `rangeEnd` means that there is no upper bound. */
   readonly rangeStart: string;
   readonly rangeEnd: string;
   readonly confVersion: number;
@@ -56,7 +56,7 @@ export function writeManifest(directory: string, manifest: Manifest): void {
 
 export const damaged = (what: string): CommandFailed =>
   new CommandFailed('SNAPSHOT_DAMAGED', what, {
-    next: 'use another copy of this snapshot, or another one; nothing was changed',
+    next: 'use another copy of this snapshot, or a different snapshot; nothing was changed',
   });
 
 /** @throws CommandFailed SNAPSHOT_UNFINISHED, SNAPSHOT_DAMAGED, NEWER_FORMAT */
@@ -65,9 +65,9 @@ export function readManifest(directory: string): Manifest {
   if (!existsSync(path))
     throw new CommandFailed(
       'SNAPSHOT_UNFINISHED',
-      `${directory} has no ${FILE}: it is no snapshot, or was not saved to the end`,
+      `${directory} has no ${FILE}: it is not a snapshot, or the save did not finish`,
       {
-        next: 'name the folder that railkv snapshot save filled, or save again',
+        next: 'pass the folder that railkv snapshot save wrote, or save again',
       },
     );
   let read: Partial<ManifestFile>;
@@ -78,15 +78,15 @@ export function readManifest(directory: string): Manifest {
   }
   const { railkvSnapshot: format, manifest, sha256 } = read;
   if (typeof format !== 'number' || manifest === undefined)
-    throw damaged(`${path} is no manifest of a snapshot`);
+    throw damaged(`${path} is not a snapshot manifest`);
   if (format > MANIFEST_FORMAT)
     throw new CommandFailed(
       'NEWER_FORMAT',
-      `${path} has format ${format}, this railkv knows ${MANIFEST_FORMAT}`,
+      `${path} has format ${format}, but this railkv supports only formats up to ${MANIFEST_FORMAT}`,
       {
         next: 'use the newer railkv that saved it',
       },
     );
-  if (sha256 !== checksum(manifest)) throw damaged(`${path} is not as it was written`);
+  if (sha256 !== checksum(manifest)) throw damaged(`${path} is corrupt or was edited: checksum mismatch`);
   return manifest;
 }

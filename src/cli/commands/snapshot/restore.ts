@@ -1,5 +1,7 @@
-/** `railkv snapshot restore`: the directories of a new cluster's nodes, filled from a snapshot. Verified whole before anything
- *  is made, and audited afterwards against what was saved. */
+/**
+ * `railkv snapshot restore`: creates the node directories of a new cluster from a snapshot. The whole snapshot is verified before
+ * anything is created, and the directories are audited against the snapshot afterwards.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -24,9 +26,11 @@ import { markInitialising, unfinishedIn, unmarkInitialising } from '../start/hal
 import { holdsAnything } from '../start/node-directories.js';
 import { chunksOf, type VerifiedSnapshot, verifyDirectory } from './verify.js';
 
-/** Copies that are restored at the same time: each mostly waits for synced writes, and the databases sync several of them at
- *  once. Each keeps a chunk or two in memory. */
-const RESTORED_AT_ONCE = 8;
+/**
+ * How many replicas are restored concurrently. Each spends most of its time waiting for synced writes, which the database can
+ * combine into one fsync. Each keeps one or two chunks in memory.
+ */
+const RESTORE_CONCURRENCY = 8;
 
 export interface RestoreValues {
   readonly config?: string;
@@ -51,7 +55,7 @@ export async function restoreSnapshot(
   if (full.length > 0)
     throw new CommandFailed('ALREADY_EXISTS', `not empty: ${full.join(', ')}`, {
       exitCode: EXIT.refused,
-      next: 'a snapshot is restored into new directories only: name another place with --data, or move these away',
+      next: 'a snapshot can only be restored into empty directories: pass another location with --data, or move these away',
     });
   const snapshot = await verifyDirectory(invocation, directory);
   const clusterId = `${config.cluster.name}-${randomBytes(4).toString('hex')}`;
@@ -69,9 +73,9 @@ export async function restoreSnapshot(
   await markInitialising(data, 'restore', nodes);
   for (const id of halfMade) empty(directoryOf(id));
   markRestored(data, snapshot.manifest.clusterId, clusterId);
-  unmarkSamplePending(data); // of a cluster that was begun here before
+  unmarkSamplePending(data); // An earlier cluster in this directory may have left the marker.
   const total = config.nodes.reduce((sum, { id }) => sum + groupsOn(plan, id).length, 0);
-  const progress = startProgress(invocation.terminal, 'restoring copies', total);
+  const progress = startProgress(invocation.terminal, 'restoring replicas', total);
   let done = 0;
   try {
     for (const { id } of config.nodes) {
@@ -82,7 +86,7 @@ export async function restoreSnapshot(
       const store = await NodeStore.open(disk, { ...identity, env });
       const carried = new Set(groupsOn(plan, id));
       const metas = snapshot.metas.filter(({ group }) => carried.has(group));
-      await inParallel(metas, RESTORED_AT_ONCE, async (meta) => {
+      await inParallel(metas, RESTORE_CONCURRENCY, async (meta) => {
         await restoreReplica(store, plan, meta, () => chunksOf(directory, snapshot.manifest, meta.group));
         progress.update(++done, `group ${meta.group} on ${id}`);
       });
@@ -99,10 +103,10 @@ export async function restoreSnapshot(
   if (differences.length > 0)
     throw new CommandFailed(
       'RESTORE_DIFFERS',
-      `what was restored is not what was saved:\n       ${differences.join('\n       ')}`,
+      `the restored data does not match the snapshot:\n       ${differences.join('\n       ')}`,
       {
         exitCode: EXIT.internal,
-        next: 'do not start it; keep the snapshot and these directories, and report it',
+        next: 'do not start the cluster; keep the snapshot and these directories, and report this as a bug',
       },
     );
   await unmarkInitialising(data, nodes);
@@ -112,7 +116,7 @@ export async function restoreSnapshot(
       ...config.nodes.map(
         ({ id }) => `  ${id}  ${directoryOf(id)}  ${plural(groupsOn(plan, id).length, 'group')}\n`,
       ),
-      'audited: every copy is equal to what was saved\n',
+      'audited: every replica matches the snapshot\n',
     ].join(''),
     next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start`,
     json: {
@@ -125,29 +129,32 @@ export async function restoreSnapshot(
   };
 }
 
-/** Compares every restored copy with what was saved. Placement's rows are made anew; all others have to give the saved digest
- *  at the saved position. */
+/**
+ * Compares every restored replica with the snapshot, and returns a message for each difference. A replica must have the saved
+ * applied index and the saved digest. The digest of the placement driver (group 0) is exempt, because the restore rewrites its
+ * rows.
+ */
 async function auditAll(
   directories: readonly string[],
   { manifest }: VerifiedSnapshot,
   plan: RestorePlan,
 ): Promise<string[]> {
   const found: string[] = [];
-  let copies = 0;
+  let restored = 0;
   for (const directory of directories) {
     for await (const finding of audit(new LevelDisk(directory))) {
       if (finding.kind === 'problem') found.push(`${directory}: ${finding.where}: ${finding.what}`);
       if (finding.kind !== 'group') continue;
-      copies += 1;
+      restored += 1;
       const saved = manifest.groups.find(({ group }) => group === finding.group);
       const same = finding.group === 0 || finding.digest === saved?.digest;
       if (!same || finding.applied !== saved?.index)
         found.push(
-          `${directory}: group ${finding.group} has digest ${finding.digest} at ${finding.applied}, saved was ${saved?.digest} at ${saved?.index}`,
+          `${directory}: group ${finding.group} has digest ${finding.digest} at ${finding.applied}, but the snapshot has ${saved?.digest} at ${saved?.index}`,
         );
     }
   }
   const expected = plan.groups.reduce((sum, { replicas }) => sum + replicas.length, 0);
-  if (copies !== expected) found.push(`${copies} copies were made, not ${expected}`);
+  if (restored !== expected) found.push(`${restored} replicas were restored, expected ${expected}`);
   return found;
 }

@@ -22,7 +22,7 @@ const placement: Route = {
 };
 
 describe('railkv snapshot save', () => {
-  it('leaves nothing of a save that was refused in the way of the next one', async () => {
+  it('removes the files of a failed save, so that the next attempt can use the folder', async () => {
     const parent = mkdtempSync(join(tmpdir(), 'railkv-save-'));
     directories.push(parent);
     const directory = join(parent, 'new');

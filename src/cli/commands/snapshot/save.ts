@@ -1,5 +1,10 @@
-/** `railkv snapshot save`: every group as of a position of its own, none older than what was acknowledged before, while it
- *  sells on. Placement is saved first and says which groups there are; one that was split meanwhile is saved again with it. */
+/**
+ * `railkv snapshot save`: backs up a cluster while it keeps selling. Each group is saved at its own log index, which includes
+ * every write that was acknowledged before the command started.
+ *
+ * The placement driver (group 0) is saved first, because it lists the groups. If a group splits in the meantime, its file no
+ * longer matches that list, so the placement driver and the affected groups are saved again.
+ */
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, RailkvClient } from '../../../client/index.js';
@@ -14,20 +19,20 @@ import { shellWord } from '../../output/shell-word.js';
 import { writeGroup } from './group-file.js';
 import { type SavedGroup, writeManifest } from './manifest.js';
 
-/** How often groups that were split meanwhile are saved again. */
-const TURNS_MAX = 5;
+/** The maximum number of passes. Another pass is needed when a group split during the previous one. */
+const PASSES_MAX = 5;
 const ATTEMPTS = 3;
 
 export async function saveSnapshot(invocation: Invocation, directory: string): Promise<Result> {
   if (existsSync(directory) && readdirSync(directory).length > 0)
     throw new CommandFailed('ALREADY_EXISTS', `${directory} is not empty`, {
-      next: 'name a folder that is new or empty',
+      next: 'pass a new or empty folder',
     });
   const client = await invocation.client();
   const cluster = await client.cluster.describe(invocation.call);
-  mkdirSync(directory, { recursive: true, mode: 0o700 }); // orders and passengers are in it
+  mkdirSync(directory, { recursive: true, mode: 0o700 }); // A snapshot contains orders and passenger data.
   const saved = await saveGroups(invocation, client, directory).catch((error: unknown) => {
-    // The folder was empty before. What was written would only be in the way of the next try.
+    // The folder was empty before. Empty it again, because the partial files would block the next attempt.
     for (const name of readdirSync(directory)) rmSync(join(directory, name), { force: true });
     throw error;
   });
@@ -49,7 +54,7 @@ async function saveGroups(
   directory: string,
 ): Promise<ReadonlyMap<number, SavedGroup>> {
   const saved = new Map<number, SavedGroup>();
-  for (let turn = 0; turn < TURNS_MAX; turn += 1) {
+  for (let pass = 0; pass < PASSES_MAX; pass += 1) {
     const rows = new Map<string, Uint8Array>();
     saved.set(0, await saveGroup(client, directory, 0, (chunk) => takePlacementRows(rows, chunk)));
     const placed = groupsOfRows(rows).filter(({ group }) => group !== 0);
@@ -67,20 +72,23 @@ async function saveGroups(
     if (placed.every((group) => fits(group, saved.get(group.group)))) return saved;
   }
   throw new CommandFailed('SNAPSHOT_UNFINISHED', 'groups were split faster than they could be saved', {
-    next: 'save again, into another folder, when fewer groups are split',
+    next: 'save again when fewer groups are being split',
   });
 }
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-/** Whether a group's file holds just the range that the saved placement gives it: then there is no hole and no overlap. */
+/**
+ * True if a group's file covers exactly the key range that the saved placement driver assigns to it. If this holds for all
+ * groups, the snapshot has no gap and no overlap.
+ */
 const fits = ({ range, epoch }: PlacedGroup, saved: SavedGroup | undefined): boolean =>
   saved !== undefined &&
   saved.rangeStart === hex(range.start) &&
   saved.rangeEnd === hex(range.end) &&
   saved.rangeVersion === epoch.rangeVersion;
 
-/** From a copy that does not lead, when there is one; another copy is tried when that one fails. */
+/** Saves one group. It prefers a follower, to spare the leader, and tries the other replicas if that fails. */
 async function saveGroup(
   client: RailkvClient,
   directory: string,
@@ -90,11 +98,11 @@ async function saveGroup(
   let last: RailkvError | undefined;
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const [route] = await client.cluster.routes({ groups: [group] });
-    const copies = [...(route?.replicas ?? [])].sort(
+    const replicas = [...(route?.replicas ?? [])].sort(
       (a, b) =>
         Number(a.replicaId === route?.leaderReplicaId) - Number(b.replicaId === route?.leaderReplicaId),
     );
-    for (const { nodeId } of copies) {
+    for (const { nodeId } of replicas) {
       try {
         return await writeGroup(
           directory,
@@ -108,7 +116,7 @@ async function saveGroup(
       }
     }
   }
-  throw last ?? new CommandFailed('GROUP_NOT_FOUND', `nobody carries group ${group}`);
+  throw last ?? new CommandFailed('GROUP_NOT_FOUND', `no node has a replica of group ${group}`);
 }
 
 function present(

@@ -1,4 +1,4 @@
-/** `railkv snapshot`: a whole cluster in a folder, and a new cluster made of it. */
+/** `railkv snapshot`: backs up a whole cluster into a folder, verifies the backup, and restores it as a new cluster. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions, outputOption } from '../../options.js';
@@ -6,44 +6,44 @@ import { type RestoreValues, restoreSnapshot } from './restore.js';
 import { saveSnapshot } from './save.js';
 import { verifySnapshot } from './verify.js';
 
-const FOLDER = ['<folder>', 'holds the snapshot: a file for each group, and a manifest'] as const;
+const FOLDER = ['<folder>', 'the snapshot folder, with one file for each group and a manifest'] as const;
 
 export function addSnapshot(parent: Command, cli: Cli): void {
   const snapshot = parent
     .command('snapshot')
     .helpGroup('Cluster:')
-    .description('Save a whole cluster while it sells, verify what was saved, make a new cluster of it.');
+    .description('Back up a running cluster, verify the backup, or restore it as a new cluster.');
   const save = snapshot
     .command('save')
     .description(
-      'Save every group, each as of a position of its own, none older than what was answered before.',
+      'Save every group. Each is saved at its own log index and includes all writes acknowledged before the command started.',
     )
-    .argument('<folder>', 'new or empty');
+    .argument('<folder>', 'a new or empty folder');
   clusterOptions(save)
     .addHelpText('after', examples(['railkv snapshot save backup-2026-12-01']))
     .action((folder: string) => cli.run(save, 'reads', (invocation) => saveSnapshot(invocation, folder)));
   const verify = snapshot
     .command('verify')
-    .description('Read every byte of a snapshot; the first that is wrong is named.')
+    .description('Verify every byte of a snapshot, and report the first corruption.')
     .argument(...FOLDER);
   outputOption(verify)
     .addHelpText('after', examples(['railkv snapshot verify backup-2026-12-01']))
     .action((folder: string) => cli.run(verify, 'reads', (invocation) => verifySnapshot(invocation, folder)));
   const restore = snapshot
     .command('restore')
-    .description("Make the directories of a new cluster's nodes from a snapshot. Starts nothing.")
+    .description('Create the node directories of a new cluster from a snapshot. Starts no node.')
     .argument(...FOLDER)
     .option('--config <file>', 'the cluster file of the new cluster (default: cluster.yaml here)')
     .option(
       '--data <directory>',
-      "where the nodes' directories are made (default: as the cluster file says)",
+      "where to create the nodes' directories (default: dataDirectory in the cluster file)",
     );
   outputOption(restore)
     .addHelpText(
       'after',
       examples(
         ['railkv snapshot restore backup-2026-12-01 --config new.yaml'],
-        'The new cluster has a cluster id, a recovery epoch and replica ids of its own; its nodes may be more or fewer.',
+        'The new cluster gets its own cluster id, recovery epoch and replica ids. It may have more or fewer nodes than the original.',
       ),
     )
     .action((folder: string, values: RestoreValues) =>

@@ -1,4 +1,4 @@
-/** `railkv snapshot verify`: reads every byte of a snapshot, and whether its groups hold the key space without hole or overlap. */
+/** `railkv snapshot verify`: checks every byte of a snapshot, and that its groups cover the key space without a gap or an overlap. */
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
 import type { GroupMeta } from '../../../store/group-meta.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -10,7 +10,7 @@ import { damaged, type Manifest, readManifest } from './manifest.js';
 
 export interface VerifiedSnapshot {
   readonly manifest: Manifest;
-  /** In the order of the manifest. */
+  /** The metadata of each group, in manifest order. */
   readonly metas: readonly GroupMeta[];
   readonly placementRows: ReadonlyMap<string, Uint8Array>;
 }
@@ -21,7 +21,7 @@ export const chunksOf = (directory: string, manifest: Manifest, group: number) =
   return readGroup(directory, saved);
 };
 
-/** @throws CommandFailed with the first thing that is wrong */
+/** Verifies the manifest, every group file and the key ranges. @throws CommandFailed for the first problem found */
 export async function verifyDirectory(invocation: Invocation, directory: string): Promise<VerifiedSnapshot> {
   const manifest = readManifest(directory);
   const placementRows = new Map<string, Uint8Array>();
@@ -44,19 +44,23 @@ export async function verifyDirectory(invocation: Invocation, directory: string)
   return { manifest, metas, placementRows };
 }
 
-/** Refuses a snapshot with a hole: each group that placement knows has to be there with the range that placement gives it.
- *  Placement's own ranges never overlap. */
+/**
+ * Checks that the snapshot has exactly the groups that the saved placement driver lists, each with its assigned key range. That
+ * rules out gaps, and also overlaps, because the placement driver's ranges never overlap.
+ */
 function checkRanges(manifest: Manifest, rows: ReadonlyMap<string, Uint8Array>): void {
   const placed = groupsOfRows(rows);
   const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   for (const { group, range } of placed) {
     const saved = manifest.groups.find((each) => each.group === group);
-    if (saved === undefined) throw damaged(`group ${group} is missing: its keys would be a hole`);
+    if (saved === undefined) throw damaged(`group ${group} is missing, which leaves a gap in the key space`);
     if (group !== 0 && (saved.rangeStart !== hex(range.start) || saved.rangeEnd !== hex(range.end)))
-      throw damaged(`group ${group} holds another range than placement gives it`);
+      throw damaged(
+        `the key range of group ${group} differs from the one that the placement driver assigns to it`,
+      );
   }
   const extra = manifest.groups.find(({ group }) => placed.every((each) => each.group !== group));
-  if (extra !== undefined) throw damaged(`group ${extra.group} is none of placement's`);
+  if (extra !== undefined) throw damaged(`group ${extra.group} is unknown to the placement driver`);
 }
 
 export async function verifySnapshot(invocation: Invocation, directory: string): Promise<Result> {
@@ -74,7 +78,7 @@ export async function verifySnapshot(invocation: Invocation, directory: string):
     colours,
   );
   return {
-    human: `cluster ${manifest.clusterId}, saved at ${manifest.savedAt} by railkv ${manifest.version}\n${table}${colours.green('ok')} ${plural(manifest.groups.length, 'group')}, every byte as it was saved, no hole and no overlap\n`,
+    human: `cluster ${manifest.clusterId}, saved at ${manifest.savedAt} by railkv ${manifest.version}\n${table}${colours.green('ok')} ${plural(manifest.groups.length, 'group')}, all checksums match, and the key ranges have no gap and no overlap\n`,
     json: { directory, ...manifest, groups: manifest.groups.map((group) => ({ ...group })) },
   };
 }

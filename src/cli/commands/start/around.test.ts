@@ -33,7 +33,7 @@ function aroundOf(config: object): Around {
 }
 const cluster = { describe: () => Promise.resolve(sampleCluster) };
 
-it('the buyers of a restored copy are neither told nor charged until somebody names it', async () => {
+it('does not charge or notify the buyers of a restored cluster until its id is configured', async () => {
   const { clusterId } = sampleCluster;
   const start = async (services: object, isFirst = false): Promise<string> => {
     const around = aroundOf({ cluster: { sales: 'paid' }, file: 'new.yaml', services });
@@ -46,7 +46,7 @@ it('the buyers of a restored copy are neither told nor charged until somebody na
   rmSync(join(directory, 'services.log'));
   markRestored(directory, 'main-1', clusterId);
   expect(await start({ bank: {} })).toContain(
-    `restored from a snapshot of main-1. If it goes on in its place, write clusterId: ${clusterId}`,
+    `restored from a snapshot of main-1. If it replaces that cluster, add clusterId: ${clusterId}`,
   );
   expect(existsSync(join(directory, 'services.log'))).toBe(false);
   expect(await start({ bank: {}, clusterId })).toContain('not served yet: services ended');
@@ -54,7 +54,7 @@ it('the buyers of a restored copy are neither told nor charged until somebody na
   expect(await start({ bank: {} })).toContain('not served yet: services ended');
 });
 
-it('a new cluster tells its buyers, but one whose sales are paid goes on selling nothing unpaid', async () => {
+it('turns on notifications for a new cluster, but keeps the sales mode of one that requires payment', async () => {
   const set: unknown[] = [];
   for (const sales of ['open', 'paid'] as const) {
     const around = aroundOf({ cluster: { sales }, services: { bank: {} } });
@@ -73,7 +73,7 @@ it('a new cluster tells its buyers, but one whose sales are paid goes on selling
   expect(set).toEqual([['open', { sales: 2 }]]);
 });
 
-it('a cluster that is too busy to be asked serves all the same, and the screen says what is missing', async () => {
+it('starts although the cluster is too busy to respond, and reports that the services may be unavailable', async () => {
   const describe = () => Promise.reject(new RailkvError('DEADLINE_EXCEEDED', 'nothing was done in time'));
   const around = new Around({
     file: {} as ClusterFile,
@@ -85,6 +85,6 @@ it('a cluster that is too busy to be asked serves all the same, and the screen s
     say: () => {},
   });
   const lines = await around.start({ cluster: { describe } } as unknown as RailkvClient, true);
-  expect(lines).toEqual([expect.stringMatching(/may not be served: nothing was done in time/)]);
+  expect(lines).toEqual([expect.stringMatching(/may be unavailable: nothing was done in time/)]);
   await around.stop();
 });

@@ -1,5 +1,10 @@
-/** What `start` runs beside the nodes: one process of services, and a bank that takes no real money. The cluster sells without them,
- *  so nothing here keeps it from starting; and they keep nothing that a restart could lose, so each is started again when it ends. */
+/**
+ * Runs the sidecar processes of `railkv start`: one process with the order, payment and notification services, and a sandbox
+ * bank.
+ *
+ * The cluster can sell without them, so a failure here never prevents the start. A restart of either loses no state, so each is
+ * restarted when it exits.
+ */
 import { appendFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
@@ -9,18 +14,18 @@ import type { ClusterFile } from './cluster-file.js';
 import { describeExit, type NodeProcess, spawnRailkv } from './node-process.js';
 import { Supervisor } from './supervisor.js';
 
-/** As the flow of `start` uses it. */
+/** The part of `Around` that the start sequence uses. */
 export interface AroundStore {
-  /** Starts them, and waits until buyers are served. @returns lines for the screen */
+  /** Starts the sidecars and waits until the services accept orders. @returns lines for the start screen */
   start(client: RailkvClient, isFirst: boolean): Promise<readonly string[]>;
   stop(): Promise<void>;
 }
 
 export interface AroundOptions {
   readonly file: ClusterFile;
-  /** This program's own file. */
+  /** The path of the CLI's entry script. */
   readonly main: string;
-  /** Of the sample timetable: a folder of fares, and rules that let people try things out. */
+  /** The paths of the sample fares folder and the sample rules file. They are used unless the cluster file names others. */
   readonly fares: string;
   readonly rules: string;
   readonly freePort: () => Promise<number>;
@@ -28,10 +33,10 @@ export interface AroundOptions {
   readonly say: (text: string) => void;
 }
 
-const PATIENCE_MS = 20_000;
-const LOOK_MS = 100;
-const STOP_PATIENCE_MS = 15_000;
-/** How a message to a buyer begins, where it is shown on the console. */
+const START_TIMEOUT_MS = 20_000;
+const POLL_MS = 100;
+const STOP_TIMEOUT_MS = 15_000;
+/** The prefix of the notifications that the services print on standard error with --console. */
 const MESSAGE = 'message to ';
 
 export class Around implements AroundStore {
@@ -46,7 +51,7 @@ export class Around implements AroundStore {
       return await this.#start(client, isFirst);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      return [`orders, payments and messages may not be served: ${error.message}; try railkv status`];
+      return [`orders, payments and notifications may be unavailable: ${error.message}; try railkv status`];
     } finally {
       this.#isShown = true;
     }
@@ -59,7 +64,7 @@ export class Around implements AroundStore {
     const from = restoredFrom(file.places.data, clusterId);
     if (from !== undefined && file.config.services?.clusterId === undefined)
       return [
-        `orders, payments and messages are not served: this cluster was restored from a snapshot of ${from}. If it goes on in its place, write clusterId: ${clusterId} and formerly: [${from}] under services in ${file.config.file}`,
+        `orders, payments and notifications are not served: this cluster was restored from a snapshot of ${from}. If it replaces that cluster, add clusterId: ${clusterId} and formerly: [${from}] under services in ${file.config.file}`,
       ];
     if (isFirst && file.config.cluster.sales === 'open')
       await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_TOLD });
@@ -75,20 +80,20 @@ export class Around implements AroundStore {
     await this.#waitFor(async () => {
       [served] = await client.cluster.describe().then(
         ({ services }) => services,
-        () => [], // a busy cluster is asked again
+        () => [], // The cluster may be busy, so poll again.
       );
       return served !== undefined;
     }, 'services');
     const [why] = this.#deaths.values();
-    if (served === undefined && why !== undefined) await services.stop(STOP_PATIENCE_MS);
+    if (served === undefined && why !== undefined) await services.stop(STOP_TIMEOUT_MS);
     if (served === undefined)
       return [`orders and payments are not served yet: ${why ?? `see ${file.places.logOf('services')}`}`];
     return [
-      `orders at a price, payments and messages: served on ${served}, by process ${services.running()[0]?.pid ?? '-'}`,
+      `orders, payments and notifications: served on ${served}, by process ${services.running()[0]?.pid ?? '-'}`,
       bank === undefined
-        ? 'money goes through the bank that the cluster file names'
+        ? 'payments go through the bank that the cluster file names'
         : `the bank at http://${bank} takes no real money`,
-      'messages to buyers are shown here',
+      'notifications to buyers are shown here',
     ];
   }
 
@@ -105,7 +110,7 @@ export class Around implements AroundStore {
         if (this.#isShown) say(`${why}\n`);
       },
       onRestart: (_, pid) => {
-        if (this.#isShown) say(`${id} is started again, as process ${pid ?? '?'}: nothing is lost\n`);
+        if (this.#isShown) say(`${id} was restarted, as process ${pid ?? '?'}: nothing is lost\n`);
       },
     });
     supervisor.start();
@@ -113,11 +118,11 @@ export class Around implements AroundStore {
     return supervisor;
   }
 
-  /** Not for ever, and not for one that has ended. */
+  /** Polls until `condition` holds, the process `id` exits, or the start timeout passes. */
   async #waitFor(condition: () => boolean | Promise<boolean>, id: string): Promise<void> {
-    for (let waitedMs = 0; waitedMs < PATIENCE_MS && !this.#deaths.has(id); waitedMs += LOOK_MS) {
+    for (let waitedMs = 0; waitedMs < START_TIMEOUT_MS && !this.#deaths.has(id); waitedMs += POLL_MS) {
       if (await condition()) return;
-      await this.options.wait(LOOK_MS);
+      await this.options.wait(POLL_MS);
     }
   }
 
@@ -151,7 +156,7 @@ export class Around implements AroundStore {
     });
   }
 
-  /** Where `railkv payments ledger` looks for it. */
+  /** With the default data directory, this is also where `railkv payments ledger` looks by default. */
   get #bankDirectory(): string {
     return join(dirname(this.options.file.places.data), 'bank');
   }
@@ -160,8 +165,8 @@ export class Around implements AroundStore {
     return join(this.#bankDirectory, 'secret');
   }
 
-  /** The bank last: what services have begun may need it. */
+  /** Stops the services first and the bank last, because the services may need the bank to finish their work in progress. */
   async stop(): Promise<void> {
-    for (const supervisor of this.#running.toReversed()) await supervisor.stop(STOP_PATIENCE_MS);
+    for (const supervisor of this.#running.toReversed()) await supervisor.stop(STOP_TIMEOUT_MS);
   }
 }

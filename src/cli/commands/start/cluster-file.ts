@@ -1,4 +1,4 @@
-/** The cluster file, read with every check, for the commands that run nodes; its complaints become usage errors. */
+/** Reads and validates the cluster file for the commands that run nodes. Validation errors become usage errors. */
 import { resolve } from 'node:path';
 import {
   type ClusterConfig,
@@ -18,7 +18,10 @@ export interface ClusterFile {
   readonly places: Places;
 }
 
-/** @throws UsageError with every complaint, each with its line and column */
+/**
+ * @param option The value of --config, if it was given.
+ * @throws UsageError that lists every problem with its line and column
+ */
 export function readClusterFile(option: string | undefined): ClusterFile {
   const path = resolve(option ?? DEFAULT_CONFIG);
   const shown = option ?? DEFAULT_CONFIG;
@@ -29,7 +32,7 @@ export function readClusterFile(option: string | undefined): ClusterFile {
     if (error instanceof TextFileError)
       throw new UsageError(
         error.message,
-        'name the cluster file with --config PATH; docs/configuration.md shows one',
+        'pass the cluster file with --config PATH; docs/configuration.md has an example',
       );
     if (error instanceof ConfigError) throw new UsageError(error.message, `correct ${shown}`);
     throw error;
@@ -42,7 +45,7 @@ export function nodeOf({ config }: ClusterFile, id: string): ConfiguredNode {
   if (node === undefined) {
     throw new UsageError(
       `${config.file} lists no node '${id}'`,
-      `name one of ${config.nodes.map((each) => each.id).join(', ')}`,
+      `use one of ${config.nodes.map((each) => each.id).join(', ')}`,
     );
   }
   return node;

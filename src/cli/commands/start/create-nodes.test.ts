@@ -51,8 +51,8 @@ async function leaveHalfMade(node: string, by: 'init' | 'restore'): Promise<void
   writeFileSync(join(folder, 'data', node, 'half'), 'made');
 }
 
-describe('directories of nodes that were half made', () => {
-  it('are made anew, and those of another cluster beside them are left alone', async () => {
+describe('incomplete node directories', () => {
+  it("are recreated, and another cluster's directories beside them are left alone", async () => {
     const selling = await createNodes(fileOf('old'), '0.0.0');
     await leaveHalfMade('new', 'init');
     await expect(createNodes(fileOf('old'), '0.0.0')).rejects.toMatchObject({ reason: 'ALREADY_EXISTS' });
@@ -63,19 +63,19 @@ describe('directories of nodes that were half made', () => {
     expect(await unfinished('new')).toBeUndefined();
   });
 
-  it('stay so when others are made in the same place', async () => {
+  it('stay marked when other nodes are created in the same data directory', async () => {
     await leaveHalfMade('one', 'restore');
     await createNodes(fileOf('two'), '0.0.0');
     expect([await unfinished('one'), await unfinished('two')]).toEqual(['restore', undefined]);
   });
 
-  it('are those of a snapshot where a restore was cut short: no empty cluster takes its place', async () => {
+  it('from an interrupted restore are not replaced by an empty cluster', async () => {
     await leaveHalfMade('one', 'restore');
     await expect(createNodes(fileOf('one'), '0.0.0')).rejects.toMatchObject({ reason: 'RESTORE_UNFINISHED' });
     expect(existsSync(join(folder, 'data', 'one', 'half'))).toBe(true);
   });
 
-  it('are never those that a node has served from, though they were brought back to where others were being made', async () => {
+  it('never include a directory that has served, even if it was moved to a marked path', async () => {
     const selling = await createNodes(fileOf('one'), '0.0.0');
     await serveOnce('one');
     await markInitialising(join(folder, 'data'), 'init', ['one']);
@@ -84,11 +84,11 @@ describe('directories of nodes that were half made', () => {
   });
 });
 
-describe('the mark of an older program, which names no nodes', () => {
+describe('the marker of an older version, which lists no nodes', () => {
   const leaveOldMark = (): void =>
     writeFileSync(join(folder, 'data', '.initialising'), 'init was not finished\n');
 
-  it('is of stores that never served: they are made anew, and those of other nodes stay marked', async () => {
+  it('covers stores that never served: they are recreated, and those of other nodes stay marked', async () => {
     const halfMade = [await createNodes(fileOf('one'), '0.0.0'), await createNodes(fileOf('two'), '0.0.0')];
     leaveOldMark();
     expect([await unfinished('one'), await unfinished('two')]).toEqual(['init', 'init']);
@@ -97,7 +97,7 @@ describe('the mark of an older program, which names no nodes', () => {
     expect([await unfinished('one'), await unfinished('two')]).toEqual([undefined, 'init']);
   });
 
-  it('is of none that has served: it is refused by name, and stays as it is', async () => {
+  it('does not cover a store that has served: that is reported and left unchanged', async () => {
     const selling = await createNodes(fileOf('one'), '0.0.0');
     await serveOnce('one');
     leaveOldMark();
@@ -109,14 +109,14 @@ describe('the mark of an older program, which names no nodes', () => {
     expect(await clusterOf('one')).toBe(selling);
   });
 
-  it('is of none that has heard of its cluster, though it was opened only once', async () => {
+  it('does not cover a store that has recorded its peers, even if it was opened only once', async () => {
     const clusterId = await createNodes(fileOf('one'), '0.0.0');
     writeKnownCluster(join(folder, 'data', 'one'), { clusterId, revision: 1, removed: '', nodes: [] });
     leaveOldMark();
     expect(await unfinished('one')).toBeUndefined();
   });
 
-  it('is of none that joined a cluster', async () => {
+  it('does not cover a node that joined a cluster', async () => {
     await createNodes(fileOf('one'), '0.0.0');
     rmSync(join(folder, 'data', 'one', 'identity')); // that of a node that joined is a folder further in
     writeFileSync(join(folder, 'data', 'one', 'node.json'), '{}');

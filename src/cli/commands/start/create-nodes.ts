@@ -1,5 +1,8 @@
-/** Makes the directories of all nodes of a new cluster. A mark stands in the data directory meanwhile: none of these nodes serves
- *  while it is there, and the next try begins anew. Directories that it does not name are never touched. */
+/**
+ * Creates the directories of all nodes of a new cluster. A marker file in the data directory lists these nodes until all are
+ * complete. A listed node refuses to serve, and the next attempt recreates its directory. Existing data of unlisted nodes is
+ * never touched.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,9 +17,11 @@ import type { ClusterFile } from './cluster-file.js';
 import { markInitialising, unfinishedIn, unmarkInitialising } from './half-made.js';
 import { holdsAnything } from './node-directories.js';
 
-/** @param beforeLast runs when everything is made and the mark still stands
- *  @returns the id of the new cluster
- *  @throws CommandFailed ALREADY_EXISTS or RESTORE_UNFINISHED, with nothing changed */
+/**
+ * @param beforeLast Called after all directories are complete and before the marker is removed.
+ * @returns the id of the new cluster
+ * @throws CommandFailed ALREADY_EXISTS or RESTORE_UNFINISHED, before anything is changed
+ */
 export async function createNodes(
   file: ClusterFile,
   version: string,
@@ -43,7 +48,7 @@ export async function createNodes(
   return clusterId;
 }
 
-/** @returns those of the nodes that an init began to make and did not finish */
+/** Checks that the nodes' directories may be created. @returns the nodes that an interrupted `init` left incomplete */
 async function checkPlace(
   { data, directoryOf }: Places,
   nodes: readonly string[],
@@ -53,22 +58,18 @@ async function checkPlace(
   const halfMade = nodes.filter((id) => unfinished.has(id));
   const full = nodes.filter((id) => !halfMade.includes(id) && holdsAnything(directoryOf(id)));
   if (full.length === 0) return halfMade;
-  throw new CommandFailed(
-    'ALREADY_EXISTS',
-    `there is a cluster already: ${full.map(directoryOf).join(', ')}`,
-    {
-      next: 'start it: railkv start; or, when every sale in it may be lost, remove these directories first',
-    },
-  );
+  throw new CommandFailed('ALREADY_EXISTS', `a cluster already exists: ${full.map(directoryOf).join(', ')}`, {
+    next: 'start it with railkv start; or, to discard it with all its sales, remove these directories first',
+  });
 }
 
-/** What stands there is neither the cluster that was saved nor a new one. */
+/** The error for directories that an interrupted restore left behind. They hold neither the saved cluster nor an empty one. */
 export const restoreUnfinished = (data: string): CommandFailed =>
-  new CommandFailed('RESTORE_UNFINISHED', `a snapshot was not restored to the end in ${data}`, {
-    next: 'restore it again, into the same place: railkv snapshot restore SNAPSHOT',
+  new CommandFailed('RESTORE_UNFINISHED', `a snapshot restore into ${data} did not finish`, {
+    next: 'run the restore again, into the same location: railkv snapshot restore SNAPSHOT',
   });
 
-/** Takes away what an init or a restore that was cut short left; the directory itself may be a mount. */
+/** Deletes the leftovers of an interrupted init or restore. The directory itself stays, because it may be a mount point. */
 export function empty(directory: string): void {
   mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
   for (const name of readdirSync(directory)) {

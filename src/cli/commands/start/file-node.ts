@@ -1,5 +1,7 @@
-/** A node that the cluster file names and that was not there when the cluster was made: it joins with --join, and is started by
- *  the file like any other ever after. */
+/**
+ * Supports nodes that were added to the cluster file after the cluster was created. Such a node needs --join on its first start.
+ * After that it starts from the file like any other node.
+ */
 
 import type { ClusterConfig, ConfiguredNode } from '../../../server/config/cluster-config.js';
 import { nodesKnownAt } from '../../../server/main/known-cluster.js';
@@ -13,13 +15,13 @@ import type { ClusterFile } from './cluster-file.js';
 import { holdsAnything } from './node-directories.js';
 import { operatorSecurity } from './secure-cluster.js';
 
-/** Whether the node's directory is, or is to become, that of a node that joined. */
+/** True if the node's directory belongs to a joined node, or if it is empty and --join was given (`asked`). */
 export function joinsByFile({ places }: ClusterFile, id: string, asked: boolean): boolean {
   const directory = places.directoryOf(id);
   return holdsJoinedNode(directory) || (asked && !holdsAnything(directory));
 }
 
-/** The node as the cluster file has it, in the form in which the command line gives one. */
+/** Converts the node's entry in the cluster file into the join request that command-line options would produce. */
 export function readFileJoin(values: JoinValues, file: ClusterFile, node: ConfiguredNode): JoinRequest {
   const { id, peer, client, http, labels } = node;
   const seeds = values.join === undefined ? undefined : splitSeeds(values.join, '--join');
@@ -34,15 +36,18 @@ export function readFileJoin(values: JoinValues, file: ClusterFile, node: Config
   };
 }
 
-/** Client addresses of the other nodes, as --join takes them. */
+/** Returns the client addresses of the other nodes, in the format of --join. */
 export const othersOf = ({ nodes }: Pick<ClusterConfig, 'nodes'>, id: string): string =>
   nodes
     .filter((node) => node.id !== id)
     .map(({ client }) => client)
     .join(',');
 
-/** Nodes that were written into the cluster file after the cluster was made: they have no directory, and no directory of
- *  another node knows them. The cluster refuses one that it has, or had. */
+/**
+ * Returns the nodes that were added to the cluster file after the cluster was created. They have no directory, and no other
+ * node's directory lists them. A wrong guess is safe, because the cluster rejects a join with the id of a current or former
+ * member.
+ */
 export function newInFile({ config, places }: ClusterFile): readonly string[] {
   const nodes = config.nodes.map(({ id }) => ({ id, directory: places.directoryOf(id) }));
   const missing = nodes.filter(({ directory }) => !holdsAnything(directory));
@@ -52,7 +57,7 @@ export function newInFile({ config, places }: ClusterFile): readonly string[] {
   return known.length === 0 ? [] : missing.map(({ id }) => id).filter((id) => !known.includes(id));
 }
 
-/** Only the operator knows why a node's directory is not there: the next steps name each case. */
+/** The error for a node without a directory. Only the operator knows the cause, so it lists the next step for each possible one. */
 export function noDirectory({ config, places }: ClusterFile, id: string, cause: unknown): CommandFailed {
   const file = shellWord(config.file);
   const serve = `railkv serve --config ${file} --node`;
@@ -65,10 +70,10 @@ export function noDirectory({ config, places }: ClusterFile, id: string, cause: 
       ...(others === ''
         ? []
         : [
-            `  - ${id} is new in a cluster that runs: ${serve} ${id} --join ${others}`,
-            `  - its disk is lost: railkv node decommission ${id} --lost; then name this machine ${next} in ${config.file}, with the addresses it has: ${serve} ${next} --join ${others}`,
+            `  - ${id} is new in a running cluster: ${serve} ${id} --join ${others}`,
+            `  - its disk is lost: railkv node decommission ${id} --lost; then rename the node to ${next} in ${config.file}, keeping its addresses, and run: ${serve} ${next} --join ${others}`,
           ]),
-      '  - the directory was moved: bring it back. A node that begins again empty has forgotten its votes and sales',
+      '  - the directory was moved: move it back. A node that restarts empty has lost its votes and sales',
     ].join('\n'),
     cause,
   });

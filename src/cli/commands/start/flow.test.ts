@@ -174,7 +174,7 @@ describe('start', () => {
     expect(screen).toContain('railkv status');
   });
 
-  it('finds a cluster as it was: nothing is made or published again', async () => {
+  it('restarts an existing cluster without initialising or publishing again', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     await machine.startAndStop();
     expect(machine.done).toEqual(['ports 9']);
@@ -187,21 +187,21 @@ describe('start', () => {
     expect(machine.nodes.spawned).toEqual([]);
   });
 
-  it('makes the nodes anew when an earlier init was cut short', async () => {
+  it('recreates the nodes after an interrupted init', async () => {
     const machine = new Machine('n1');
     await markInitialising(machine.data, 'init', ['n1', 'n2', 'n3']);
     await machine.startAndStop();
     expect(machine.done).toContain('create');
   });
 
-  it('makes nothing anew beside a node that was made to the end', async () => {
+  it("creates no directory while another node's directory is complete", async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     await markInitialising(machine.data, 'init', ['n3']);
     await expect(machine.start()).rejects.toMatchObject({ reason: 'NODE_DIRECTORY_MISSING' });
     expect(machine.done).not.toContain('create');
   });
 
-  it('finds a cluster as it was though others beside it were never made to the end', async () => {
+  it('starts an existing cluster although other nodes in the data directory are incomplete', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     await markInitialising(machine.data, 'restore', ['m1', 'm2']);
     await machine.startAndStop();
@@ -216,7 +216,7 @@ describe('start', () => {
     expect(machine.nodes.spawned).toEqual([]);
   });
 
-  it('goes on with a sample timetable that was cut short, as the same dates', async () => {
+  it('resumes an interrupted sample import with the same dates', async () => {
     const machine = new Machine();
     machine.publishFails = true;
     await machine.startAndStop();
@@ -224,7 +224,7 @@ describe('start', () => {
     expect(pendingSample(machine.data)).toBe('2026-11-23');
   });
 
-  it('runs services once there is something to sell, names them on the screen, and ends them before the nodes', async () => {
+  it('starts the services after the sample, lists them on the screen, and stops them before the nodes', async () => {
     const machine = new Machine();
     await machine.startAndStop({ services: true });
     const [, , published, ...services] = machine.done;
@@ -234,14 +234,14 @@ describe('start', () => {
     expect(machine.terminal.stdout).toMatch(/\nready: 3 nodes, .*\nstopping all nodes\nstopped\n$/);
   });
 
-  it('publishes no sample when told so', async () => {
+  it('publishes no sample with --no-sample', async () => {
     const machine = new Machine();
     await machine.startAndStop({ sample: false });
     expect(machine.done).toEqual(['ports 9', 'create']);
     expect(pendingSample(machine.data)).toBeUndefined();
   });
 
-  it('ends when a node dies on the first start, with all others stopped', async () => {
+  it('fails and stops all other nodes when a node dies on the first start', async () => {
     const machine = new Machine();
     machine.silent.add('n2');
     const refused = expect(machine.start()).rejects.toMatchObject({
@@ -252,7 +252,7 @@ describe('start', () => {
     await machine.nodes.die('n2', { code: 1, signal: null });
     await refused;
     expect(machine.nodes.signals).toEqual(['n1 SIGTERM', 'n3 SIGTERM']);
-    expect(machine.terminal.stderr).toContain('n2 ended with code 1');
+    expect(machine.terminal.stderr).toContain('n2 exited with code 1');
   });
 
   it('serves without a node that dies later, and says how to start it by hand', async () => {
@@ -262,20 +262,20 @@ describe('start', () => {
     await settle();
     await machine.nodes.die('n2', { code: null, signal: 'SIGKILL' });
     await machine.shows('\nready: 2 nodes');
-    expect(machine.terminal.stderr).toContain('n2 was ended by SIGKILL');
+    expect(machine.terminal.stderr).toContain('n2 was killed by SIGKILL');
     expect(machine.terminal.stderr).toContain(`railkv serve --config ${machine.config} --node n2`);
     machine.stop();
     expect(await code).toBe(EXIT.ok);
   });
 
-  it('never says to start a node again that was taken out of the cluster', async () => {
+  it('does not suggest restarting a node that was removed from the cluster', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     machine.silent.add('n2');
     const code = machine.start();
     await settle();
     await machine.nodes.die('n2', { code: EXIT.removed, signal: null });
     await machine.shows('\nready: 2 nodes');
-    expect(machine.terminal.stderr).toContain('it was taken out of the cluster for good');
+    expect(machine.terminal.stderr).toContain('it was permanently removed from the cluster');
     expect(machine.terminal.stderr).not.toContain('start it again');
     machine.stop();
     await code;
@@ -288,7 +288,7 @@ describe('start', () => {
     expect(machine.nodes.signals).toHaveLength(3);
   });
 
-  it('stops cleanly when it is told to while it waits', async () => {
+  it('stops cleanly on a signal while it waits for readiness', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     machine.silent.add('n1');
     const code = machine.start();

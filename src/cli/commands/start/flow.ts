@@ -1,5 +1,8 @@
-/** What `start` does, in order: look, refuse or initialise, start the nodes, wait, publish the sample, show the screen, stay,
- *  stop. Everything that touches the machine is handed in. */
+/**
+ * The sequence of `railkv start`: check the directories and ports, initialise a new cluster, start the nodes, wait until they are
+ * ready, publish the sample timetable, show the start screen, and run until stopped. Processes, the network and the clock are
+ * injected through `StartMachine`.
+ */
 import type { RailkvClient } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
 import type { StopSignals } from '../../../server/main/stop-signals.js';
@@ -35,26 +38,26 @@ export interface StartMachine {
   readonly colours: Colours;
   readonly version: string;
   readonly today: string;
-  /** How the command is called here, such as `npx railkv`. */
+  /** How the user invokes the CLI on this machine, such as `npx railkv`. */
   readonly command: string;
-  /** Shell commands to type before others, such as exports. */
+  /** Shell commands, such as exports, that the user has to run before the suggested commands work. */
   readonly prelude: readonly string[];
   readonly spawn: Spawner;
   readonly checkPorts: (addresses: readonly Address[]) => Promise<void>;
   readonly createNodes: (file: ClusterFile, beforeLast: () => void) => Promise<string>;
   readonly connect: (seeds: readonly string[]) => Promise<RailkvClient>;
-  /** @returns what the publication came to, in a line. */
+  /** @returns a one-line summary of the result */
   readonly publishSample: (client: RailkvClient, firstDate: string) => Promise<string>;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly signals: Omit<StopSignals, 'release'>;
-  /** Absent: only nodes are run. */
+  /** The services and the sandbox bank. If absent, only the nodes run. */
   readonly around?: AroundStore | undefined;
 }
 
-const STOP_PATIENCE_MS = 30_000;
+const STOP_TIMEOUT_MS = 30_000;
 
-/** @throws CommandFailed when the cluster was not started, with all nodes stopped */
+/** Runs the cluster until a stop signal arrives. @throws CommandFailed if it did not start. All nodes are then stopped. */
 export async function startCluster(options: StartOptions, machine: StartMachine): Promise<ExitCode> {
   return await new Start(options, machine).run();
 }
@@ -64,7 +67,7 @@ class Start {
   readonly #machine: StartMachine;
   readonly #supervisor: Supervisor;
   readonly #deaths: Death[] = [];
-  /** Nodes that were written into the cluster file after the cluster was made. */
+  /** Nodes that were added to the cluster file after the cluster was created, and so have to join it. */
   readonly #new: readonly string[];
   #isFirst = false;
 
@@ -81,7 +84,7 @@ class Start {
       restart: options.restart,
       wait: machine.wait,
       onDeath: (death) => this.#died(death),
-      onRestart: (id, pid) => this.#say(`${id} is started again, as process ${pid ?? '?'}\n`),
+      onRestart: (id, pid) => this.#say(`${id} was restarted, as process ${pid ?? '?'}\n`),
     });
   }
 
@@ -98,14 +101,14 @@ class Start {
       await this.#present(readiness, startedMs);
     } catch (error) {
       await this.#machine.around?.stop();
-      await this.#supervisor.stop(STOP_PATIENCE_MS);
+      await this.#supervisor.stop(STOP_TIMEOUT_MS);
       throw error;
     }
     await this.#machine.signals.asked;
     return await this.#stop();
   }
 
-  /** Refuses what must not be started; makes the directories of a cluster that is wholly new. */
+  /** Fails if some node directories are missing or a port is taken. Creates the directories if the cluster is entirely new. */
   async #prepare(): Promise<void> {
     const { file, sample } = this.#options;
     const { config, places } = file;
@@ -134,14 +137,14 @@ class Start {
   #waitUntilReady(): Promise<Readiness> {
     const { file, patienceMs } = this.#options;
     const { connect, nowMs, wait, signals } = this.#machine;
-    let said = '';
+    let lastReported = '';
     return waitUntilReady({
       connect: () => connect(file.config.nodes.map(({ client }) => client)),
       running: () => new Set(this.#supervisor.running().map(({ id }) => id)),
       onWaiting: (what) => {
-        const saidAgainAfterMs = 5_000;
-        if (what === said || nowMs() - this.#quietSinceMs < saidAgainAfterMs) return;
-        said = what;
+        const reportIntervalMs = 5_000;
+        if (what === lastReported || nowMs() - this.#quietSinceMs < reportIntervalMs) return;
+        lastReported = what;
         this.#quietSinceMs = nowMs();
         this.#say(`${what}\n`);
       },
@@ -150,19 +153,19 @@ class Start {
       patienceMs,
       given: () => {
         if (signals.isAsked()) return 'it was stopped';
-        return this.#hopeless();
+        return this.#reasonToGiveUp();
       },
     });
   }
 
   #quietSinceMs = 0;
 
-  /** Why waiting longer is of no use: a new cluster needs all its nodes, and a cluster without nodes serves nobody. */
-  #hopeless(): string | undefined {
+  /** Returns why the cluster cannot become ready, if that is certain. A new cluster needs all its nodes, and any cluster needs one. */
+  #reasonToGiveUp(): string | undefined {
     const dead = this.#deaths.filter((death) => !death.willRestart).map((death) => death.node.id);
     if (dead.length === 0) return undefined;
-    if (this.#isFirst) return `${dead.join(', ')} ended on the first start`;
-    return this.#supervisor.running().length === 0 ? 'all nodes have ended' : undefined;
+    if (this.#isFirst) return `${dead.join(', ')} exited on the first start`;
+    return this.#supervisor.running().length === 0 ? 'all nodes have exited' : undefined;
   }
 
   #notReady(missing: string): CommandFailed {
@@ -187,7 +190,7 @@ class Start {
           {
             version,
             view,
-            // Services begin to follow only now: what orders owe says nothing yet.
+            // The services have only just subscribed to the outbox, so a backlog there is not a problem yet.
             problems: services === undefined ? problemsOf(view) : nodeProblems(view),
             nodes: config.nodes,
             pids: new Map(this.#supervisor.running().map(({ id, pid }) => [id, pid])),
@@ -215,7 +218,7 @@ class Start {
     }
   }
 
-  /** Publishes the sample timetable when a first start left that to do; groups made for it get their leaders first. */
+  /** Publishes the sample timetable if the first start left it pending, then waits for the new groups to elect leaders. */
   async #withSample(
     ready: Extract<Readiness, { kind: 'ready' }>,
   ): Promise<{ view: typeof ready.view; published: string | undefined }> {
@@ -243,7 +246,7 @@ class Start {
     const last = lastLogLine(node.log);
     this.#warn(
       [
-        `${colours.red(`${node.id} ${describeExit(exit)}`)}; the other nodes go on\n`,
+        `${colours.red(`${node.id} ${describeExit(exit)}`)}; the other nodes keep running\n`,
         last === undefined ? '' : `  its last log line: ${last}\n`,
         `  its log: ${node.log}\n`,
         willRestart ? '' : `  ${colours.cyan('next:')} ${this.#afterDeath(death)}\n`,
@@ -254,7 +257,7 @@ class Start {
   #afterDeath({ node, exit }: Death): string {
     const { config } = this.#options.file;
     return exit.code === EXIT.removed
-      ? `it was taken out of the cluster for good: take ${node.id} out of ${config.file} too, and delete its directory`
+      ? `it was permanently removed from the cluster: remove ${node.id} from ${config.file} too, and delete its directory`
       : `start it again by hand: ${this.#machine.command} serve --config ${shellWord(config.file)} --node ${node.id}${node.join === undefined ? '' : ` --join ${node.join}`}`;
   }
 
@@ -262,7 +265,7 @@ class Start {
     this.#say('stopping all nodes\n');
     void this.#machine.signals.insisted.then(() => this.#supervisor.kill());
     await this.#machine.around?.stop();
-    const outcome = await this.#supervisor.stop(STOP_PATIENCE_MS);
+    const outcome = await this.#supervisor.stop(STOP_TIMEOUT_MS);
     this.#say(
       outcome === 'stopped'
         ? 'stopped\n'

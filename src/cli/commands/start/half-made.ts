@@ -1,5 +1,8 @@
-/** Marks in the data directory, for as long as `init` or a restore makes nodes' directories: none of these nodes serves meanwhile, and what
- *  is there may be made anew. Other clusters may keep their nodes in the same place. */
+/**
+ * Maintains the marker file that lists the nodes whose directories `init` or a restore is still creating. A listed node refuses
+ * to serve, and its directory may be deleted and recreated. Nodes are listed individually, because several clusters may share one
+ * data directory.
+ */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
@@ -13,25 +16,28 @@ const MARKS = '.initialising';
 
 export type Making = 'init' | 'restore';
 
-/** @returns by node, what began to make its directory and did not end. Directories of other nodes are whole, or not there */
+/**
+ * Returns, by node id, the operation that began to create the node's directory and did not finish. The directory of any other
+ * node is either complete or absent.
+ */
 export async function unfinishedIn(data: string): Promise<ReadonlyMap<string, Making>> {
   const found = new Map<string, Making>();
   const text = readIfThere(join(data, MARKS)) ?? '';
   for (const [, by, named] of text.matchAll(/^(init|restore) was not finished(?:: (.+))?$/gm)) {
-    // An older program names no nodes: it may mean any that is there.
+    // Older versions wrote no node id, so their marker may refer to any store in the directory.
     for (const node of named === undefined ? storesIn(data) : [named])
       if (!(await hasServed(join(data, node)))) found.set(node, by === 'restore' ? 'restore' : 'init');
   }
   return found;
 }
 
-/** Durable before any directory is made: one that is half there must never pass for a whole one. */
+/** Adds markers durably. Call it before creating any directory, so that a partial directory is never taken for a complete one. */
 export async function markInitialising(data: string, by: Making, nodes: readonly string[]): Promise<void> {
   const marks = await unfinishedIn(data);
   await writeMarks(data, [...marks, ...nodes.map((node) => [node, by] as const)]);
 }
 
-/** Durable before a node serves. */
+/** Removes markers durably. Call it before any of the nodes serves. */
 export async function unmarkInitialising(data: string, nodes: readonly string[]): Promise<void> {
   const marks = await unfinishedIn(data);
   await writeMarks(
@@ -48,22 +54,25 @@ async function writeMarks(data: string, marks: readonly (readonly [string, Makin
   await syncDirectory(data);
 }
 
-/** Of a store the database of rows is made first. */
+/** Lists the stores in `data`, including partial ones. It looks for the `state` database, because a store creates that first. */
 const storesIn = (data: string): readonly string[] =>
   readdirSync(data).filter((name) => existsSync(join(data, name, 'state')));
 
-/** Whether a node ever ran there. Then it may hold votes and sales, whatever a mark says: one that an older program left may be of
- *  another cluster, and a directory may have been brought back to where one was being made. */
+/**
+ * True if a node ever ran in this directory. It may then hold votes and sales, and must be kept even if a marker lists it. A
+ * marker from an older version may belong to another cluster, and an operator may have moved a used directory to a marked path.
+ */
 async function hasServed(directory: string): Promise<boolean> {
   try {
     const { cluster, incarnation } = await NodeStore.identityOf(new LevelDisk(directory));
-    // Making a store opens it once at most. A node that runs soon writes down which others it knows.
+    // Creating a store opens it at most once. A running node also records its known peers soon after it starts.
     return incarnation > 1 || readKnownCluster(directory, cluster) !== undefined;
   } catch (error) {
     const code = error instanceof StoreError ? error.code : undefined;
-    // The identity is made last: without a whole one the making was cut short, or it was damaged since.
+    // The identity file is written last. If it is missing or invalid, the creation was interrupted or the file was corrupted
+    // later.
     if (code === 'NOT_FOUND') return holdsJoinedNode(directory);
     if (code === 'DAMAGED') return nodesKnownAt(directory).length > 0;
-    return true; // who cannot look must not empty it
+    return true; // A directory that cannot be inspected must never be emptied.
   }
 }

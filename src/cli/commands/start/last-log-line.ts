@@ -1,14 +1,14 @@
-/** The last line of a node's log, to be shown when the node ended by itself. */
+/** Finds the last line of a node's log, which `start` shows when the node exits unexpectedly. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 const TAIL_BYTES = 64 * 1024;
 
-/** @returns undefined when there is no log, or nothing in it. */
+/** @returns undefined if the log is missing or empty */
 export function lastLogLine(path: string): string | undefined {
   const tail = readTail(path);
   if (tail === undefined) return undefined;
   const lines = tail.split('\n').filter((line) => line.trim() !== '');
-  // A fatal line says why; what a crashing runtime prints after it says where.
+  // Prefer the last fatal line, because it gives the cause. A crashing runtime only adds a stack trace after it.
   const fatal = lines.findLast((line) => parseLine(line)?.['level'] === 'fatal');
   const last = fatal ?? lines.at(-1);
   return last === undefined ? undefined : readable(last);
@@ -36,11 +36,11 @@ function parseLine(line: string): Readonly<Record<string, unknown>> | undefined 
   try {
     return JSON.parse(line) as Record<string, unknown>;
   } catch {
-    return undefined; // cut off, or no JSON
+    return undefined; // The line is truncated or is not JSON.
   }
 }
 
-/** pino's JSON as a person reads it; other lines as they are. */
+/** Formats a pino JSON line as its time, message and error. Other lines are returned as they are. */
 function readable(line: string): string {
   const fields = parseLine(line);
   if (fields === undefined) return line.trim();

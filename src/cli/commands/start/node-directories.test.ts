@@ -17,7 +17,7 @@ describe('what start finds', () => {
     expect(inspectDirectories(nodes, having('n1', 'n2', 'n3'))).toBe('complete');
   });
 
-  it('is refused when some are missing, with every way out named', () => {
+  it('is an error that lists every remedy when some directories are missing', () => {
     let refusal: unknown;
     try {
       inspectDirectories(nodes, having('n1', 'n3'));
@@ -29,13 +29,13 @@ describe('what start finds', () => {
     expect(reason).toBe('NODE_DIRECTORY_MISSING');
     expect(message).toMatch(/^n2 has no directory, but n1, n3 have/);
     expect(details.next).toContain('/data/n2');
-    expect(details.next).toContain('call it n4 instead of n2 in the cluster file');
+    expect(details.next).toContain('rename n2 to n4 in the cluster file');
     expect(details.next).toContain('railkv node decommission n2 --lost');
     expect(details.next).toContain('railkv serve --node n1');
     expect(details.next).toContain('every sale is then gone');
   });
 
-  it('takes an empty directory for none, as an unused mount is', () => {
+  it('treats an empty directory, such as an unused mount, as missing', () => {
     const directory = mkdtempSync(join(tmpdir(), 'railkv-node-'));
     expect(holdsAnything(join(directory, 'missing'))).toBe(false);
     expect(holdsAnything(directory)).toBe(false);

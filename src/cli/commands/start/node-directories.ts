@@ -1,5 +1,7 @@
-/** Whether a cluster is new, complete, or lacks directories of some nodes. `start` initialises only one that is wholly new: a
- *  node whose directory vanished has voted and acknowledged sales, and must not begin again empty. */
+/**
+ * Determines whether a cluster is new, complete, or missing the directories of some nodes. `start` initialises only an entirely
+ * new cluster, because a node whose directory vanished has voted and acknowledged sales, and must not restart empty.
+ */
 import { readdirSync } from 'node:fs';
 import { CommandFailed } from '../../output/errors.js';
 import { shellWord } from '../../output/shell-word.js';
@@ -12,7 +14,7 @@ export interface NodePlace {
 
 export type Found = 'new' | 'complete';
 
-/** Whether anything is there: an empty directory, as an unused mount is, counts as none. */
+/** True if the directory exists and has content. An unused mount point, which holds only lost+found, counts as empty. */
 export function holdsAnything(directory: string): boolean {
   try {
     return readdirSync(directory).some((name) => name !== 'lost+found');
@@ -22,7 +24,7 @@ export function holdsAnything(directory: string): boolean {
   }
 }
 
-/** @throws CommandFailed when some nodes have a directory and others do not, with what can be done. */
+/** @throws CommandFailed NODE_DIRECTORY_MISSING, with the possible remedies, if only some nodes have a directory */
 export function inspectDirectories(
   nodes: readonly NodePlace[],
   exists: (directory: string) => boolean = holdsAnything,
@@ -34,7 +36,7 @@ export function inspectDirectories(
   throw new CommandFailed(
     'NODE_DIRECTORY_MISSING',
     `${listIds(missing)} ${missing.length === 1 ? 'has' : 'have'} no directory, but ${listIds(present)} ${present.length === 1 ? 'has' : 'have'}. ` +
-      'A node that comes back empty has forgotten its votes and the sales it acknowledged, so nothing was started or made anew.',
+      'Nothing was started or created, because a node that restarts empty has lost its votes and the sales that it acknowledged.',
     {
       next: remedy(missing, present),
       metadata: {
@@ -51,17 +53,17 @@ function remedy(missing: readonly NodePlace[], present: readonly NodePlace[]): s
     'choose one of these',
     `  - it was moved: move it back to ${missing.map((node) => node.directory).join(', ')}, or set dataDirectory in the cluster file`,
     ...(present.length > missing.length ? [replacement(missing, present)] : []),
-    `  - it is lost: serve with the nodes that are left, each by hand: railkv serve --node ${shellWord(first?.id ?? 'ID')}`,
-    '    (lines whose majority is among them sell on), and keep the directories of all nodes',
+    `  - it is lost: start each remaining node by hand: railkv serve --node ${shellWord(first?.id ?? 'ID')}`,
+    '    (lines with a majority of their replicas on these nodes keep selling), and keep the directories of all nodes',
     `  - nothing here is worth keeping: remove ${present.map((node) => node.directory).join(', ')} and start again; every sale is then gone`,
   ].join('\n');
 }
 
-/** The way back to as many copies as before. */
+/** Describes how to replace the lost node, which restores the original number of replicas. */
 function replacement(missing: readonly NodePlace[], present: readonly NodePlace[]): string {
   const known = [...missing, ...present].map(({ id }) => id);
   const [lost = '', next] = [missing[0]?.id, nextId(known)];
-  return `  - its disk is lost: call it ${next} instead of ${lost} in the cluster file, with the addresses it has, and start again: it joins as a new node; then railkv node decommission ${shellWord(lost)} --lost`;
+  return `  - its disk is lost: rename ${lost} to ${next} in the cluster file, keeping its addresses, and start again: it joins as a new node; then run railkv node decommission ${shellWord(lost)} --lost`;
 }
 
 function listIds(nodes: readonly NodePlace[]): string {

@@ -26,7 +26,7 @@ async function refusal(work: Promise<void>): Promise<CommandFailed> {
 }
 
 describe('ports', () => {
-  it('that are taken are named with their use, who has them and what to do', async () => {
+  it('that are taken are reported with their use, their process and a remedy', async () => {
     const error = await refusal(
       checkPortsFree([address(7201)], {
         probe: () => Promise.resolve('EADDRINUSE'),
@@ -36,7 +36,7 @@ describe('ports', () => {
     expect(error.reason).toBe('PORT_IN_USE');
     expect(error.message).toContain('port 7201, the client address of n1, is in use by process 4711');
     expect(error.details.next).toBe(
-      'it is a railkv that runs already: use that one (railkv status), or stop it (kill 4711), or choose another port here',
+      'railkv is already running there: use it (railkv status), or stop it (kill 4711), or choose another port here',
     );
   });
 
@@ -50,27 +50,30 @@ describe('ports', () => {
     expect(error.details.next).toContain('ss -ltnp');
   });
 
-  it('that may not be listened on are another matter', async () => {
+  it('that cannot be bound for another reason get a different error', async () => {
     const error = await refusal(checkPortsFree([address(80)], { probe: () => Promise.resolve('EACCES') }));
     expect(error.reason).toBe('PORT_UNUSABLE');
   });
 
-  it.runIf(process.platform === 'linux')('of a node are had by the start that runs it', async () => {
-    const node = `const s = require('node:net').createServer(); s.listen(0, '127.0.0.1', () => console.log(s.address().port))`;
-    const start = `require('node:child_process').spawn(process.execPath, ['-e', ${JSON.stringify(node)}], { stdio: 'inherit' })`;
-    const folder = await mkdtemp(join(tmpdir(), 'ports-'));
-    await writeFile(join(folder, 'main.js'), start);
-    const started = spawn(process.execPath, [join(folder, 'main.js'), 'start'], { detached: true });
-    try {
-      const [port] = (await once(started.stdout, 'data')) as [Buffer];
-      expect(findHolder(Number(port))?.pid).toBe(started.pid);
-    } finally {
-      process.kill(-(started.pid ?? 0));
-      await rm(folder, { recursive: true });
-    }
-  });
+  it.runIf(process.platform === 'linux')(
+    'held by a node are attributed to the start process that runs it',
+    async () => {
+      const node = `const s = require('node:net').createServer(); s.listen(0, '127.0.0.1', () => console.log(s.address().port))`;
+      const start = `require('node:child_process').spawn(process.execPath, ['-e', ${JSON.stringify(node)}], { stdio: 'inherit' })`;
+      const folder = await mkdtemp(join(tmpdir(), 'ports-'));
+      await writeFile(join(folder, 'main.js'), start);
+      const started = spawn(process.execPath, [join(folder, 'main.js'), 'start'], { detached: true });
+      try {
+        const [port] = (await once(started.stdout, 'data')) as [Buffer];
+        expect(findHolder(Number(port))?.pid).toBe(started.pid);
+      } finally {
+        process.kill(-(started.pid ?? 0));
+        await rm(folder, { recursive: true });
+      }
+    },
+  );
 
-  it.runIf(process.platform === 'linux')('are given to nobody else once they were found free', async () => {
+  it.runIf(process.platform === 'linux')('stay reserved after they were found free', async () => {
     const found = await Promise.all(Array.from({ length: 100 }, freePort));
     await checkPortsFree(found.map((port) => address(port))); // their owner listens, and stops
     const given: number[] = [];
@@ -84,7 +87,7 @@ describe('ports', () => {
     expect(new Set(found).size).toBe(100);
   });
 
-  it('are really tried', async () => {
+  it('are checked by listening on them', async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as { port: number };

@@ -1,4 +1,4 @@
-/** Whether the addresses of the nodes are free, asked before anything is started; and who has them when they are not. */
+/** Checks that the nodes' ports are free before anything is started, and identifies the process that holds a port that is taken. */
 
 import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
@@ -14,11 +14,14 @@ export interface Address {
   readonly use: string;
   readonly host: string;
   readonly port: number;
-  /** Where another one is chosen, in words. */
+  /** Where the user can set a different address, such as "in the cluster file". It appears in error messages. */
   readonly chosen: string;
 }
 
-/** Those that a node is to listen on; a free port is always found. @param chosen by what each is used for */
+/**
+ * Returns the addresses that a node will listen on. It omits those with port 0, because the system then picks a free port.
+ * @param chosen Gives `Address.chosen` for each use (peer, client or http).
+ */
 export function addressesOf(
   node: ListeningNode,
   chosen: (use: string) => string = () => 'in the cluster file',
@@ -35,18 +38,22 @@ export interface Holder {
   readonly command: string;
 }
 
-interface Looking {
-  /** Of a refusal. */
+interface PortCheckOptions {
+  /** The exit code to use if a port is not available. */
   readonly exitCode?: ExitCode;
-  /** @returns the error's code when nobody can listen there now. */
+  /** Tries to listen on the address. @returns the error code, or undefined if the address is free */
   readonly probe?: (address: Address) => Promise<string | undefined>;
   readonly holderOf?: (port: number) => Holder | undefined;
 }
 
-/** @throws CommandFailed PORT_IN_USE, naming the port, its use, the process that has it where that can be seen, and a remedy. */
+/**
+ * @throws CommandFailed PORT_IN_USE, which names the port, its use, a remedy and, if it is visible, the process that holds the
+ *   port
+ * @throws CommandFailed PORT_UNUSABLE if listening fails for any other reason
+ */
 export async function checkPortsFree(
   addresses: readonly Address[],
-  { exitCode = EXIT.refused, probe = tryToListen, holderOf = findHolder }: Looking = {},
+  { exitCode = EXIT.refused, probe = tryToListen, holderOf = findHolder }: PortCheckOptions = {},
 ): Promise<void> {
   const results = await Promise.all(
     addresses.map(async (address) => ({ address, code: await probe(address) })),
@@ -70,8 +77,8 @@ export async function checkPortsFree(
         exitCode,
         next:
           holder === undefined
-            ? `find who listens there (ss -ltnp 'sport = :${address.port}', or lsof -i :${address.port}) and stop it, or choose another port ${address.chosen}`
-            : `${/railkv|main\.js/.test(holder.command) ? `it is a railkv that runs already: use that one (railkv status), or ` : ''}stop it (kill ${holder.pid}), or choose another port ${address.chosen}`,
+            ? `find the process that listens there (ss -ltnp 'sport = :${address.port}', or lsof -i :${address.port}) and stop it, or choose another port ${address.chosen}`
+            : `${/railkv|main\.js/.test(holder.command) ? `railkv is already running there: use it (railkv status), or ` : ''}stop it (kill ${holder.pid}), or choose another port ${address.chosen}`,
         metadata: {
           address: where,
           node: address.node,
@@ -82,8 +89,12 @@ export async function checkPortsFree(
   }
 }
 
-/** A port of loopback on which nobody listens, for a process that is started later, or again. On Linux it is kept for that one as long as
- *  this process lives: while a connection to a port stands, only who asks for it by its number is given it. */
+/**
+ * Returns a free loopback port for a child process that is started or restarted later.
+ *
+ * On Linux the port stays reserved for as long as this process lives. An idle connection to it is kept open, and the kernel then
+ * gives the port only to a process that binds it by number.
+ */
 export async function freePort(): Promise<number> {
   const keep = (socket: Socket): Socket => socket.unref().on('error', () => {});
   const server = createServer(keep).listen(0, '127.0.0.1');
@@ -113,7 +124,11 @@ function processOf(pid: string): Holder {
   return { pid: Number(pid), command: command.slice(0, 120) };
 }
 
-/** The process that listens on a TCP port; for a node of `railkv start` that one, since it stops them all. Linux only, and only processes this user may look at; else undefined. */
+/**
+ * Finds the process that listens on a TCP port. For a node of `railkv start` it returns the `start` process, because stopping
+ * that one stops all nodes.
+ * @returns undefined on systems other than Linux, or if this user may not inspect the process
+ */
 export function findHolder(port: number): Holder | undefined {
   try {
     const inodes = listeningInodes(port);
@@ -128,7 +143,7 @@ export function findHolder(port: number): Holder | undefined {
       }
     }
   } catch {
-    // Not Linux, or the process ended meanwhile: the message does without.
+    // This is not Linux, or the process has exited. The error message then names no process.
   }
   return undefined;
 }
@@ -154,7 +169,7 @@ function hasSocket(pid: string, inodes: ReadonlySet<string>): boolean {
   try {
     descriptors = readdirSync(`/proc/${pid}/fd`);
   } catch {
-    return false; // another user's, or gone
+    return false; // The process belongs to another user or has exited.
   }
   return descriptors.some((descriptor) => {
     try {

@@ -1,4 +1,4 @@
-/** Waits until a cluster that was just started serves: its nodes answer, and every group has a leader. */
+/** Waits until a newly started cluster is ready, which means that its running nodes respond and every group has a leader. */
 
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
@@ -6,14 +6,14 @@ import { type ClusterView, viewCluster } from '../../status/cluster-view.js';
 
 export interface ReadinessOptions {
   readonly connect: () => Promise<RailkvClient>;
-  /** Nodes whose process runs now. */
+  /** Returns the ids of the nodes whose process is currently running. */
   readonly running: () => ReadonlySet<string>;
-  /** Says in a few words what is missing, when that changes. */
+  /** Called after each unsuccessful poll with a short description of what is still missing. */
   readonly onWaiting: (what: string) => void;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly patienceMs: number;
-  /** Ends the waiting from outside. */
+  /** Returns a reason to abort the wait, or undefined to keep waiting. */
   readonly given: () => string | undefined;
 }
 
@@ -22,7 +22,7 @@ export type Readiness =
   | { readonly kind: 'not-ready'; readonly missing: string };
 
 const POLL_MS = 100;
-/** Placement, and the plain keys: what a cluster has from its first moment on. */
+/** The groups that every cluster has from the start: the placement driver and the first group of plain keys. */
 const FIRST_GROUPS = [0, 1] as const;
 
 export async function waitUntilReady(options: ReadinessOptions): Promise<Readiness> {
@@ -52,12 +52,13 @@ export async function waitUntilReady(options: ReadinessOptions): Promise<Readine
   return { kind: 'not-ready', missing };
 }
 
-/** @returns undefined when the cluster serves. A node without a process is not waited for. */
+/** Describes what the cluster still lacks, or returns undefined if it is ready. Nodes that are not running are ignored. */
 function whatIsMissing(view: ClusterView, running: ReadonlySet<string>): string | undefined {
   const silent = view.nodes.filter((each) => each.status === undefined && running.has(each.node.nodeId));
   if (silent.length > 0) return `waiting for ${silent.map((each) => each.node.nodeId).join(', ')} to answer`;
   for (const group of FIRST_GROUPS) {
-    if (!view.groups.some((each) => each.group === group)) return 'waiting for the first groups to be made';
+    if (!view.groups.some((each) => each.group === group))
+      return 'waiting for the first groups to be created';
   }
   const leaderless = view.groups.filter((group) => group.leader === undefined);
   if (leaderless.length === 0) return undefined;

@@ -1,4 +1,4 @@
-/** The sample timetable of a first start: two weeks of trains from tomorrow on, published like any other. */
+/** Publishes the sample timetable on a cluster's first start: two weeks of trains from tomorrow, through the normal import path. */
 import { join } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import { CommandFailed } from '../../output/errors.js';
@@ -18,13 +18,16 @@ export function sampleFeedPath(main: string): string {
 export interface SampleOptions {
   readonly client: RailkvClient;
   readonly feed: string;
-  /** YYYY-MM-DD; its services run for decades. */
+  /** The first date to publish, as YYYY-MM-DD. The sample feed's calendar covers decades, so any current date works. */
   readonly firstDate: string;
   readonly terminal: Terminal;
   readonly wait: (ms: number) => Promise<void>;
 }
 
-/** @returns what it came to, in a line @throws CommandFailed when some of it was not published */
+/**
+ * @returns a one-line summary
+ * @throws CommandFailed if any run was not published
+ */
 export async function publishSample({
   client,
   feed,
@@ -64,6 +67,6 @@ function check(tally: Tally, feed: string): void {
   throw new CommandFailed(
     refusal?.reason ?? 'NO_LEADER',
     `${plural(missing, 'run')} of the sample timetable ${missing === 1 ? 'was' : 'were'} not published${refusal === undefined ? '' : `: ${refusal.message}`}`,
-    { next: `start again: the next start goes on with ${feed}` },
+    { next: `run railkv start again: it resumes publishing ${feed}` },
   );
 }

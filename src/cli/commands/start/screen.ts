@@ -1,5 +1,7 @@
-/** The one screen that `start` shows when the cluster serves: what runs, where it is kept, what to try next. Its last line
- *  begins `ready:`, for people and for scripts that wait. */
+/**
+ * Renders the screen that `start` shows once the cluster is ready: the running processes, the data and log directories, and
+ * commands to try. The last line begins with `ready:`, and scripts wait for it.
+ */
 import type { ConfiguredNode } from '../../../server/config/cluster-config.js';
 import type { Colours } from '../../output/colour.js';
 import { formatSpan, plural } from '../../output/quantities.js';
@@ -18,7 +20,7 @@ export interface Screen {
   readonly logs: string;
   /** The result of publishing the sample timetable, if this start did so. */
   readonly published: string | undefined;
-  /** What runs around the store. */
+  /** Status lines about the services and the sandbox bank. */
   readonly services: readonly string[];
   readonly tryNext: readonly string[];
   readonly elapsedMs: number;
@@ -79,8 +81,8 @@ function linesText(lines: readonly string[]): string {
 function groupsText({ groups, cluster }: ClusterView): string {
   const led = groups.filter((group) => group.leader !== undefined).length;
   return [
-    `${plural(groups.length, 'group')} (placement, plain keys, and the lines'), ${led} with a leader`,
-    `${plural(cluster.defaultReplicas, 'copy', 'copies')} of each, a sale is answered once ${cluster.defaultAckQuorum} hold it`,
+    `${plural(groups.length, 'group')} (placement driver, plain keys and lines), ${led} with a leader`,
+    `${plural(cluster.defaultReplicas, 'replica')} of each, a sale is acknowledged once it is on disk on ${cluster.defaultAckQuorum}`,
   ].join('\n  ');
 }
 

@@ -1,5 +1,7 @@
-/** `start --secure`: the cluster of a file without security, run with TLS. Makes what is missing of authorities and
- *  certificates, and a cluster file beside the data that names them; the given file stays as it is. */
+/**
+ * `start --secure`: runs a cluster with TLS although its cluster file has no security section. It creates any missing CAs and
+ * certificates, and writes a derived cluster file (secure.yaml) beside the data directory. The original file is not changed.
+ */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -18,7 +20,10 @@ const AUTHORITY_DAYS = 3_650;
 const CERTIFICATE_DAYS = 365;
 const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
 
-/** @returns the secure cluster's file @throws UsageError when the file has certificates of its own */
+/**
+ * @returns the derived cluster file
+ * @throws UsageError if the given file already has a security section
+ */
 export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
   const { config, places, path } = file;
   if (config.security !== undefined)
@@ -44,7 +49,7 @@ export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
     }
 
   const document = parseDocument(readTextFile(path));
-  document.commentBefore = ` Made by railkv start --secure out of ${path}, and made again by each such start: change that file.`;
+  document.commentBefore = ` Generated from ${path} by every railkv start --secure. Edit that file instead of this one.`;
   document.delete('insecure');
   document.set('dataDirectory', places.data);
   document.set('security', {
@@ -63,7 +68,7 @@ function tls(certs: string, use: 'peer' | 'client'): Record<'ca' | 'cert' | 'key
   return { ca: join(certs, `${use}-ca.crt`), cert: `${own}.crt`, key: `${own}.key` };
 }
 
-/** The operator's certificate where it lies beside the CA, as `cert client operator --role operator` puts it. */
+/** Returns the path of operator.crt if it exists beside the client CA, where `cert client operator --role operator` writes it. */
 export function operatorCertificate({ config, path }: ClusterFile): string | undefined {
   const ca = config.security?.client.ca;
   if (ca === undefined) return undefined;
@@ -71,8 +76,11 @@ export function operatorCertificate({ config, path }: ClusterFile): string | und
   return existsSync(certificate) ? certificate : undefined;
 }
 
-/** What a command of the cluster file shows to the cluster: what it was given, else the operator's certificate.
- *  @throws UsageError */
+/**
+ * Returns the credentials for a command that works from a cluster file. It uses those given by options or environment variables,
+ * and falls back to operator.crt.
+ * @throws UsageError if the cluster requires credentials and none are found
+ */
 export function operatorSecurity(
   file: ClusterFile,
   { ca, cert, key, token }: Partial<Pick<SecuritySource, 'ca' | 'cert' | 'key' | 'token'>>,
@@ -85,8 +93,8 @@ export function operatorSecurity(
   const own = named ? cert : operatorCertificate(file);
   if (!named && own === undefined)
     throw new UsageError(
-      'this cluster has to know who asks, and there is no operator.crt beside its client CA',
-      'name a certificate of an operator with --cert, or make one: railkv cert client operator --role operator',
+      'this cluster requires credentials, and there is no operator.crt beside its client CA',
+      "pass an operator's certificate with --cert, or create one: railkv cert client operator --role operator",
     );
   return findSecurity({ ca, cert: own, key, token, cluster: undefined, config: file.path, env });
 }

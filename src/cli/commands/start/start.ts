@@ -1,4 +1,4 @@
-/** `railkv start`: a whole cluster on this machine, each node a process of its own. */
+/** `railkv start`: runs a whole cluster on this machine, with one process for each node. */
 
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
@@ -35,14 +35,15 @@ interface StartValues {
   readonly token?: string;
 }
 
-const NOTES = `The first start makes the nodes' directories and publishes a sample timetable; every later one finds everything as it
-was. It makes nothing when only some nodes have a directory. Ctrl-C or SIGTERM stops all nodes cleanly; a second one
-kills them, which loses nothing that was acknowledged.
-Services around the store run too, with a bank that takes no real money (.railkv/bank); messages to buyers are shown on the screen.
-A node that dies is reported and left dead, so that you can try: kill -9 PID, go on buying, and start it again with
-railkv serve --node ID. With --restart it is started again by itself.
-With --secure it makes authorities and certificates (.railkv/certs) and a cluster file that names them (.railkv/secure.yaml),
-and the screen says what to set so that other commands are let in.`;
+const NOTES = `The first start creates the nodes' directories and publishes a sample timetable. Later starts reuse the data. If only some nodes
+have a directory, the command fails and creates nothing.
+Ctrl-C or SIGTERM stops all nodes cleanly. A second signal kills them, which loses nothing that was acknowledged.
+The order, payment and notification services run too, with a bank that takes no real money (.railkv/bank). Notifications to buyers
+are shown on the screen.
+A node that dies is reported but not restarted, so that you can try a failure: kill -9 PID, keep buying, and restart the node with
+railkv serve --node ID. With --restart it is restarted automatically.
+--secure creates CAs and certificates (.railkv/certs) and a cluster file that uses them (.railkv/secure.yaml). The screen then shows
+the environment variables that other commands need in order to connect.`;
 
 export function addStart(parent: Command, cli: Cli): void {
   const command = parent
@@ -51,13 +52,13 @@ export function addStart(parent: Command, cli: Cli): void {
     .description('Run every node of cluster.yaml on this machine, until Ctrl-C.')
     .option(
       '--config <file>',
-      'the cluster file (default: cluster.yaml here, which is made when there is none)',
+      'the cluster file (default: ./cluster.yaml, which is created if it is missing)',
     )
-    .option('--restart', 'start a node again when it dies')
+    .option('--restart', 'restart a node when it dies')
     .option('--no-sample', 'publish no sample timetable on the first start')
-    .option('--no-services', 'only the nodes: no orders at a price, payments and messages')
-    .option('--secure', 'make certificates for this machine, and run it with TLS')
-    .option('--wait <span>', 'how long the cluster may take to come up', '2m');
+    .option('--no-services', 'run only the nodes, without the order, payment and notification services')
+    .option('--secure', 'create certificates for this machine, and run the cluster with TLS')
+    .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
   for (const option of securityOptions()) command.addOption(option);
   timezoneOption(command)
     .addHelpText(
@@ -70,7 +71,7 @@ export function addStart(parent: Command, cli: Cli): void {
     .action((values: StartValues) =>
       cli.run(command, 'changes', async ({ terminal, colours, today, caller, host }) => {
         if (values.config === undefined && makeFirstClusterFile(host.main))
-          terminal.out('made cluster.yaml: three nodes on this machine\n');
+          terminal.out('created cluster.yaml: three nodes on this machine\n');
         const given = readClusterFile(values.config);
         const file = values.secure === true ? secureCluster(given, terminal.now()) : given;
         const security = operatorSecurity(file, values, terminal.env);
@@ -117,7 +118,7 @@ function aroundOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): Aro
   return new Around({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
 }
 
-/** What to type before other commands find their way into a secure cluster. */
+/** Returns the export that other commands need in order to connect to a secure cluster. */
 function preludeOf(file: ClusterFile): string[] {
   const certificate = operatorCertificate(file);
   if (certificate === undefined) return [];
@@ -128,10 +129,10 @@ function preludeOf(file: ClusterFile): string[] {
   ];
 }
 
-/** Waiting does not keep the process alive: its nodes and `signals` do. */
+/** A sleep that does not keep the process alive. The child processes and the signal listeners do that. */
 const wait = (ms: number): Promise<void> => sleep(ms, undefined, { ref: false });
 
-/** How to call this command from here: by name when it is on the path. */
+/** Returns how the user can invoke this CLI: `railkv` if it is on the PATH, otherwise through npx or node. */
 function commandName({ terminal, main }: CliHost): string {
   const { env } = terminal;
   const onPath = (env['PATH'] ?? '')

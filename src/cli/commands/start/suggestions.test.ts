@@ -3,7 +3,7 @@ import { namingCluster } from './suggestions.js';
 
 const nodes = [{ client: '127.0.0.1:17201' }, { client: '127.0.0.1:17202' }];
 
-it('names the cluster to other commands where they would ask another one, or none', () => {
+it('suggests an export when other commands would not find this cluster', () => {
   expect(namingCluster('/srv/other.yaml', nodes)).toEqual([
     'export RAILKV_CLUSTER=127.0.0.1:17201,127.0.0.1:17202',
   ]);

@@ -1,14 +1,17 @@
-/** Three commands that work right now on this very cluster: a query and a purchase of a train that is on sale, and status. */
+/** Suggests three commands that work on the cluster as it is now: a search, a purchase on a train that is on sale, and `status`. */
 import { resolve } from 'node:path';
 import type { Line, Offer, RailkvClient, RunSummary } from '../../../client/index.js';
 
 import { shellWord } from '../../output/shell-word.js';
 
 const STATUS = 'status';
-/** Runs looked at for one that suits. */
-const LOOKED_AT = 20;
+/** Limits both the lines and the runs per line that are examined to find an example. */
+const CANDIDATES_MAX = 20;
 
-/** @param dates in order of preference @param command how the command is called here, such as `npx railkv` */
+/**
+ * @param dates The travel dates to try, in order of preference.
+ * @param command How the user invokes the CLI, such as `npx railkv`.
+ */
 export async function suggestCommands(
   client: RailkvClient,
   lines: readonly Line[],
@@ -23,7 +26,7 @@ export async function suggestCommands(
   return [...suggested, STATUS].map((each) => `${command} ${each}`);
 }
 
-/** The export that other commands need where they would not find this cluster by the cluster.yaml in this folder. */
+/** Returns the export that points other commands to this cluster, unless they find it through ./cluster.yaml anyway. */
 export function namingCluster(
   config: string | undefined,
   nodes: readonly { readonly client: string }[],
@@ -54,7 +57,7 @@ async function findOffer(
   try {
     for (const date of dates) {
       const runs = await Promise.all(
-        lines.slice(0, LOOKED_AT).map(({ line }) => longestRun(client, line, date)),
+        lines.slice(0, CANDIDATES_MAX).map(({ line }) => longestRun(client, line, date)),
       );
       const longest = runs.reduce(
         (best, run) => (run !== undefined && (best?.stops ?? 0) < run.stops ? run : best),
@@ -67,19 +70,19 @@ async function findOffer(
       if (offer !== undefined) return { offer, date };
     }
   } catch {
-    // A suggestion is not worth a failure: without one the screen shows other commands.
+    // A failed search must not fail the start. The screen then suggests other commands.
   }
   return undefined;
 }
 
-/** The run with the most stops, as the best example of the line. */
+/** Returns the candidate run with the most stops, because it makes the best example. */
 async function longestRun(client: RailkvClient, line: string, date: string): Promise<RunSummary | undefined> {
   let longest: RunSummary | undefined;
   let seen = 0;
   for await (const run of client.tickets.runs(line, { date })) {
     if (longest === undefined || run.stops > longest.stops) longest = run;
     seen += 1;
-    if (seen === LOOKED_AT) break;
+    if (seen === CANDIDATES_MAX) break;
   }
   return longest;
 }

@@ -29,7 +29,7 @@ describe('the supervisor', () => {
     expect(nodes.spawned).toEqual(['n1', 'n2', 'n3']);
   });
 
-  it('starts it again when asked to, but not for ever', async () => {
+  it('restarts a dead node if configured to, up to a limit', async () => {
     const nodes = new FakeNodes();
     const { restarts, deaths } = supervise(nodes, true);
     for (let times = 0; times < 11; times += 1) await nodes.die('n2', { code: 1, signal: null });
@@ -37,7 +37,7 @@ describe('the supervisor', () => {
     expect(deaths).toHaveLength(11);
   });
 
-  it('asks all nodes to stop, and takes that for no death', async () => {
+  it('stops all nodes without reporting them as dead', async () => {
     const nodes = new FakeNodes();
     const { supervisor, deaths } = supervise(nodes);
     expect(await supervisor.stop(1_000)).toBe('stopped');

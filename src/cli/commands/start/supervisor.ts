@@ -1,12 +1,14 @@
-/** Runs the node processes of `start`: starts them, reports one that ended by itself, restarts it only with --restart, and
- *  stops all of them. Without --restart a dead node stays dead, so that people can try `kill -9`. */
+/**
+ * Supervises the child processes of `start`. It starts and stops them, reports unexpected exits, and restarts a process only if
+ * `restart` is set. Nodes are not restarted by default, so that users can try out `kill -9`.
+ */
 import type { NodeCommand, NodeExit, NodeProcess, Spawner } from './node-process.js';
 
 export interface SupervisorOptions {
   readonly nodes: readonly NodeCommand[];
   readonly spawn: Spawner;
   readonly restart: boolean;
-  /** Called once for each node that ended without being asked to. */
+  /** Called each time a process exits without having been asked to stop. */
   readonly onDeath: (death: Death) => void;
   readonly onRestart: (id: string, pid: number | undefined) => void;
   readonly wait: (ms: number) => Promise<void>;
@@ -26,7 +28,7 @@ export interface RunningNode {
 export type Stopped = 'stopped' | 'killed';
 
 const RESTART_AFTER_MS = 1_000;
-/** After so many restarts, a node that keeps dying is left dead. */
+/** A process that has been restarted this many times is not restarted again. */
 const RESTARTS_MAX = 10;
 
 export class Supervisor {
@@ -47,13 +49,13 @@ export class Supervisor {
     return [...this.#running].map(([id, child]) => ({ id, pid: child.pid }));
   }
 
-  /** Asks all nodes to stop, and kills those that have not after `patienceMs`. */
-  async stop(patienceMs: number): Promise<Stopped> {
+  /** Sends SIGTERM to all processes, and kills those that are still running after `timeoutMs`. */
+  async stop(timeoutMs: number): Promise<Stopped> {
     this.#stopping = true;
     const children = [...this.#running.values()];
     for (const child of children) child.signal('SIGTERM');
     const gone = Promise.all(children.map((child) => child.exited)).then(() => 'stopped' as const);
-    const outcome = await Promise.race([gone, this.#options.wait(patienceMs).then(() => 'killed' as const)]);
+    const outcome = await Promise.race([gone, this.#options.wait(timeoutMs).then(() => 'killed' as const)]);
     if (outcome === 'killed') {
       this.kill();
       await gone;
@@ -61,7 +63,7 @@ export class Supervisor {
     return outcome;
   }
 
-  /** Ends all nodes at once. What they acknowledged is on their disks. */
+  /** Kills all processes immediately. This is safe, because every acknowledged write is already on disk. */
   kill(): void {
     this.#stopping = true;
     for (const child of this.#running.values()) child.signal('SIGKILL');

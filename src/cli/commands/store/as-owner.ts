@@ -1,11 +1,19 @@
-/** LevelDB writes files where it opens a database, also for whoever only looks. Root's own would keep the node from starting. */
+/**
+ * Makes root act as the owner of a node's directory. LevelDB writes files whenever it opens a database, even only to read it, and
+ * files owned by root would prevent the node from starting.
+ */
 import { readdirSync, statSync } from 'node:fs';
 import { CommandFailed } from '../../output/errors.js';
 import { shellWord } from '../../output/shell-word.js';
 
-/** From now on root acts as the user to whom the nodes' directories belong, where that one gets there at all.
- *  @param first, others all that are open at the same time: a process is one user at a time, and an open database makes new files
- *  @throws CommandFailed OWNERS_DIFFER, with nothing written */
+/**
+ * If the process runs as root, switches its effective user to the owner of the directories. It stays root if the owner cannot
+ * read them.
+ *
+ * Pass all directories that will be open at the same time. They must have one owner, because a process has only one effective
+ * user and an open database keeps creating files.
+ * @throws CommandFailed OWNERS_DIFFER, before anything is written
+ */
 export function actAsOwner(first: string, ...others: readonly string[]): void {
   if (process.getuid?.() !== 0) return;
   process.seteuid?.(0);
@@ -13,7 +21,7 @@ export function actAsOwner(first: string, ...others: readonly string[]): void {
   const foreign = others.find((directory) => statSync(directory).uid !== uid);
   if (foreign !== undefined)
     throw new CommandFailed('OWNERS_DIFFER', `${first} and ${foreign} belong to different users`, {
-      next: `give them to one user until this is done, then back: chown -R --reference=${shellWord(first)} ${shellWord(foreign)}`,
+      next: `give both the same owner for this command, and change it back afterwards: chown -R --reference=${shellWord(first)} ${shellWord(foreign)}`,
     });
   if (uid === 0) return;
   process.setegid?.(gid);

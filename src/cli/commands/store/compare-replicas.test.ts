@@ -13,17 +13,17 @@ const group = (over: Partial<ComparedGroup> = {}): ComparedGroup => ({
 const node = (directory: string, ...findings: ComparedGroup[]) => ({ directory, findings });
 
 describe('replicas of several directories', () => {
-  it('agree when the same place has the same entries and rows', () => {
+  it('agree when they have the same entries and rows at the same index', () => {
     expect(compareReplicas([node('n1', group()), node('n2', group()), node('n3', group())])).toEqual([]);
   });
 
-  it('say nothing about each other at different places', () => {
+  it('are not compared at different indexes', () => {
     expect(compareReplicas([node('n1', group()), node('n2', group({ applied: 41, digest: 'bb' }))])).toEqual(
       [],
     );
   });
 
-  it('disagree when their rows differ at the same place', () => {
+  it('disagree when their rows differ at the same index', () => {
     const found = compareReplicas([node('n1', group()), node('n2', group({ digest: 'bb' }))]);
     expect(found).toEqual([
       {
@@ -35,7 +35,7 @@ describe('replicas of several directories', () => {
     ]);
   });
 
-  it('are compared only while they are whole: damage has been told already', () => {
+  it('are not compared when corrupt, because that is reported separately', () => {
     expect(
       compareReplicas([node('n1', group()), node('n2', group({ state: 'damaged', digest: '0' }))]),
     ).toEqual([]);

@@ -1,7 +1,9 @@
-/** Whether replicas of a group on several nodes agree: those that applied the same log up to the same place have the same
- *  rows, and so the same digest. Pure; replicas at different places say nothing about each other. */
+/**
+ * Compares the audited replicas of each group across nodes. Replicas that have applied the log up to the same index must have the
+ * same log checksum chain and the same row digest. Replicas at different indexes cannot be compared. This module does no I/O.
+ */
 
-/** What is compared of a group. */
+/** The fields of an audited replica that the comparison uses. */
 export interface ComparedGroup {
   readonly kind: 'group';
   readonly group: number;
@@ -57,7 +59,7 @@ function disagreements(a: Replica, b: Replica): Disagreement[] {
             group,
             applied,
             directories,
-            message: `group ${group} at ${applied}: ${what} in ${a.directory} are ${ours}, in ${b.directory} ${theirs}`,
+            message: `group ${group} at index ${applied}: ${what} differ: ${ours} in ${a.directory}, ${theirs} in ${b.directory}`,
           },
         ];
   return [

@@ -48,32 +48,38 @@ describe('init, then store', () => {
     expect(JSON.parse(ran.stdout)).toMatchObject({ problems: 0, nodes: [{}, {}, {}], disagreements: [] });
   });
 
-  it.runIf(process.getuid?.() === 0)('leaves everything to the user of a node when root looks', async () => {
-    const nobody = 65_534;
-    const copy = join(folder, 'copy');
-    cpSync(directory('n1'), copy, { recursive: true });
-    const paths = () => [
-      copy,
-      ...readdirSync(copy, { recursive: true }).map((name) => join(copy, String(name))),
-    ];
-    chmodSync(folder, 0o755);
-    for (const path of paths()) chownSync(path, nobody, nobody);
-    expect((await runWith(['store', 'audit', copy])).code).toBe(EXIT.ok);
-    process.seteuid?.(0);
-    process.setegid?.(0);
-    expect(paths().filter((path) => statSync(path).uid !== nobody)).toEqual([]);
-  });
+  it.runIf(process.getuid?.() === 0)(
+    "creates no root-owned files when root audits another user's node",
+    async () => {
+      const nobody = 65_534;
+      const copy = join(folder, 'copy');
+      cpSync(directory('n1'), copy, { recursive: true });
+      const paths = () => [
+        copy,
+        ...readdirSync(copy, { recursive: true }).map((name) => join(copy, String(name))),
+      ];
+      chmodSync(folder, 0o755);
+      for (const path of paths()) chownSync(path, nobody, nobody);
+      expect((await runWith(['store', 'audit', copy])).code).toBe(EXIT.ok);
+      process.seteuid?.(0);
+      process.setegid?.(0);
+      expect(paths().filter((path) => statSync(path).uid !== nobody)).toEqual([]);
+    },
+  );
 
-  it.each(['audit', 'dump'])('%s says of what is no directory of a node what to name', async (command) => {
-    const nothing = await runWith(['store', command, join(folder, 'nothing')]);
-    expect(nothing).toMatchObject({ code: EXIT.refused });
-    expect(nothing.stderr).toContain('is no directory of a node: there is no such file (NOT_FOUND)');
-    expect(nothing.stderr).toContain('next: name a node');
-    const file = await runWith(['store', command, config]);
-    expect(file.stderr).toContain('is no directory of a node: part of the path is no folder');
-  });
+  it.each(['audit', 'dump'])(
+    "%s explains what to pass when the path is not a node's directory",
+    async (command) => {
+      const nothing = await runWith(['store', command, join(folder, 'nothing')]);
+      expect(nothing).toMatchObject({ code: EXIT.refused });
+      expect(nothing.stderr).toContain("is not a node's directory: there is no such file (NOT_FOUND)");
+      expect(nothing.stderr).toContain('next: name a node');
+      const file = await runWith(['store', command, config]);
+      expect(file.stderr).toContain("is not a node's directory: part of the path is not a folder");
+    },
+  );
 
-  it('dumps them, an object a line', async () => {
+  it('dumps them as one JSON object per line', async () => {
     const ran = await runWith(['store', 'dump', directory('n1'), '-o', 'json']);
     expect(ran.code).toBe(EXIT.ok);
     const rows = ran.stdout
@@ -91,7 +97,7 @@ describe('init, then store', () => {
     expect(ran.stderr).toContain("a node's own directory");
   });
 
-  it('refuses a cluster file with every complaint and its place', async () => {
+  it('rejects an invalid cluster file, with the position of every error', async () => {
     const broken = join(folder, 'broken.yaml');
     writeFileSync(broken, 'cluster: { name: test, replcas: 3 }\ninsecure: false\n');
     const ran = await runWith(['init', '--config', broken]);

@@ -1,4 +1,4 @@
-/** `railkv store audit|dump`: looks at nodes' directories while no node runs on them. Nothing of ours is written. */
+/** `railkv store audit` and `railkv store dump`: inspect the directories of stopped nodes. Neither changes the stored data. */
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -28,9 +28,7 @@ export function addStore(parent: Command, cli: Cli): void {
   const store = parent
     .command('store')
     .helpGroup('Cluster:')
-    .description(
-      "Look at nodes' directories while no node runs there: verify them, or list what is in them.",
-    );
+    .description('Inspect the directories of stopped nodes: verify them, or list their contents.');
   addAudit(store, cli);
   addDump(store, cli);
 }
@@ -39,7 +37,7 @@ function addAudit(store: Command, cli: Cli): void {
   const command = store
     .command('audit')
     .description(
-      'Verify every checksum, chain and digest; of several directories, also that their replicas agree. Exit code 5 when something is wrong.',
+      'Verify every checksum, log chain and digest. With several directories, also check that their replicas agree. Exit code 5 if there is a problem.',
     )
     .argument('<directory...>', "nodes' directories");
   outputOption(command)
@@ -60,7 +58,7 @@ function addAudit(store: Command, cli: Cli): void {
     );
 }
 
-const IN_USE = 'A directory that a node has open is refused: stop the node first.';
+const IN_USE = 'A directory that a running node has open is rejected: stop the node first.';
 
 async function auditNode(directory: string): Promise<AuditedNode> {
   const findings: AuditFinding[] = [];
@@ -72,10 +70,10 @@ async function auditNode(directory: string): Promise<AuditedNode> {
   return { directory, findings };
 }
 
-/** Refuses a directory without a node by a message that helps; the database's own would not. */
+/** Checks that the directory belongs to a node, because LevelDB's own error would be unclear. Then switches to its owner. */
 async function requireNode(directory: string): Promise<void> {
   await access(join(directory, IDENTITY_FILE)).catch((cause: unknown) => {
-    throw new CommandFailed('NOT_FOUND', `${directory} is no directory of a node: ${whyUnreadable(cause)}`, {
+    throw new CommandFailed('NOT_FOUND', `${directory} is not a node's directory: ${whyUnreadable(cause)}`, {
       next: NAME_A_NODE,
       cause,
     });
@@ -88,7 +86,7 @@ const NAME_A_NODE = "name a node's own directory, such as .railkv/data/n1";
 function explained(error: unknown, directory: string): unknown {
   if (!(error instanceof StoreError)) return error;
   const next: Partial<Record<StoreError['code'], string>> = {
-    LOCKED: 'stop the node that runs there; of a running one, railkv status tells',
+    LOCKED: 'stop the node that is running there; to inspect a running node, use railkv status',
     NOT_FOUND: NAME_A_NODE,
     NEWER_FORMAT: 'use the newer railkv that wrote it',
   };
@@ -107,8 +105,8 @@ function present(
   const problems = nodes.reduce((sum, node) => sum + problemsOf(node).length, disagreements.length);
   const verdict =
     problems === 0
-      ? `${colours.green('ok')} everything is as it was written\n`
-      : `${colours.red(plural(problems, 'problem'))}: keep ${nodes.length === 1 ? 'the directory' : 'the directories'} as they are\n`;
+      ? `${colours.green('ok')} no corruption found\n`
+      : `${colours.red(plural(problems, 'problem'))}: keep ${nodes.length === 1 ? 'the directory' : 'the directories'} unchanged\n`;
   return {
     human: [
       ...nodes.map((node) => renderNode(node, colours)),
@@ -147,7 +145,7 @@ function renderNode({ directory, findings }: AuditedNode, colours: Colours): str
         break;
       case 'tombstone':
         lines.push(
-          `  group ${finding.group} was removed here: replicas below ${finding.leastReplica} are refused\n`,
+          `  group ${finding.group} was removed from this node: replica ids below ${finding.leastReplica} are rejected\n`,
         );
         break;
       case 'problem':
@@ -202,11 +200,11 @@ function addDump(store: Command, cli: Cli): void {
   const command = store
     .command('dump')
     .description(
-      'List every key of a directory: what it is, and whether it is what was written. JSON is an object a line.',
+      'List every key in a directory with its decoded value, and mark corrupt rows. JSON output is one object per line.',
     )
     .argument('<directory>', "a node's directory")
-    .option('--log', 'only the database of entries and hard states')
-    .option('--state', 'only the database of applied rows')
+    .option('--log', 'only the log database (Raft entries and hard states)')
+    .option('--state', 'only the state database (applied rows)')
     .option('--group <n>', 'only this group');
   outputOption(command)
     .addHelpText(
@@ -246,7 +244,7 @@ async function* rowsOf(
   if (both || values.state === true) yield* dumpState(disk, group);
 }
 
-/** A directory may be larger than memory: rows are written as they are read. */
+/** Prints each row as soon as it is read, because the data may be larger than memory. */
 async function dump(
   rows: AsyncIterable<DumpedRow>,
   { terminal, json, colours }: Invocation,
@@ -261,7 +259,7 @@ async function dump(
   const exitCode = broken === 0 ? EXIT.ok : EXIT.attention;
   return {
     human: '',
-    aside: `${plural(count, 'row')}, ${broken} not as they were written\n`,
+    aside: `${plural(count, 'row')}, ${broken} corrupt\n`,
     json: undefined,
     exitCode,
   };

@@ -1,10 +1,10 @@
-/** Node processes that only pretend: they end when a test says so, or when they are asked to stop. */
+/** Fake node processes for tests. A fake exits when the test calls `die` or when it receives a signal. */
 import type { NodeExit, NodeProcess, Spawner } from '../node-process.js';
 
 export class FakeNodes {
   readonly spawned: string[] = [];
   readonly signals: string[] = [];
-  /** These do not stop when asked to. */
+  /** The ids of the nodes that ignore SIGTERM. */
   readonly stubborn = new Set<string>();
   readonly #alive = new Map<string, (exit: NodeExit) => void>();
 
@@ -22,7 +22,7 @@ export class FakeNodes {
     };
   };
 
-  /** Time passes as soon as everything that is ready has run. */
+  /** Ignores the duration and resolves as soon as all pending promise callbacks have run. */
   readonly wait = (_ms: number): Promise<void> => settle();
 
   async die(id: string, exit: NodeExit): Promise<void> {
@@ -36,7 +36,7 @@ export class FakeNodes {
   }
 }
 
-/** Lets everything that waits on a promise run. */
+/** Resolves after all pending promise callbacks have run. */
 export function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
