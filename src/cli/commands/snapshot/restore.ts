@@ -87,7 +87,7 @@ export async function restoreSnapshot(
       const carried = new Set(groupsOn(plan, id));
       const metas = snapshot.metas.filter(({ group }) => carried.has(group));
       await inParallel(metas, RESTORE_CONCURRENCY, async (meta) => {
-        await restoreReplica(store, plan, meta, () => chunksOf(directory, snapshot.manifest, meta.group));
+        await restoreReplica(store, plan, meta, () => chunksOf(directory, snapshot, meta.group));
         progress.update(++done, `group ${meta.group} on ${id}`);
       });
       await store.close();
@@ -136,7 +136,7 @@ export async function restoreSnapshot(
  */
 async function auditAll(
   directories: readonly string[],
-  { manifest }: VerifiedSnapshot,
+  { savedGroups }: VerifiedSnapshot,
   plan: RestorePlan,
 ): Promise<string[]> {
   const found: string[] = [];
@@ -146,7 +146,7 @@ async function auditAll(
       if (finding.kind === 'problem') found.push(`${directory}: ${finding.where}: ${finding.what}`);
       if (finding.kind !== 'group') continue;
       restored += 1;
-      const saved = manifest.groups.find(({ group }) => group === finding.group);
+      const saved = savedGroups.get(finding.group);
       const same = finding.group === 0 || finding.digest === saved?.digest;
       if (!same || finding.applied !== saved?.index)
         found.push(

@@ -1,22 +1,25 @@
 /** `railkv snapshot verify`: checks every byte of a snapshot, and that its groups cover the key space without a gap or an overlap. */
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
+import type { PlacedGroup } from '../../../shard/descriptor.js';
 import type { GroupMeta } from '../../../store/group-meta.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
 import { formatBytes, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import { readGroup, verifyGroup } from './group-file.js';
-import { damaged, type Manifest, readManifest } from './manifest.js';
+import { damaged, type Manifest, readManifest, type SavedGroup } from './manifest.js';
 
 export interface VerifiedSnapshot {
   readonly manifest: Manifest;
+  /** The manifest's entries by group id. A cluster may have 131,072 groups, which is too many to search for each one. */
+  readonly savedGroups: ReadonlyMap<number, SavedGroup>;
   /** The metadata of each group, in manifest order. */
   readonly metas: readonly GroupMeta[];
   readonly placementRows: ReadonlyMap<string, Uint8Array>;
 }
 
-export const chunksOf = (directory: string, manifest: Manifest, group: number) => {
-  const saved = manifest.groups.find((each) => each.group === group);
+export const chunksOf = (directory: string, { savedGroups }: VerifiedSnapshot, group: number) => {
+  const saved = savedGroups.get(group);
   if (saved === undefined) throw damaged(`the manifest lists no group ${group}`);
   return readGroup(directory, saved);
 };
@@ -40,27 +43,33 @@ export async function verifyDirectory(invocation: Invocation, directory: string)
   } finally {
     progress.stop();
   }
-  checkRanges(manifest, placementRows);
-  return { manifest, metas, placementRows };
+  const savedGroups = new Map(manifest.groups.map((saved) => [saved.group, saved]));
+  checkRanges(savedGroups, groupsOfRows(placementRows));
+  return { manifest, savedGroups, metas, placementRows };
 }
 
 /**
  * Checks that the snapshot has exactly the groups that the saved placement driver lists, each with its assigned key range. That
- * rules out gaps, and also overlaps, because the placement driver's ranges never overlap.
+ * rules out gaps, and also overlaps, because the placement driver's ranges never overlap. It takes linear time.
+ *
+ * @throws CommandFailed SNAPSHOT_DAMAGED
  */
-function checkRanges(manifest: Manifest, rows: ReadonlyMap<string, Uint8Array>): void {
-  const placed = groupsOfRows(rows);
+export function checkRanges(
+  savedGroups: ReadonlyMap<number, Pick<SavedGroup, 'rangeStart' | 'rangeEnd'>>,
+  placed: readonly Pick<PlacedGroup, 'group' | 'range'>[],
+): void {
   const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   for (const { group, range } of placed) {
-    const saved = manifest.groups.find((each) => each.group === group);
+    const saved = savedGroups.get(group);
     if (saved === undefined) throw damaged(`group ${group} is missing, which leaves a gap in the key space`);
     if (group !== 0 && (saved.rangeStart !== hex(range.start) || saved.rangeEnd !== hex(range.end)))
       throw damaged(
         `the key range of group ${group} differs from the one that the placement driver assigns to it`,
       );
   }
-  const extra = manifest.groups.find(({ group }) => placed.every((each) => each.group !== group));
-  if (extra !== undefined) throw damaged(`group ${extra.group} is unknown to the placement driver`);
+  const placedIds = new Set(placed.map(({ group }) => group));
+  const extra = [...savedGroups.keys()].find((group) => !placedIds.has(group));
+  if (extra !== undefined) throw damaged(`group ${extra} is unknown to the placement driver`);
 }
 
 export async function verifySnapshot(invocation: Invocation, directory: string): Promise<Result> {
