@@ -15,6 +15,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
 import { shellWord } from '../../output/shell-word.js';
 import { actAsOwner } from '../store/as-owner.js';
+import { storeDirectories } from '../store/store-directories.js';
 import { whatIsLost } from './apply-command.js';
 import { lostNodesOf, planOrFail } from './plan-command.js';
 import { planJson, renderPlan } from './show-plan.js';
@@ -28,7 +29,7 @@ export interface PlacementValues {
 export async function recoverPlacement(invocation: Invocation, values: PlacementValues): Promise<Result> {
   const stores: NodeStore[] = [];
   try {
-    await openStores(values.data, stores);
+    await openStores(storeDirectories(values.data), stores);
     const survey = surveyStores(stores, PLACEMENT_GROUP);
     const plan = planOrFail(survey, lostNodesOf(values.lost));
     const shown = renderPlan(plan, survey, invocation.colours);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { EXIT } from '../../exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
+import { writeJoinedNode } from '../join/joined-node.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'railkv-store-'));
 const config = join(folder, 'cluster.yaml');
@@ -47,6 +48,55 @@ describe('init, then store', () => {
     expect(ran.code).toBe(EXIT.ok);
     expect(JSON.parse(ran.stdout)).toMatchObject({ problems: 0, nodes: [{}, {}, {}], disagreements: [] });
   });
+
+  it('audits every node that data/n* matches, although the pattern also matches their cluster.json files', async () => {
+    const data = join(folder, 'served');
+    for (const id of ['n1', 'n2', 'n3']) cpSync(directory(id), join(data, id), { recursive: true });
+    // The directory of n4 was deleted, and n2 crashed while it replaced its file.
+    const files = ['n1.cluster.json', 'n2.cluster.json.new', 'n3.cluster.json', 'n4.cluster.json'];
+    for (const name of files) writeFileSync(join(data, name), '{}');
+    const matched = readdirSync(data)
+      .sort()
+      .map((name) => join(data, name));
+    const ran = await runWith(['store', 'audit', ...matched, '-o', 'json']);
+    expect(ran.code).toBe(EXIT.ok);
+    expect(JSON.parse(ran.stdout)).toMatchObject({
+      problems: 0,
+      nodes: ['n1', 'n2', 'n3'].map((id) => ({ directory: join(data, id) })),
+    });
+  });
+
+  it('does not pass an audit that was given no directory, or any other file', async () => {
+    const known = join(folder, 'n1.cluster.json');
+    writeFileSync(known, '{}');
+    for (const paths of [[known], [directory('n1'), config]]) {
+      const ran = await runWith(['store', 'audit', ...paths]);
+      expect(ran.code).toBe(EXIT.refused);
+      expect(ran.stderr).toContain(`${paths.at(-1)} is not a node's directory`);
+    }
+  });
+
+  it.each(['audit', 'dump'])(
+    '%s finds the store in the data directory of a node that joined',
+    async (command) => {
+      const data = join(folder, `joined-${command}`);
+      cpSync(directory('n3'), join(data, 'n3'), { recursive: true });
+      writeJoinedNode(data, {
+        phase: 'made',
+        joinId: 'join-1',
+        nodeId: 'n3',
+        clusterId: 'test',
+        labels: {},
+        logLevel: 'info',
+        peer: '127.0.0.1:7103',
+        client: '127.0.0.1:7203',
+        http: '127.0.0.1:7303',
+        replicas: 3,
+        ackQuorum: 2,
+      });
+      expect(await runWith(['store', command, data])).toMatchObject({ code: EXIT.ok });
+    },
+  );
 
   it.runIf(process.getuid?.() === 0)(
     "creates no root-owned files when root audits another user's node",

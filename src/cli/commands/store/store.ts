@@ -18,6 +18,7 @@ import { plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import { actAsOwner } from './as-owner.js';
 import { compareReplicas, type Disagreement } from './compare-replicas.js';
+import { storeDirectories, storeDirectory } from './store-directories.js';
 
 interface AuditedNode {
   readonly directory: string;
@@ -39,14 +40,15 @@ function addAudit(store: Command, cli: Cli): void {
     .description(
       'Verify every checksum, log chain and digest. With several directories, also check that their replicas agree. Exit code 5 if there is a problem.',
     )
-    .argument('<directory...>', "nodes' directories");
+    .argument('<directory...>', "nodes' directories; the NODE.cluster.json files beside them are skipped");
   outputOption(command)
     .addHelpText(
       'after',
       examples(['railkv store audit .railkv/data/n1', 'railkv store audit .railkv/data/n*'], IN_USE),
     )
-    .action((directories: readonly string[]) =>
+    .action((paths: readonly string[]) =>
       cli.run(command, 'reads', async (invocation) => {
+        const directories = storeDirectories(paths);
         const nodes: AuditedNode[] = [];
         for (const directory of directories) {
           invocation.note(directories.length > 1 ? `auditing ${directory}\n` : '');
@@ -217,12 +219,13 @@ function addDump(store: Command, cli: Cli): void {
         IN_USE,
       ),
     )
-    .action((directory: string, values: DumpValues) =>
+    .action((path: string, values: DumpValues) =>
       cli.run(command, 'reads', async (invocation) => {
         const group =
           values.group === undefined
             ? undefined
             : parseCount(values.group, '--group', 0, Number.MAX_SAFE_INTEGER);
+        const directory = storeDirectory(path);
         await requireNode(directory);
         try {
           return await dump(rowsOf(directory, values, group), invocation);
