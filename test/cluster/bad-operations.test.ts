@@ -160,7 +160,12 @@ describe('an operation', () => {
       /\(SPLIT_KEY_INVALID\)/,
     ],
     ['that cuts group 0', ['group', 'split', '0', '--at', 'line-1/G5'], 1, /\(SPLIT_IMPOSSIBLE\)/],
-    ['that cuts the plain keys at a train', ['group', 'split', '1', '--at', 'line-1/G5'], 1, /\(SPLIT_KEY_INVALID\)/],
+    [
+      'that cuts the plain keys at a train',
+      ['group', 'split', '1', '--at', 'line-1/G5'],
+      1,
+      /\(SPLIT_KEY_INVALID\)/,
+    ],
     ['that does not say where to cut', ['group', 'split', 'GROUP'], 2, /not said where to cut \(USAGE\)/],
     [
       'by a cluster file that is not there',

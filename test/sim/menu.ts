@@ -69,7 +69,12 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
     { fault: 'a graceful stop', kinds: ['stop'] },
     { fault: 'a process that stands still and goes on', kinds: ['pause'] },
     { fault: 'a slow processor; an event loop that stalls', kinds: ['slow', 'pause'] },
-    { fault: 'mixed versions, upgrade and rollback', note: 'no: there is one version' },
+    {
+      fault: 'mixed versions: a rolling upgrade, after which the plain keys are migrated from hash buckets',
+      kinds: ['upgrade'],
+      note: 'the old nodes run this code, limited to the older cluster level',
+    },
+    { fault: 'a rollback', note: 'no: `test/node/versions.test.ts` covers its refusal' },
   ],
   Clock: [
     { fault: 'steps up to an hour, forwards and backwards, of the leader too', kinds: ['clockStep'] },
@@ -135,7 +140,8 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
   ],
   Splits: [
     {
-      fault: 'a line cut before a train or a date, again and again, under all of the above',
+      fault:
+        'a line cut before a train or a date, or the plain keys before a key, again and again, under all of the above',
       kinds: ['splitGroup'],
     },
     { fault: 'two operators who cut the same group at once', kinds: ['splitTwice'] },

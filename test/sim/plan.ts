@@ -52,6 +52,7 @@ export const FAULT_CLASSES = {
   machines: ['joinNode', 'decommission', 'deadForGood', 'lostQuorum'],
   routes: ['coldRoutes', 'staleRoutes'],
   silence: ['silence'],
+  versions: ['upgrade'],
 } as const;
 
 export type FaultClass = keyof typeof FAULT_CLASSES;
@@ -84,6 +85,8 @@ export interface Plan {
   readonly leastAckQuorum: number;
   /** With no more machines than these, another one comes before one leaves: what is drawn has to be able to happen. */
   readonly machinesKept: number;
+  /** The nodes start with an older version, which the fault `upgrade` replaces. */
+  readonly startsOld: boolean;
   /** Services run beside the cluster: buyers are told, and pay at a bank. */
   readonly services: boolean;
 }
@@ -160,6 +163,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     disksToLose: sparesDisks ? disksToLose : 0,
     leastAckQuorum,
     machinesKept: sparesDisks && disksToLose > 0 ? SPARING_MACHINES : members ? CHANGEABLE_MACHINES : 0,
+    startsOld: possible.includes('upgrade'),
     services: options.services ?? random.chance(0.5),
   };
 }
@@ -232,7 +236,7 @@ function drawFaults(random: SeededRandom, kinds: readonly FaultKind[], durationM
   const dice = (): number => random.uint32();
   for (const kind of kinds)
     if (WEATHER.has(kind)) drawn.push({ kind, atMs: 0, forMs: durationMs, dice: dice() });
-  const strikes = kinds.filter((kind) => !WEATHER.has(kind));
+  const strikes = kinds.filter((kind) => !WEATHER.has(kind) && kind !== 'upgrade');
   if (strikes.length > 0) {
     const count = random.between(1, Math.max(2, Math.ceil(durationMs / random.pick([800, 2_000, 5_000]))));
     const struck = new Set<FaultKind>();
@@ -249,6 +253,12 @@ function drawFaults(random: SeededRandom, kinds: readonly FaultKind[], durationM
       struck.add(kind);
       drawn.push(fault);
     }
+  }
+  if (kinds.includes('upgrade')) {
+    // Once and early, so that the migration meets the other faults.
+    const thirdMs = Math.ceil(durationMs / 3);
+    const [atMs, forMs] = [random.between(thirdMs >> 1, thirdMs), random.between(1, thirdMs)];
+    drawn.push({ kind: 'upgrade', atMs, forMs, dice: dice() });
   }
   drawn.sort((a, b) => a.atMs - b.atMs || a.dice - b.dice);
   return drawn.map((fault, id) => ({ id, ...fault }));

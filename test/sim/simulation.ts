@@ -13,6 +13,7 @@ import { Dialogue } from './dialogue.js';
 import { Disaster } from './disaster.js';
 import { EventHash } from './event-hash.js';
 import { FAULTS } from './faults/index.js';
+import { OLD_VERSIONS, unmigrated } from './faults/versions.js';
 import { Figures } from './figures.js';
 import { weakened } from './full-strength.js';
 import { Keeper } from './keeper.js';
@@ -107,6 +108,7 @@ class Simulation implements World {
     this.cluster = new Cluster({
       seed: plan.seed,
       ...plan.shape,
+      ...(plan.startsOld && { versions: OLD_VERSIONS }),
       limits: plan.limits,
       storeLimits: plan.storeLimits,
       sales: plan.services ? 'told' : 'open',
@@ -309,6 +311,7 @@ class Simulation implements World {
     });
     if (this.#machines.dead.size > 0)
       await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(this.cluster));
+    await this.#eventually('MigrationEnds', CHANGED_WITHIN_MS, () => unmigrated(this.cluster));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(this.cluster));
     await this.#eventually('MachinesSettle', SETTLED_WITHIN_MS, () =>
       unsettled(this.cluster, this.#machines, this.#keeper),

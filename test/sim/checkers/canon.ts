@@ -1,6 +1,7 @@
 /** The one history of each ticket group: its entries in the order of the log, each decoded once, with the answers of the replica
  *  that applied it first. Those who judge what commands did listen here instead of to every replica. */
 import { pb } from '../../../src/proto/index.js';
+import { entryFormat } from '../../../src/proto/versions.js';
 import type { GroupId, LogIndex } from '../../../src/raft/ids.js';
 import type { Checker, SimEvent } from '../world.js';
 
@@ -16,12 +17,13 @@ export interface CanonCommand {
 export interface CanonEntry {
   readonly group: GroupId;
   readonly index: LogIndex;
+  readonly format: number;
   /** Effective time. */
   readonly nowMs: number;
   readonly commands: readonly CanonCommand[];
   /** Where it was applied first: its machine holds the state as of this entry. */
   readonly node: string;
-  /** It cuts the group: runs from the key on are the child's, whose log goes on where this entry stands. */
+  /** It cuts the group: runs or plain keys from the key on are the child's, whose log goes on where this entry stands. */
   readonly split?: { readonly key: Uint8Array; readonly child: GroupId };
 }
 
@@ -66,7 +68,16 @@ export class Canon implements Checker {
     const falls = latestMs > 0 && history.nowMs > latestMs && commands.some(({ command }) => late(command));
     history.nowMs = falls ? timeMs : Math.max(history.nowMs, timeMs);
     const { split } = event;
-    const entry: CanonEntry = { group, index, nowMs: history.nowMs, commands, node, ...(split && { split }) };
+    const format = entryFormat(event.data);
+    const entry: CanonEntry = {
+      group,
+      index,
+      format,
+      nowMs: history.nowMs,
+      commands,
+      node,
+      ...(split && { split }),
+    };
     if (split !== undefined)
       this.#groups.set(split.child, { highest: index, nowMs: history.nowMs, entries: new Map() });
     history.entries.set(index, entry);

@@ -318,6 +318,26 @@ describe('what clients were told', () => {
       order: { tickets: [{ passengerId: 'p-o1', coach: 1, seat, state: 'sold' }] },
     }) as unknown as Outcome;
 
+  it('D10: find a scan that skips, repeats, reorders or invents a key', () => {
+    const put = (key: string): Given => ({
+      command: { requestId: key, notAfterMs: LATER, kvPut: { key, value: Buffer.from('v') } },
+      answer: { requestId: key, kv: { found: true } },
+    });
+    const putting: Operation = { type: 'put', key: 'c', value: 'v', requestId: 'c', fresh: true };
+    const scan = (keys: string, level: 'stale' | 'linearizable' = 'linearizable', limit = 9) =>
+      world.see(
+        call(2, { type: 'scan', from: '', to: '', limit, level }),
+        returned(2, 'ok', { pairs: [...keys].map((key) => [key, 'v']) }),
+      );
+    world.see(call(1, putting), applied(2, 0, [...'abc'].map(put)), returned(1, 'ok', {}));
+    expect([scan('abc'), scan('', 'stale'), scan('ab', 'linearizable', 2)]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    for (const wrong of ['ac', 'ab', 'abbc', 'acb', 'abcd']) expect(scan(wrong)).toBe('D10Reads');
+  });
+
   it('D3: find an acknowledgement that no log has', () => {
     expect(world.see(applied(2, 0, [publish]), call(1, buying), returned(1, 'ok', order('1A')))).toBe(
       'D3AcknowledgedIsKept',
@@ -407,7 +427,7 @@ describe('what clients were told', () => {
     world.see(call(1, buying), applied(5, 5, [buy('o1', '1A')]), returned(1, 'ok', order('1A')));
     const second: Operation = { ...buying, requestId: 'o2', passengers: ['p-o2'] };
     const placed = new Places();
-    placed.entry({ group: 2, index: 4, nowMs: 4, node: 'n1', commands: [] });
+    placed.entry({ group: 2, index: 4, format: 1, nowMs: 4, node: 'n1', commands: [] });
     world.see(call(2, second));
     // Its position lies below what was acknowledged: as if another log had been written.
     const canon = world.checkers.find((checker): checker is Canon => checker instanceof Canon);
@@ -417,6 +437,7 @@ describe('what clients were told', () => {
     places?.entry({
       group: 2,
       index: 4,
+      format: 1,
       nowMs: 4,
       node: 'n1',
       commands: [{ caller: 'c1', command, body: '', answer }],

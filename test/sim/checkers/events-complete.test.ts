@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../src/proto/index.js';
+import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../src/proto/versions.js';
 import { eventRow } from '../../../src/store/tickets/buckets.js';
 import type { World } from '../world.js';
 import { EventsComplete } from './events-complete.js';
@@ -9,7 +10,11 @@ const INDEX = 7;
 const { EVENT_KIND_KEY_SET: KEY_SET } = pb.EventKind;
 
 /** What is said of an entry that put the key `k`, when its row tells of these keys; undefined: there is no row. */
-function complaints(told: readonly string[] | undefined, refused = false): string[] {
+function complaints(
+  told: readonly string[] | undefined,
+  refused = false,
+  format = LEDGER_ENTRY_FORMAT,
+): string[] {
   const said: string[] = [];
   const row = told && pb.EventRow.encode({ events: told.map((key) => ({ kind: KEY_SET, key })) }).finish();
   const changes = row === undefined ? [] : [[eventRow(INDEX), row]];
@@ -22,7 +27,7 @@ function complaints(told: readonly string[] | undefined, refused = false): strin
   );
   const answer = refused ? { refusal: { reason: 'FLOOR' } } : {};
   const commands = [{ command: { kvPut: { key: 'k' } }, answer }];
-  checker.entry({ node: 'n1', group: GROUP, index: INDEX, commands } as unknown as Parameters<
+  checker.entry({ node: 'n1', group: GROUP, index: INDEX, format, commands } as unknown as Parameters<
     EventsComplete['entry']
   >[0]);
   return said;
@@ -32,6 +37,13 @@ describe('EventsComplete', () => {
   it('is content with a row that tells exactly what changed', () => {
     expect(complaints(['k'])).toEqual([]);
     expect(complaints(undefined, true)).toEqual([]);
+  });
+
+  it('demands that an entry of a format without events writes no row', () => {
+    expect(complaints(undefined, false, KEY_RANGES_ENTRY_FORMAT)).toEqual([]);
+    expect(complaints(['k'], false, KEY_RANGES_ENTRY_FORMAT)).toEqual([
+      expect.stringMatching(/wrote a row of events/),
+    ]);
   });
 
   it('finds a change that no event tells', () => {

@@ -1,7 +1,9 @@
 /** EventsComplete: the row of events that an entry writes lists all that the entry changed and nothing else: what commands did by the
  *  books, holds that expired, keys that were set or deleted. Rows are read from the store of the replica that applied the entry
- *  first, those not yet checkpointed included. Listens after the books. */
+ *  first, those not yet checkpointed included. From KEY_RANGES_ENTRY_FORMAT on, an entry must write no such row. Listens after the
+ *  books. */
 import { pb } from '../../../src/proto/index.js';
+import { KEY_RANGES_ENTRY_FORMAT } from '../../../src/proto/versions.js';
 import { eventRow, eventsBucket } from '../../../src/store/tickets/buckets.js';
 import type { World } from '../world.js';
 import { type Books, changeOf, type Fail, runName } from './books.js';
@@ -21,6 +23,14 @@ export class EventsComplete implements CanonListener {
     let row: Uint8Array | undefined;
     for (const [key, value] of replica.state.bucket(bucket)?.changes() ?? [])
       if (key === eventRow(entry.index)) row = value;
+    if (entry.format >= KEY_RANGES_ENTRY_FORMAT) {
+      if (row !== undefined)
+        this.fail(
+          'EventsComplete',
+          `group ${entry.group}, entry ${entry.index} of format ${entry.format} wrote a row of events`,
+        );
+      return;
+    }
     const told = (row === undefined ? [] : toldIn(pb.EventRow.decode(row))).sort();
     const changed = [...this.books.changes, ...entry.commands.flatMap(keyChange)].sort();
     const missing = without(changed, told);

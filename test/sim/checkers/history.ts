@@ -1,11 +1,13 @@
 /** What clients were told, against the log. D3AcknowledgedIsKept: what was acknowledged is in the log, and stays. AnswersAreCanonical:
  *  it is what the log says. RealTimeOrder: a command that began after another had ended stands behind it. D10Reads: a read shows
- *  the state of one position, and one as new as its level promises. AgeIsTrue: it lacks nothing that anybody knew to be done before
+ *  the state of one position, and one as new as its level promises; a scan shows each key
+ *  of its range once, in order, and as new as that. AgeIsTrue: it lacks nothing that anybody knew to be done before
  *  the time to which it says it goes back. UnknownIsSettled: what was unknown came to what it was later
  *  said to have come to. SoldOutIsTrue: a refusal that is in no log was true at some instant of its call. */
 
-import type { AsOf } from '../../../src/client/call-options.js';
+import type { AsOf, ReadLevel } from '../../../src/client/call-options.js';
 import type { pb } from '../../../src/proto/index.js';
+import { compareKeys, plainKey } from '../../../src/proto/keys.js';
 import { keyScope, type Operation, type Outcome, scopeOf } from '../workload/operation.js';
 import type { Checker, SimEvent, World } from '../world.js';
 import { type BookedOrder, type BookedRun, type Books, runName, runOf } from './books.js';
@@ -13,6 +15,8 @@ import type { Canon, CanonEntry, CanonListener } from './canon.js';
 import { type KvBooks, keyOf } from './kv-books.js';
 import type { Lineage } from './lineage.js';
 import { pictureOf, type RunPast, type Watch } from './run-past.js';
+
+type Scan = Extract<Operation, { type: 'scan' }>;
 
 interface Logged {
   readonly group: number;
@@ -128,6 +132,8 @@ export class History implements Checker {
     const { operation } = open;
     if (operation.type === 'get' || operation.type === 'run') {
       if (outcome === 'ok') this.#read(open, detail);
+    } else if (operation.type === 'scan') {
+      if (outcome === 'ok') this.#scanned(open, operation, detail.pairs ?? []);
     } else if (operation.type === 'settle') {
       if (outcome === 'ok' && detail.settled !== undefined) this.#settled(open, operation, detail.settled);
     } else if (operation.type === 'readBack') {
@@ -205,7 +211,7 @@ export class History implements Checker {
     if (operation.type !== 'get' && operation.type !== 'run') return;
     const { asOf } = detail;
     if (asOf === undefined) {
-      if (operation.type === 'get') this.#absent(open, operation.key, operation.level);
+      if (operation.type === 'get') this.#checkValue(open, operation.key, operation.level, undefined);
       return;
     }
     const { group, index } = asOf;
@@ -247,17 +253,33 @@ export class History implements Checker {
       );
   }
 
-  /** No value, and no position: true of one of the states that the level allows. */
-  #absent(open: Open, key: string, level: string): void {
-    const group = PLAIN_GROUP;
-    const floor =
-      level === 'stale' ? 0 : ((level === 'linearizable' ? open.floors : open.seen).get(group) ?? 0);
-    const values = this.kv.between(key, floor, this.canon.highest(group));
-    if (!values.includes(undefined))
+  /** For a read that names no position: the key had this value, or none, in one of the states that the level allows. */
+  #checkValue(open: Open, key: string, level: ReadLevel, shown: string | undefined): void {
+    const known = level === 'linearizable' ? open.floors : open.seen;
+    const floor = level === 'stale' ? 0 : this.lineage.floor(keyScope(key), known);
+    const values = this.kv.between(key, floor, Number.POSITIVE_INFINITY);
+    if (!values.includes(shown))
       this.#fail(
         'D10Reads',
-        `a ${level} read of ${open.client} found no ${key}; from ${floor} on it held ${values.join(', ')}`,
+        `a ${level} ${open.operation.type} of ${open.client} found ${shown === undefined ? `no ${key}` : `${key} as ${shown}`}; from ${floor} on it held ${values.join(', ')}`,
       );
+  }
+
+  /** Each page of a scan is as of its own moment, so each key is judged by itself. */
+  #scanned(open: Open, { from, to, limit, level }: Scan, pairs: NonNullable<Outcome['pairs']>): void {
+    const keys = pairs.map(([key]) => key);
+    const isAsked = (key: string): boolean => !isBefore(key, from) && (to === '' || isBefore(key, to));
+    const ascends = keys.every((key, at) => at === 0 || isBefore(keys[at - 1] ?? '', key));
+    if (!ascends || keys.length > limit || !keys.every(isAsked))
+      this.#fail(
+        'D10Reads',
+        `${open.client} scanned ${limit} keys from "${from}" to "${to}" and got ${keys.join(', ')}`,
+      );
+    const last = keys.length === limit ? keys.at(-1) : undefined;
+    const shown = new Map(pairs);
+    for (const key of new Set([...keys, ...this.kv.keys()]))
+      if (isAsked(key) && (last === undefined || !isBefore(last, key)))
+        this.#checkValue(open, key, level, shown.get(key));
   }
 
   // --- what was unknown, and the end ---
@@ -330,8 +352,7 @@ export class History implements Checker {
 /** Of a clock that runs too slowly. */
 const DRIFT_MAX = 0.1;
 
-/** All plain keys lie in one group, as long as nothing splits it. */
-const PLAIN_GROUP = 1;
+const isBefore = (a: string, b: string): boolean => compareKeys(plainKey(a), plainKey(b)) < 0;
 
 function describe({ order, kv }: pb.Answer.$Properties): string {
   if (order)

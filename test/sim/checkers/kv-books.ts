@@ -29,6 +29,11 @@ export class KvBooks implements CanonListener {
 
   constructor(private readonly fail: Fail) {}
 
+  /** Every key that has ever had a value. */
+  keys(): Iterable<string> {
+    return this.#past.keys();
+  }
+
   /** The value as of a position; undefined: none. */
   at(key: string, index: number): string | undefined {
     let value: string | undefined;

@@ -39,7 +39,7 @@ export class Linearizability implements Checker {
   }
 
   #add(operation: Operation, calledMs: number, outcome: string, detail: Outcome): void {
-    if (operation.type === 'settle' || operation.type === 'readBack') return;
+    if (operation.type === 'settle' || operation.type === 'readBack' || operation.type === 'scan') return;
     const isRead = operation.type === 'get' || operation.type === 'run';
     if (isRead && (operation.level !== 'linearizable' || outcome !== 'ok')) return;
     const effect = isRead || JUDGED.has(outcome);

@@ -12,6 +12,7 @@ import * as partitions from './partitions.js';
 import * as placement from './placement.js';
 import * as processes from './processes.js';
 import * as splits from './splits.js';
+import { upgrade } from './versions.js';
 import * as weather from './weather.js';
 
 /** `lostQuorum` comes when all of them are over: `disaster.ts`. */
@@ -28,4 +29,5 @@ export const FAULTS: Readonly<Record<Exclude<FaultKind, 'lostQuorum'>, Begin>> =
   ...splits,
   ...placement,
   ...machines,
+  upgrade,
 };

@@ -1,7 +1,8 @@
-/** Groups that an operator cuts in the middle of everything else, where a train or a date begins. */
-import { compareKeys, inRange, lineKey, runKey, trainKey } from '../../../src/proto/keys.js';
+/** Groups that an operator cuts in the middle of everything else, where a train or a date begins, or before a plain key. */
+import { compareKeys, inRange, lineKey, plainKey, runKey, trainKey } from '../../../src/proto/keys.js';
 import type { GroupMeta } from '../../../src/store/group-meta.js';
 import { newestMetas } from '../members.js';
+import { HOT_KEYS_MAX, hotKey, STOCK_KEYS } from '../workload/plain-keys.js';
 import { DATES, LINES, TRAINS } from '../workload/timetable.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickUp } from './fault.js';
 import { attempt, type Wanted } from './members.js';
@@ -12,6 +13,13 @@ const BETWEEN_RUNS = LINES.flatMap((line, at) => [
   ...TRAINS(at).map((train) => trainKey(line, train)),
   ...TRAINS(at).flatMap((train) => DATES.map((date) => runKey(line, train, date))),
 ]);
+/** Between the contended keys, within the stock, and among the keys of the services. */
+const BETWEEN_KEYS = [
+  ...Array.from({ length: HOT_KEYS_MAX }, (_, at) => hotKey(at + 1)),
+  ...STOCK_KEYS.slice(0, 2 * HOT_KEYS_MAX),
+  'railkv/contact/c3',
+  'railkv/o',
+].map(plainKey);
 /** Where nothing lies on one side: many, so that there is always something to cut. */
 const ELSEWHERE = LINES.flatMap((line) => [
   lineKey(line),
@@ -21,7 +29,7 @@ const ELSEWHERE = LINES.flatMap((line) => [
 function keyWithin({ range }: GroupMeta, { random }: FaultContext): Uint8Array | undefined {
   const within = (keys: readonly Uint8Array[]): Uint8Array[] =>
     keys.filter((key) => compareKeys(key, range.start) > 0 && inRange(key, range.start, range.end));
-  const [useful, others] = [within(BETWEEN_RUNS), within(ELSEWHERE)];
+  const [useful, others] = [within([...BETWEEN_RUNS, ...BETWEEN_KEYS]), within(ELSEWHERE)];
   const from = useful.length > 0 && (others.length === 0 || random.chance(0.8)) ? useful : others;
   return from.length === 0 ? undefined : random.pick(from);
 }

@@ -59,6 +59,14 @@ export type Operation =
       readonly fresh: boolean;
     }
   | { readonly type: 'get'; readonly key: string; readonly level: ReadLevel }
+  /** `to` is exclusive, and '' is an open end. */
+  | {
+      readonly type: 'scan';
+      readonly from: string;
+      readonly to: string;
+      readonly limit: number;
+      readonly level: ReadLevel;
+    }
   | { readonly type: 'run'; readonly run: RunKey; readonly level: ReadLevel }
   /** After all has ended: an order that was acknowledged. */
   | { readonly type: 'readBack'; readonly reference: string; readonly bought: Order }
@@ -73,6 +81,8 @@ export interface Outcome {
   readonly swapped?: boolean;
   readonly value?: string;
   readonly counter?: number;
+  /** Of a scan: keys and values, in the order in which they came. */
+  readonly pairs?: readonly (readonly [string, string])[];
   readonly asOf?: AsOf;
   readonly detail?: RunDetail;
   readonly settled?: 'done' | 'refused' | 'never';
@@ -98,6 +108,8 @@ export function scopeOf(operation: Operation): string {
     case 'decrement':
     case 'get':
       return `key ${operation.key}`;
+    case 'scan':
+      return keyScope(operation.from);
     case 'readBack':
       return operation.reference;
     case 'settle':

@@ -6,6 +6,7 @@ import type { Order, RunKey } from '../../../src/client/ticket-types.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { keyScope, type Operation, type Outcome, runScope } from './operation.js';
+import { hotKey, STOCK_KEYS } from './plain-keys.js';
 import type { Ended, Recorder } from './recorder.js';
 import { CLASS, SEGMENTS, stationOf, type Train } from './timetable.js';
 
@@ -39,6 +40,11 @@ const HASTY_MS_MAX = 400;
 const EARLY_SETTLE = 0.2;
 /** Share of abandoned purchases that are sent again. */
 const TRY_ANYWAY = 0.5;
+/** Share of the commands and gets on plain keys that are about the stock. */
+const STOCK_SHARE = 0.25;
+/** Share of the reads of plain keys that are scans. */
+const SCAN_SHARE = 0.3;
+const SCAN_ALL = { from: '', to: '', limit: 1_000 };
 const LEVELS: readonly ReadLevel[] = ['stale', 'session', 'linearizable'];
 
 export class Passenger {
@@ -100,6 +106,7 @@ export class Passenger {
     if (!this.#dead) {
       await this.#settleAll();
       await this.#readBack();
+      while (RETRIED.has((await this.#scan(SCAN_ALL, 'linearizable')).outcome)) await this.#pause(200);
     }
     this.#looping = false;
   }
@@ -250,9 +257,14 @@ export class Passenger {
 
   // --- plain keys ---
 
+  #key(): string {
+    const { random, habits } = this;
+    return random.chance(STOCK_SHARE) ? random.pick(STOCK_KEYS) : hotKey(random.between(1, habits.keys));
+  }
+
   async #keyValue(): Promise<void> {
     const { client, name } = this.#connection();
-    const key = `k${this.random.between(1, this.habits.keys)}`;
+    const key = this.#key();
     const requestId = this.#nextId();
     const options = { requestId, timeoutMs: this.#patience() };
     const common = { key, requestId, fresh: true };
@@ -289,8 +301,21 @@ export class Passenger {
 
   #read(): Promise<unknown> {
     const level = this.random.pick(LEVELS);
-    if (this.random.chance(0.5)) return this.#readKey(`k${this.random.between(1, this.habits.keys)}`, level);
-    return this.#readRun(this.#train().plan.run, level);
+    if (this.random.chance(0.5)) return this.#readRun(this.#train().plan.run, level);
+    if (!this.random.chance(SCAN_SHARE)) return this.#readKey(this.#key(), level);
+    if (this.random.chance(0.5)) return this.#scan(SCAN_ALL, level);
+    const [from = '', to = ''] = [this.#key(), this.#key()].sort();
+    return this.#scan({ from, to, limit: this.random.between(1, 60) }, level);
+  }
+
+  #scan(bounds: typeof SCAN_ALL, level: ReadLevel): Promise<Ended> {
+    const { client, name } = this.#connection();
+    return this.recorder.run(name, { type: 'scan', ...bounds, level }, async () => {
+      const pairs: [string, string][] = [];
+      for await (const { key, value } of client.kv.scan({ ...bounds, read: level, timeoutMs: TIMEOUT_MS }))
+        pairs.push([key, Buffer.from(value).toString('latin1')]);
+      return { pairs };
+    });
   }
 
   /** Of those that have to show what was just done. */

@@ -8,6 +8,7 @@ import { startMessengers } from './messengers.js';
 import type { Operation } from './operation.js';
 import { type Habits, Passenger } from './passenger.js';
 import { PAYER, Payers } from './payers.js';
+import { HOT_KEYS_MAX, putStock } from './plain-keys.js';
 import { Recorder } from './recorder.js';
 import { registrations, type Train, trains } from './timetable.js';
 import { untilDone } from './until-done.js';
@@ -22,6 +23,7 @@ export class Railway implements Workload {
   #messengers: { renew(): void } | undefined;
   #winding = false;
   #ready = false;
+  #stocked = false;
   #operating = false;
 
   start(world: World): void {
@@ -46,7 +48,9 @@ export class Railway implements Workload {
 
   get done(): boolean {
     const paid = this.#till?.done ?? true;
-    return this.#ready && !this.#operating && paid && this.#passengers.every(({ done }) => done);
+    return (
+      this.#ready && this.#stocked && !this.#operating && paid && this.#passengers.every(({ done }) => done)
+    );
   }
 
   get sales(): number {
@@ -73,6 +77,7 @@ export class Railway implements Workload {
     timetable: readonly Train[],
   ): Promise<void> {
     const client = await world.connect(RAILWAY);
+    const stocking = putStock(client, RAILWAY, recorder, random.fork());
     await untilDone(world, () => client.tickets.registerLines(registrations()));
     for (const { plan } of timetable) {
       await untilDone(world, () => client.tickets.publish(plan, { timeoutMs: 5_000 }));
@@ -91,6 +96,9 @@ export class Railway implements Workload {
       passenger.start();
       if (this.#winding) passenger.wind();
     }
+    void stocking.then(() => {
+      this.#stocked = true;
+    });
     if (random.chance(0.4)) void this.#operate(world, recorder, random.fork(), client, timetable);
     if (random.chance(0.5) || world.services) {
       const own = random.fork();
@@ -146,7 +154,7 @@ function habitsOf(random: SeededRandom): Habits {
     readShare: random.pick([0.1, 0.25]),
     holdShare: random.pick([0.2, 0.5, 0.8]),
     repeatShare: random.pick([0.05, 0.2]),
-    keys: random.between(1, 4),
+    keys: random.between(1, HOT_KEYS_MAX),
     hastyShare: random.pick([0, 0.1, 0.3]),
     checkShare: random.pick([0, 0.1, 0.3]),
   };

@@ -1,0 +1,56 @@
+/** A rolling upgrade from the last level that keeps plain keys in hash buckets. Once every node is upgraded, the level rises and
+ *  the leader migrates the keys, while the other faults go on. */
+import { LEVEL_OF, VERSIONS, type Versions } from '../../../src/proto/versions.js';
+import { PLAIN_GROUP } from '../../../src/shard/descriptor.js';
+import type { Cluster } from '../cluster.js';
+import type { SimNode } from '../sim-node.js';
+import { type Begin, type FaultContext, NOTHING_TO_UNDO, shuffled, untilIt } from './fault.js';
+
+/** What the nodes of a seed with an upgrade start with. */
+export const OLD_VERSIONS: Versions = { ...VERSIONS, level: LEVEL_OF.keyRanges - 1 };
+
+const DOWN_MS_MAX = 600;
+
+/** It counts as struck when the last node has ended its old process, so that no seed calms down half upgraded. */
+export const upgrade: Begin = (context) => {
+  const { cluster, random, forMs, prepared, tell } = context;
+  const nodes = shuffled(random, cluster.nodes);
+  const pauseMs = Math.ceil(forMs / nodes.length);
+  const next = (): void => {
+    const node = nodes.pop();
+    if (node === undefined) return;
+    node.install(VERSIONS);
+    const { life } = node;
+    untilIt(context, () => {
+      if (node.up && node.life === life && !restart(node, context)) return false;
+      if (nodes.length === 0) tell(`${node.id}, the last one`);
+      else prepared(node.id);
+      cluster.time.at(cluster.time.nowMs + random.between(1, pauseMs), next);
+      return true;
+    });
+  };
+  next();
+  return NOTHING_TO_UNDO;
+};
+
+/** @returns false while the node is starting or stopping */
+function restart(node: SimNode, { keeper, random }: FaultContext): boolean {
+  if (!keeper.settled(node)) return false;
+  const downMs = random.between(1, DOWN_MS_MAX);
+  if (random.chance(0.5)) keeper.stop(node, downMs);
+  else {
+    node.kill();
+    keeper.startIn(node, downMs);
+  }
+  return true;
+}
+
+/** @returns a replica that still has hash buckets although its node knows the new level; undefined when there is none */
+export function unmigrated(cluster: Cluster): string | undefined {
+  for (const { id, node } of cluster.live()) {
+    if (node === undefined || node.core.view.level < LEVEL_OF.keyRanges) continue;
+    if (node.core.roster.tickets(PLAIN_GROUP)?.replica.machine.canSplitKeys === false)
+      return `the plain keys on ${id} are not migrated`;
+  }
+  return undefined;
+}
