@@ -61,11 +61,13 @@ describe('spans of time', () => {
     ['30', 30_000],
     ['10m', 600_000],
     ['2h', 7_200_000],
+    ['7d', 604_800_000],
+    ['10 m', 600_000],
   ])('%s is %i ms', (text, ms) => {
     expect(parseSpan(text)).toBe(ms);
   });
 
-  it.each(['', 'soon', '-5s', '1.5h', '10 m'])('refuses %j', (text) => {
+  it.each(['', 'soon', '-5s', '1.5h', '10 min'])('refuses %j', (text) => {
     expect(() => parseSpan(text)).toThrow(UsageError);
   });
 });

@@ -2,6 +2,7 @@
 
 import { addDays } from '../proto/dates.js';
 import { dateIn, isoIn, isTimezone, timeIn } from '../text/clocks.js';
+import { parseDuration } from '../text/quantities.js';
 import { UsageError } from './usage-error.js';
 
 export { dateIn, isoIn, timeIn };
@@ -48,20 +49,16 @@ export function checkTimezone(timezone: string): string {
   throw new UsageError(`'${timezone}' is no time zone`, 'name one as Asia/Shanghai or Europe/Berlin');
 }
 
-/** @returns milliseconds. @throws UsageError when `text` is no span such as `500ms`, `30s`, `10m` or `2h`. */
+/**
+ * Parses the duration of a flag, in which a number without a unit means seconds.
+ * @returns milliseconds
+ * @throws UsageError if the text is not a duration
+ */
 export function parseSpan(text: string): number {
-  const match = /^(\d{1,9})(ms|s|m|h)?$/.exec(text);
-  const amount = Number(match?.[1]);
-  switch (match?.[2]) {
-    case 'ms':
-      return amount;
-    case 'm':
-      return amount * 60_000;
-    case 'h':
-      return amount * 3_600_000;
-    default:
-      if (match === null)
-        throw new UsageError(`'${text}' is no span of time`, 'write one as 500ms, 30s, 10m or 2h');
-      return amount * 1_000;
-  }
+  const ms = parseDuration(/^\d+$/.test(text) ? `${text}s` : text);
+  if (ms !== undefined) return ms;
+  throw new UsageError(
+    `'${text}' is not a valid duration`,
+    'write a whole number and a unit, such as 500ms, 30s, 10m, 2h or 7d',
+  );
 }
