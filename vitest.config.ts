@@ -3,35 +3,53 @@ import { ForksPoolWorker, type PoolOptions } from 'vitest/node';
 
 const POOL = 'processes';
 
-/** Says how a test process ended that nobody ended: by itself vitest tells neither the exit code nor the signal. */
+/** Reports the exit code or signal of a test process that dies, which vitest does not do by itself. */
 class TestProcess extends ForksPoolWorker {
-  /** A process takes another file only where this is the name of its pool. */
+  /** A process is reused for another file only if this is the name of its pool. */
   override readonly name = POOL;
-  #isAsked = false;
+  #isStopping = false;
 
   override async start(): Promise<void> {
     await super.start();
     this.on('exit', (code: number | null, signal: string | null) => {
-      if (!this.#isAsked) this.stderr.write(`a test process died: ${signal ?? `exit code ${code}`}\n`);
+      if (!this.#isStopping) this.stderr.write(`a test process died: ${signal ?? `exit code ${code}`}\n`);
     });
   }
 
   override stop(): Promise<void> {
-    this.#isAsked = true;
+    this.#isStopping = true;
     return super.stop();
   }
 }
 
+const ALL = ['src', 'test', 'bench', 'examples'].map((folder) => `${folder}/**/*.test.ts`);
+
+/** The suites that start clusters of real processes or run the fault simulator. `npm run test:slow` runs them. */
+const SLOW = [
+  'test/cluster/**/*.test.ts',
+  'test/security/**/*.test.ts',
+  'test/sim/sim.test.ts',
+  'bench/**/*.test.ts',
+  'examples/**/*.test.ts',
+];
+
+const shared = {
+  setupFiles: ['test/fixed-seed.ts'],
+  // Tests wait for events, never for a time. A busy machine can be many times slower, so the timeout ends only a test that hangs.
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+  // Loading the product again for each file would take longer than the tests of most files. No test replaces a module.
+  isolate: false,
+  restoreMocks: true,
+  maxWorkers: 2,
+  pool: { name: POOL, createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
+};
+
 export default defineConfig({
   test: {
-    include: ['src/**/*.test.ts', 'test/**/*.test.ts', 'bench/**/*.test.ts', 'examples/**/*.test.ts'],
-    // Tests wait for what happens, never for a time. On a busy machine that takes many times longer: only a test that hangs is ended.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
-    // To load the product anew for each file takes longer than most files' tests. No test replaces a module.
-    isolate: false,
-    restoreMocks: true,
-    maxWorkers: 2,
-    pool: { name: POOL, createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
+    projects: [
+      { test: { ...shared, name: 'fast', include: ALL, exclude: SLOW } },
+      { test: { ...shared, name: 'slow', include: SLOW } },
+    ],
   },
 });

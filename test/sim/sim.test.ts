@@ -1,6 +1,7 @@
-/** A few fresh seeds, which a failure prints, a few beside which services run, and every seed that once found a bug. `npm run sim` runs
- *  more.
- *  SIM_SEED=… runs from one seed on, SIM_SEEDS=… so many. */
+/**
+ * Runs a few fixed seeds, a few with services, and every seed that has found a bug. `npm run sim` explores fresh seeds.
+ * SIM_SEED sets the first seed and SIM_SEEDS their number.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { replayCommand } from './cli/report.js';
@@ -10,7 +11,7 @@ import { REGRESSION_SEEDS } from './regression-seeds.js';
 import { lossBudget } from './shape.js';
 import { type Outcome, simulate } from './simulation.js';
 
-const first = Number(process.env['SIM_SEED'] ?? Math.floor(Date.now() / 1_000));
+const first = Number(process.env['SIM_SEED'] ?? 1_000);
 const count = Number(process.env['SIM_SEEDS'] ?? 3);
 /** A seed takes a second or two of processor; a busy machine gives it slowly. */
 const PATIENCE_MS = 300_000;
@@ -26,7 +27,7 @@ function complaint({ seed, failure }: Outcome, options: PlanOptions = {}): strin
 
 describe('a simulated cluster', () => {
   it.each(Array.from({ length: count }, (_, at) => first + at))(
-    'keeps every promise under the faults of fresh seed %i',
+    'keeps every promise under the faults of seed %i',
     async (seed) => expect(complaint(await simulate(seed, ALONE), ALONE)).toBeUndefined(),
     PATIENCE_MS,
   );
