@@ -57,7 +57,7 @@ describe('group 0 that was recovered and lost the entry that made a group', () =
     expect(machine.view.group(held?.group ?? 0)?.split?.child).toBe(3 * 2 ** 20);
   });
 
-  it('takes the group back into the map when its leader speaks, and makes no second one of its line', () => {
+  it('adopts the group when its leader reports, and creates no second group for its line', () => {
     const machine = bootstrapped();
     recovered(machine, report(LIVING));
     const held = machine.view.groupForLine('jinghu');
@@ -68,7 +68,7 @@ describe('group 0 that was recovered and lost the entry that made a group', () =
     expect(machine.view.groupForLine('jinghu')?.group).toBe(FIRST_LINE_GROUP);
   });
 
-  it('takes none whose keys another group holds, or which lives on nodes that are none', () => {
+  it('adopts no group whose keys belong to another group or whose nodes are unknown', () => {
     const machine = reconciled();
     recovered(machine, register('jinghu'));
     const { revision } = machine;
@@ -82,7 +82,7 @@ describe('group 0 that was recovered and lost the entry that made a group', () =
     expect(machine.revision).toBe(revision);
   });
 
-  it('knows every group by itself while it was never recovered', () => {
+  it('adopts no group if it was never recovered', () => {
     const machine = bootstrapped();
     recovered(machine, report(LIVING), 0);
     expect(machine.view.groupForLine('jinghu')).toBeUndefined();
@@ -114,7 +114,7 @@ describe('a group that was split more often than group 0 remembers', () => {
     of(12, D, whole.end, 2),
   ];
 
-  it('leaves a child that it forgot the copy that placement had begun, and a person’s to that person', () => {
+  it('gives an adopted child the driver’s learners but not an administrator’s', () => {
     const machine = bootstrapped();
     apply(machine, register('jinghu'));
     const plan = {
@@ -168,7 +168,7 @@ describe('a group that was split more often than group 0 remembers', () => {
     },
   );
 
-  it('is not taken for one whose keys it holds by a word of before the split', () => {
+  it('is not adopted from a report that predates the split', () => {
     const machine = bootstrapped();
     apply(machine, register('jinghu'));
     for (const said of [...reports].reverse()) recovered(machine, report(said));
@@ -191,7 +191,7 @@ describe('a line that is new to group 0 after a recovery', () => {
     },
   });
 
-  it('gets no group before every node was heard: the group that it may have lives', () => {
+  it('gets no group until every node has reported, because it may already have one', () => {
     const machine = bootstrapped();
     expect(recovered(machine, register('jinghu'))).toMatchObject({ reason: 'RECOVERY_PENDING' });
     expect(machine.view.groupForLine('jinghu')).toBeUndefined();
@@ -203,13 +203,13 @@ describe('a line that is new to group 0 after a recovery', () => {
     expect(recovered(machine, register('longhai'), 2)).toMatchObject({ reason: 'RECOVERY_PENDING' });
   });
 
-  it('waits for nodes that have not spoken since, and for groups that nobody leads, not for lost nodes', () => {
+  it('waits for nodes that have not reported and for groups without a leader, but not for lost nodes', () => {
     const machine = bootstrapped();
     recovered(machine, { noteRecoveries: { recoveries: [RECOVERY] } });
     const facts = { view: machine.view, reconciledEpoch: machine.reconciledEpoch };
     const now = { placementRevision: NEW_LINEAGE };
     const first = reconcile(1, facts, [], hearing({ n1: now, n2: { placementRevision: 7 } }));
-    expect(first).toEqual({ command: undefined, waitsFor: 'still to be heard: n2; n4' });
+    expect(first).toEqual({ command: undefined, waitsFor: 'waiting for reports from: n2; n4' });
     const forgotten = hearing({ n1: now, n2: { ...now, unknownGroups: [2] }, n4: now });
     expect(reconcile(1, facts, [], forgotten).waitsFor).toContain('the leader of group 2');
     const all = reconcile(1, facts, [], hearing({ n1: now, n2: now, n4: now }));

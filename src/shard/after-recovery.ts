@@ -1,5 +1,10 @@
-/** What group 0 does differently once it was recovered from lost quorum. It may have lost entries that made groups, and those
- *  groups still live. Their ids are never given again, and they return to the map when their leaders report. Pure. */
+/**
+ * Reconciles group 0 (the placement driver) with the cluster after group 0 was recovered from a lost quorum.
+ *
+ * The recovery may have lost log entries that created groups which are still running. The ids of those groups must never be
+ * assigned again, and the groups are added back to the routing table when their leaders report. No new group is created until
+ * every node has reported its groups.
+ */
 import type { pb } from '../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
 import { compareEnds, isEmptyRange, overlaps } from '../proto/range-map.js';
@@ -18,17 +23,24 @@ import {
   recoveriesToWire,
 } from './recoveries.js';
 
-/** Each recovery epoch has a range of ids of its own, so that none is given twice; the same goes for replica ids. */
+/** Each recovery epoch has its own range of group ids, so that no id is assigned twice. Replica ids work the same way. */
 const IDS_PER_EPOCH = 2 ** 20;
 
-/** @param given as the rows say, which may have lost some  @param recoveryEpoch 0: it was never recovered */
+/**
+ * @param given the next id according to the stored state, which may be too low if entries were lost
+ * @param recoveryEpoch 0 if group 0 was never recovered
+ */
 export const nextGroupId = (given: GroupId, recoveryEpoch: number): GroupId =>
   Math.max(given, recoveryEpoch * IDS_PER_EPOCH);
 
-/** Adopts a group that placement does not know, as its leader reports it. Where a known group holds its keys, it is a child of
- *  splits that placement forgot. Of several such children, the last in key order comes first and takes the end of what that
- *  group holds. So every key always has exactly one group; the other children come when they are the last.
- *  @returns the group, and the one that holds less now; undefined when the report makes no sense here, or not yet */
+/**
+ * Builds the descriptor of a group that group 0 does not know, from its leader's report.
+ *
+ * If a known group covers the reported range, the reported group is a child of a split that group 0 has lost. A child is adopted
+ * only if its range is the end of the known group's range, which then shrinks. Several children are therefore adopted one by one
+ * in reverse key order, and every key belongs to exactly one group at all times.
+ * @returns the shrunken group, if any, and the adopted group; undefined if the report is invalid or cannot be adopted yet
+ */
 export function adopted(
   report: pb.GroupReport.$Properties,
   view: Pick<PlacementView, 'node' | 'groups'>,
@@ -43,14 +55,14 @@ export function adopted(
     end: Uint8Array.from(report.range?.end ?? []),
   };
   const voters = replicas.filter(({ learner }) => !learner).length;
-  const senseless =
+  const invalid =
     group === PLACEMENT_GROUP ||
     !report.range ||
     isEmptyRange(range) ||
     voters === 0 ||
     new Set(replicas.map(({ node }) => node)).size !== replicas.length ||
     replicas.some(({ node }) => view.node(node) === undefined);
-  if (senseless) return undefined;
+  if (invalid) return undefined;
   const rangeVersion = epoch?.rangeVersion ?? 0;
   const holders = view
     .groups()
@@ -72,10 +84,10 @@ export function adopted(
     revision,
     createdAtMs,
     leader: { replica: report.leaderReplicaId ?? 0, term: report.leaderTerm ?? 0 },
-    // The number that the cluster wants, not the number of copies that are left.
+    // Use the configured number of replicas, not the number that survived.
     wantedReplicas: holder?.wantedReplicas ?? 0,
-    // Its learners count as placement's own, as those of any child do: no operator of the child began them, so none would
-    // remove them.
+    // As after any split, the child inherits the learners that the placement driver added to its parent. No operator of the child
+    // added them, so otherwise nothing would ever remove them.
     placementLearners: (holder?.placementLearners ?? []).filter((node) =>
       replicas.some((replica) => replica.node === node && replica.learner),
     ),
@@ -86,11 +98,14 @@ export function adopted(
   return [{ ...rest, range: { start: holder.range.start, end: range.start }, revision }, found];
 }
 
-/** Why no new group is made after a recovery. It names no nodes, since only the leader knows which it waits for. */
+/** The reason for refusing new groups after a recovery. It lists no nodes, because only the leader knows which ones it waits for. */
 export const NOT_ALL_HEARD =
-  'the placement driver was recovered from lost quorum and may have forgotten groups that live: it makes no new one before every node that is not lost has said which groups it carries';
+  'the placement driver was recovered from a lost quorum and may have lost track of running groups: it creates no new group until every surviving node has reported its groups';
 
-/** Takes in what nodes say of recoveries, and whether all of them were heard since that of group 0. */
+/**
+ * Applies a NoteRecoveries command: stores the recoveries that nodes reported, and whether all nodes have reported since group
+ * 0's own.
+ */
 export function noteRecoveries(
   state: PlacementState,
   asked: pb.NoteRecoveries.$Properties,
@@ -98,7 +113,7 @@ export function noteRecoveries(
 ): PlacementAnswer {
   const { head } = state;
   if (!state.bootstrapped)
-    return refuse('NO_LEADER', 'the placement driver has not begun its work yet: try again shortly');
+    return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
   const recoveries = mergeRecoveries(head.recoveries, recoveriesFromWire(asked.recoveries));
   const heard = asked.allHeard === true ? recoveryEpoch : 0;
   const reconciledEpoch = Math.max(head.reconciledEpoch, heard);
@@ -108,14 +123,17 @@ export function noteRecoveries(
 }
 
 export interface Reconciling {
-  /** To be proposed. */
+  /** The command to propose, if any. */
   readonly command: pb.PlacementCommand.$Properties | undefined;
-  /** For people; '' when new groups may be made. */
+  /** A message that lists the missing reports, or '' if new groups may be created. */
   readonly waitsFor: string;
 }
 
-/** What the leader of group 0 has to propose after what nodes said of recoveries. @param epoch of group 0's recovery; 0: never
- *  @param own recoveries that the leader's own node took part in */
+/**
+ * Decides what the leader of group 0 must propose, based on the recoveries and groups that the nodes have reported.
+ * @param epoch the recovery epoch of group 0, or 0 if it was never recovered
+ * @param own the recoveries in which the leader's own node took part
+ */
 export function reconcile(
   epoch: number,
   { view, reconciledEpoch }: { readonly view: PlacementView; readonly reconciledEpoch: number },
@@ -129,15 +147,15 @@ export function reconcile(
   const news = recoveries === view.recoveries ? undefined : recoveriesToWire(recoveries);
   const command = news && { noteRecoveries: { recoveries: news } };
   if (epoch <= reconciledEpoch) return { command, waitsFor: '' };
-  const words: string[] = [];
+  const missing: string[] = [];
   for (const { node } of members) {
     if (lostIn(recoveries, node) !== undefined) continue;
     const report = hearing.node(node)?.report;
     const unknown = report?.unknownGroups ?? [];
-    if (report === undefined || (report.placementRevision ?? 0) < leastRevision(epoch)) words.push(node);
+    if (report === undefined || (report.placementRevision ?? 0) < leastRevision(epoch)) missing.push(node);
     else if (unknown.length > 0)
-      words.push(`the leader of group ${unknown.join(', ')}, of which ${node} carries a copy`);
+      missing.push(`the leader of group ${unknown.join(', ')}, which has a replica on ${node}`);
   }
-  if (words.length > 0) return { command, waitsFor: `still to be heard: ${words.join('; ')}` };
+  if (missing.length > 0) return { command, waitsFor: `waiting for reports from: ${missing.join('; ')}` };
   return { command: { noteRecoveries: { recoveries: news ?? [], allHeard: true } }, waitsFor: '' };
 }

@@ -40,7 +40,7 @@ describe('the catalogue', () => {
     expect(catalogue.find('Ko\u0308ln Hbf')).toHaveLength(1);
   });
 
-  describe('of stations that people type as they like', () => {
+  describe('with user-typed station names', () => {
     const catalogue = new Catalogue();
     catalogue.enter('x', '', [
       { code: 'KK', name: 'Köln Hbf', also: ['Cologne Central', '8000207'] },
@@ -53,7 +53,7 @@ describe('the catalogue', () => {
     const codes = (asked: string, wider = false): string[] =>
       catalogue.find(asked, wider).map((found) => found.station.code);
 
-    it('minds neither capitals nor accents, but for names that differ in them', () => {
+    it('ignores case and accents, unless names differ only in those', () => {
       for (const asked of ['köln hbf', 'KOLN HBF', 'Koeln Hbf', 'Ｋöln-Hbf'])
         expect(codes(asked)).toEqual(['KK']);
       expect(codes('kk')).toEqual(['KK']);
@@ -61,12 +61,12 @@ describe('the catalogue', () => {
       expect(codes('halle')).toEqual(['H1', 'H2']);
     });
 
-    it('finds them by their further names, beside the station that has one as its code', () => {
+    it('finds stations by alias, together with a station that has the alias as its code', () => {
       expect(codes('cologne central')).toEqual(['KK']);
       expect(codes('8000207')).toEqual(['8000207', 'KK']);
     });
 
-    it('gives all of a city when it is asked for more, and marks those', () => {
+    it('returns and marks all stations of a city in a prefix search', () => {
       expect(codes('Köln')).toEqual([]);
       expect(codes('koln', true)).toEqual(['KK', 'KKM']);
       expect(codes('Cologne', true)).toEqual(['KK']);
@@ -74,7 +74,7 @@ describe('the catalogue', () => {
       expect(catalogue.find('Halle', true).map(({ wider }) => wider)).toEqual([false, true]);
     });
 
-    it('keeps further names through the next entry, and no more than there is room for', () => {
+    it('keeps aliases across later entries, up to the limit', () => {
       const many = Array.from({ length: 2 * ALSO_MAX }, (_, at) => `name ${at}`);
       expect(catalogue.enter('x', '', [{ code: 'KK', name: 'Köln Hbf' }]).stations).toEqual([]);
       expect(catalogue.enter('x', '', [{ code: 'KK', name: '', also: many }]).stations).toEqual(['KK']);
@@ -83,7 +83,7 @@ describe('the catalogue', () => {
     });
   });
 
-  it('finds a station under the code that it has now too, whichever is asked for', () => {
+  it('finds a station under both its old and its new code', () => {
     const catalogue = new Catalogue();
     catalogue.enter('north', 'North', [{ code: 'ULM', name: 'Ulm', also: ['7', '8'] }]);
     catalogue.enter('north', 'North', [{ code: '7', name: 'Ulm' }]);
@@ -134,7 +134,7 @@ describe('the catalogue', () => {
     expect(catalogue.find('南京新')).toHaveLength(1);
   });
 
-  it('keeps the names it knows when it is told none', () => {
+  it('keeps the existing names when given empty ones', () => {
     const catalogue = chinese();
     catalogue.enter('jinghu', '', [{ code: 'NKH', name: '' }]);
     expect(catalogue.line('jinghu')?.name).toBe('京沪高速');

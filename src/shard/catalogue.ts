@@ -1,5 +1,9 @@
-/** Which lines call at a station. A line is entered here before any of its runs is published, so that a search over the listed
- *  lines misses no train. The list may be too long, never too short: nothing is ever removed. */
+/**
+ * The station catalogue: an index from station codes and names to the rail lines that call there.
+ *
+ * A line is registered here before any of its runs is published, so a search over the listed lines misses no train. Nothing is
+ * ever removed, so the catalogue may list too many lines for a station but never too few.
+ */
 
 import { compareText, partitionPoint } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
@@ -9,26 +13,26 @@ import { nearNames } from './near-names.js';
 export interface CatalogueLine {
   readonly line: string;
   readonly name: string;
-  /** Codes. */
+  /** The codes of the stations at which the line calls. */
   readonly stations: ReadonlySet<string>;
 }
 
 export interface CatalogueStation {
   readonly code: string;
   readonly name: string;
-  /** What else it is found by: translations, codes and names of its platforms. */
+  /** Aliases under which the station is also found: translations, and the codes and names of its platforms. */
   readonly also?: readonly string[];
 }
 
 export interface FoundStation {
   readonly station: CatalogueStation;
-  /** Sorted. */
+  /** The lines that call at the station, sorted. */
   readonly lines: readonly string[];
-  /** Its name only begins with what was asked for. */
+  /** True for a prefix match: the station's name only begins with the search text. */
   readonly wider: boolean;
 }
 
-/** What one entry of a line changed. */
+/** What a call of `enter` changed: whether the line's row changed, and the codes of the stations whose rows changed. */
 export interface CatalogueChange {
   readonly line: boolean;
   readonly stations: readonly string[];
@@ -36,20 +40,20 @@ export interface CatalogueChange {
 
 const NEAR_MAX = 5;
 
-/** Names are looked up in one Unicode form, since keyboards and feeds differ in theirs. */
+/** Normalizes a name to NFC, because keyboards and timetable feeds use different Unicode forms. */
 const form = (name: string): string => name.normalize('NFC');
 
 export class Catalogue {
   readonly #lines = new Map<string, { line: string; name: string; stations: Set<string> }>();
   readonly #stations = new Map<string, CatalogueStation>();
   readonly #linesAt = new Map<string, Set<string>>();
-  /** Codes by what a station is called, as it is written and as people type it. */
+  /** Station codes by exact name. The next map has them by folded name, which ignores case, accents and the like. */
   readonly #codesByName = new Map<string, Set<string>>();
   readonly #codesByFolded = new Map<string, Set<string>>();
-  /** Keys of `#codesByFolded`, sorted; made when they are wanted. */
+  /** The sorted keys of `#codesByFolded`, computed on demand. */
   #folded: readonly string[] | undefined;
 
-  /** By line. */
+  /** Returns all lines, sorted by id. */
   lines(): CatalogueLine[] {
     return [...this.#lines.values()].sort((a, b) => compareText(a.line, b.line));
   }
@@ -62,9 +66,12 @@ export class Catalogue {
     return this.#stations.get(code);
   }
 
-  /** The station of this code; else all that are called exactly so; else all that are but for capitals, accents and the like.
-   *  By code; empty when there is none.
-   *  @param wider also those whose names begin so: all stations of a city. None when a code was asked for. */
+  /**
+   * Finds stations by code or name. It tries the code first, then the exact name, then the folded name. The result is sorted by
+   * code, and is empty if nothing matches.
+   * @param wider whether to append stations whose names begin with the text, such as all stations of a city. It is ignored for a
+   *   code.
+   */
   find(codeOrName: string, wider = false): FoundStation[] {
     const asked = form(codeOrName);
     const written = this.#codesByName.get(asked) ?? NONE;
@@ -81,14 +88,16 @@ export class Catalogue {
     return [...found, ...this.#found(more, true)];
   }
 
-  /** Where a railway changed a station's code, it has trains under either: the other one is among what the station is found by, and
-   *  is called the same. */
+  /**
+   * Returns the other codes of a station whose code the railway has changed, because trains may be listed under either. Such a
+   * code is an alias of this station and belongs to a station with the same name.
+   */
   #otherCodes(code: string): readonly string[] {
     const { name, also = [] } = this.#stations.get(code) ?? {};
     return also.filter((other) => other !== code && this.#stations.get(other)?.name === name);
   }
 
-  /** Each of these by code or name; for one that is not known, what it may have meant. */
+  /** Looks up each code or name. For an unknown one, the result contains suggestions instead. */
   findAll(asked: readonly string[], wider: boolean): pb.StationLines.$Properties[] {
     return asked.flatMap((text): pb.StationLines.$Properties[] => {
       const found = this.find(text, wider);
@@ -102,7 +111,7 @@ export class Catalogue {
     });
   }
 
-  /** What an unknown code or name may have meant. */
+  /** Suggests stations for an unknown code or name. */
   near(codeOrName: string): readonly { code: string; name: string }[] {
     const called = [...this.#codesByFolded].flatMap(([name, codes]) =>
       [...codes].map((code) => ({ code, name })),
@@ -124,7 +133,7 @@ export class Catalogue {
     return names;
   }
 
-  /** Adds stations to a line. An empty name keeps the one that is known, else is the line's or station's own id. */
+  /** Adds stations to a line. An empty line or station name keeps the existing name, or defaults to the id if there is none. */
   enter(line: string, name: string, stations: readonly CatalogueStation[]): CatalogueChange {
     const held = this.#lines.get(line);
     const entry = held ?? { line, name: '', stations: new Set<string>() };

@@ -1,5 +1,7 @@
-/** The level of a cluster: which of the behaviour that came with newer versions is switched on. Part of group 0's state;
- *  raised by an entry that names every node, and never lowered. Pure. */
+/**
+ * The cluster level: a feature gate that says which behavior of newer versions is enabled. It is part of group 0's state. It is
+ * raised by a log entry that shows that every node supports the new level, and it is never lowered.
+ */
 import type { pb } from '../proto/index.js';
 import { formatsOf, levelFromWire } from '../proto/versions.js';
 import type { PlacedNode } from './descriptor.js';
@@ -8,22 +10,25 @@ import { type PlacementRefusal, refuse } from './placement-check.js';
 import { placementFormatOf } from './placement-entry.js';
 import type { PlacementState } from './placement-state.js';
 
-/** What a node was heard to say of its program. */
+/** The version and the highest supported level that a node has reported. */
 export interface SaidVersion {
   readonly level: number;
   readonly version: string;
 }
 
-/** Raises the level if the entry names every node. A node that joined meanwhile keeps the level where it is. */
+/**
+ * Raises the level if the entry shows that every node supports it. A node that joined after the entry was proposed blocks the
+ * change.
+ */
 export function raiseLevel(state: PlacementState, asked: pb.RaiseLevel.$Properties): PlacementAnswer {
   const { head, view } = state;
   const level = levelFromWire(asked.level);
   if (!state.bootstrapped)
-    return refuse('NO_LEADER', 'the placement driver has not begun its work yet: try again shortly');
+    return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
   if (level <= head.level) return { kind: 'raised', level: head.level };
-  const said = new Map((asked.nodes ?? []).map((node) => [node.nodeId ?? '', node]));
+  const reports = new Map((asked.nodes ?? []).map((node) => [node.nodeId ?? '', node]));
   const members = view.nodes().filter((node) => node.state !== 'removed');
-  const old = members.filter(({ node }) => levelFromWire(said.get(node)?.level) < level);
+  const old = members.filter(({ node }) => levelFromWire(reports.get(node)?.level) < level);
   if (old.length > 0)
     return refuse(
       'VERSION_TOO_OLD',
@@ -31,18 +36,21 @@ export function raiseLevel(state: PlacementState, asked: pb.RaiseLevel.$Properti
     );
   const revision = state.touch({ level });
   for (const node of members) {
-    const told = said.get(node.node);
-    const version = keptVersion(told?.version) || node.version;
-    state.putNode({ ...node, level: levelFromWire(told?.level), version, revision });
+    const reported = reports.get(node.node);
+    const version = keptVersion(reported?.version) || node.version;
+    state.putNode({ ...node, level: levelFromWire(reported?.level), version, revision });
   }
   return { kind: 'raised', level };
 }
 
 const VERSION_LENGTH_MAX = 64;
 
-/** Cuts the version that a node tells of itself. It is cut between characters: half of one could not be stored in a row. */
-export const keptVersion = (told: string | null | undefined): string =>
-  (told ?? '').slice(0, VERSION_LENGTH_MAX).replace(/[\uD800-\uDBFF]$/u, '\uFFFD');
+/**
+ * Truncates a reported version. A split surrogate pair is replaced with U+FFFD, because a lone surrogate cannot be stored as
+ * UTF-8.
+ */
+export const keptVersion = (reported: string | null | undefined): string =>
+  (reported ?? '').slice(0, VERSION_LENGTH_MAX).replace(/[\uD800-\uDBFF]$/u, '\uFFFD');
 
 export function checkJoinLevel(
   clusterLevel: number,
@@ -56,7 +64,7 @@ export function checkJoinLevel(
   );
 }
 
-/** Why a command to group 0 may not be proposed at this level. */
+/** Returns a refusal if the command needs an entry format that the cluster level does not allow yet. */
 export function refusedAt(
   level: number,
   command: pb.PlacementCommand.$Properties,
@@ -68,6 +76,6 @@ export function refusedAt(
   const members = nodes.filter(({ state }) => state !== 'removed').map(({ node }) => node);
   return refuse(
     'VERSION_TOO_OLD',
-    `the cluster is at level ${level}, which does not know this command: it is switched on by itself once each of ${members.join(', ')} runs a version that does (railkv status shows who does not)`,
+    `the cluster is at level ${level}, which does not support this command: it is enabled automatically once each of ${members.join(', ')} runs a version that supports it (railkv status shows which nodes to upgrade)`,
   );
 }

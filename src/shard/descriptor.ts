@@ -1,5 +1,7 @@
-/** Nodes and groups as group 0 knows them, and their wire form. A decoded descriptor shares no bytes with the message it
- *  came from. */
+/**
+ * The descriptors of nodes and groups that group 0 (the placement driver) stores, and their wire form. A decoded descriptor
+ * shares no buffers with the message that it came from.
+ */
 
 import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
@@ -12,13 +14,12 @@ import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
 import { reservationFromWire, type SplitReservation } from './split-placement.js';
 
-/** The placement driver itself. */
-/** Every plain key; made by the bootstrap. */
+/** The group that the bootstrap creates for all plain keys. */
 export const PLAIN_GROUP: GroupId = 1;
-/** Lines have the groups from here on. */
+/** The first group id that is assigned to a rail line. */
 export const FIRST_LINE_GROUP: GroupId = 2;
 
-/** The bucket that holds all of group 0's state; its range belongs to no other group. */
+/** The key prefix of the single bucket that holds all of group 0's state. No other group's range includes it. */
 const PLACEMENT_SPACE = Uint8Array.of(0x02);
 export const PLACEMENT_BUCKET = '\u0002';
 const PLACEMENT_RANGE: KeyRange = { start: PLACEMENT_SPACE, end: prefixEnd(PLACEMENT_SPACE) };
@@ -29,19 +30,19 @@ export interface PlacedNode {
   readonly clientAddress: string;
   /** Sorted by key. */
   readonly labels: ReadonlyMap<string, string>;
-  /** Carries a replica of group 0. */
+  /** True if the node has a replica of group 0. */
   readonly placement: boolean;
   readonly revision: number;
   readonly state: NodeState;
-  /** As the last entry about it says. */
+  /** The health that the most recent log entry about the node recorded. */
   readonly health: NodeHealth;
-  /** Version of its program, as it last said. */
+  /** The railkv version that the node last reported. */
   readonly version: string;
-  /** Drawn by the node that joined; empty for a first member. */
+  /** A random id that the node chose when it joined, which makes a retried join idempotent. It is empty for the initial nodes. */
   readonly joinId: string;
   readonly healthSinceMs: number;
   readonly stateSinceMs: number;
-  /** Newest cluster level it supports, as it said when that mattered last. */
+  /** The highest cluster level that the node supports, as recorded when it joined or the level was last raised. */
   readonly level: number;
 }
 
@@ -55,21 +56,25 @@ export interface PlacedGroup {
   readonly group: GroupId;
   readonly range: KeyRange;
   readonly epoch: Epoch;
-  /** The first one is preferred as leader. */
+  /** The first replica is the preferred leader. */
   readonly replicas: readonly PlacedReplica[];
   readonly ackQuorum: number;
-  /** Of group 0, when this last changed. */
+  /** The revision of group 0 at which this descriptor last changed. */
   readonly revision: number;
   readonly createdAtMs: number;
-  /** As last reported; replica 0 when nobody said. */
+  /** The last reported leader. Its replica id is 0 if none has been reported. */
   readonly leader: PlacedLeader;
-  /** Voters; 0: the cluster's default. */
+  /** The desired number of voters, or 0 for the cluster's default. */
   readonly wantedReplicas: number;
-  /** Nodes with a learner that placement made and that does not vote yet. Placement removes those that it left unfinished, and
-   *  no other learners but on removed nodes. Known to group 0 only. */
+  /**
+   * The nodes on which the placement driver has added a learner that is not promoted yet. The driver cleans up only these
+   * learners, and learners on removed nodes. Only group 0 knows this list.
+   */
   readonly placementLearners: readonly string[];
-  /** The ack quorum before a recovery from lost quorum, while it is higher than `ackQuorum`; absent: nothing is to be
-   *  restored. */
+  /**
+   * The ack quorum that the group had before it was recovered from a lost quorum. It is present only while it is higher than
+   * `ackQuorum` and still has to be restored.
+   */
   readonly keptAckQuorum?: number;
   readonly split?: SplitReservation;
 }
@@ -81,21 +86,24 @@ export interface PlacedLeader {
 
 const NO_LEADER: PlacedLeader = { replica: 0, term: 0 };
 
-/** A group just made: replica ids count from 1 in the order of `nodes`. */
+/** Returns the descriptor of a new group. Replica ids count from 1 in the order of `nodes`. */
 export function newGroup(
   group: GroupId,
   range: KeyRange,
   nodes: readonly string[],
   made: { readonly ackQuorum: number; readonly revision: number; readonly createdAtMs: number },
 ): PlacedGroup {
-  if (new Set(nodes).size !== nodes.length || nodes.length === 0) fail('a node carries a group once');
+  if (new Set(nodes).size !== nodes.length || nodes.length === 0)
+    fail(`group ${group} needs at least one node, and no node twice`);
   const replicas = nodes.map((node, at) => ({ replica: replicaId(0, at + 1), node, learner: false }));
   const fresh = { epoch: FIRST_EPOCH, leader: NO_LEADER, wantedReplicas: 0, placementLearners: [] };
   return { group, range, replicas, ...fresh, ...made };
 }
 
-/** Group 0 as the bootstrap makes it. It follows from the first nodes alone, because each of them has to create its replica of
- *  group 0 before that group can say anything. A majority has to hold its entries. */
+/**
+ * Returns the initial descriptor of group 0. It depends only on the initial nodes, because each of them must create its replica
+ * of group 0 before that group can serve any request. The ack quorum is a majority.
+ */
 export function placementGroup(nodes: readonly PlacedNode[], createdAtMs = 0): PlacedGroup {
   const carriers = nodes
     .filter((node) => node.placement)
@@ -191,7 +199,10 @@ export const replicasFromWire = (
     learner: replica.learner ?? false,
   }));
 
-/** What a client has to know. @param leader a hint, 0 when unknown. */
+/**
+ * Returns the part of a descriptor that a client needs to route requests.
+ * @param leader a hint, or 0 if the leader is unknown
+ */
 export function routeToWire(group: PlacedGroup, leader: ReplicaId): pb.Route.$Properties {
   return {
     group: group.group,

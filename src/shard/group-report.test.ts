@@ -25,20 +25,20 @@ function reported(): PlacementMachine {
 }
 
 describe('a report that comes late', () => {
-  it.each([4, 5])('of term %i puts no other leader in the place of the one that is known', (leaderTerm) => {
+  it.each([4, 5])('from term %i does not replace the known leader', (leaderTerm) => {
     const machine = reported();
     tell(machine, { ...AT, leaderReplicaId: 2, leaderTerm });
     expect(held(machine)?.leader).toEqual({ replica: 1, term: 5 });
   });
 
-  it('of fewer changes of members brings nobody back', () => {
+  it('with an older confVersion restores no member', () => {
     const machine = reported();
     tell(machine, { ...AT, epoch: { confVersion: 2, rangeVersion: 1 }, replicas: replicas.slice(0, 2) });
     expect(held(machine)?.replicas.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3']);
     expect(held(machine)?.epoch.confVersion).toBe(3);
   });
 
-  it('of a leader of before wishes for nothing any more: neither who leads nor how many there are', () => {
+  it('from an earlier leader changes neither the preferred leader nor the replica count', () => {
     const machine = reported();
     const wishes = { preferredReplicaId: 2, wantedReplicas: 5 };
     const before = held(machine);

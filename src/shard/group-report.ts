@@ -1,5 +1,8 @@
-/** What a report of a group's leader changes in what placement knows. The group's own log is the truth: a higher confVersion
- *  replaces members and ack quorum, a higher term the leader, and nothing older ever contradicts either. Pure. */
+/**
+ * Updates a group's descriptor in group 0 from a report of the group's leader. The group's own log is the source of truth. A
+ * report with a higher confVersion replaces the members and the ack quorum, one with a higher term replaces the leader, and an
+ * older report overrides neither. All functions are pure.
+ */
 
 import type { Epoch } from '../proto/epoch.js';
 import type { pb } from '../proto/index.js';
@@ -11,10 +14,10 @@ import { GROUPS_MAX, REPLICAS_MAX } from './placement-check.js';
 import type { PlacementView } from './placement-view.js';
 import { afterSplit, reservedChild, wantsChild } from './split-placement.js';
 
-/** Of one entry of group 0. */
+/** The maximum number of reports in one log entry of group 0. */
 export const REPORTS_PER_ENTRY_MAX = 4_096;
 
-/** What a leader has to say of its group. */
+/** The state of a group as its leader reports it. */
 export interface LeaderReport {
   readonly group: number;
   readonly epoch: Epoch;
@@ -22,18 +25,18 @@ export interface LeaderReport {
   readonly ackQuorum: number;
   readonly leader: ReplicaId;
   readonly term: Term;
-  /** An operator wants it to lead; 0: no wish. */
+  /** The replica that an administrator has asked to be the leader, or 0 if there is no such request. */
   readonly preferred: ReplicaId;
-  /** An operator added or removed voters, and wants so many; 0: no wish. */
+  /** The number of voters that an administrator wants after adding or removing some, or 0 if there is no such request. */
   readonly wanted: number;
   readonly range: KeyRange;
-  /** Its last split. */
+  /** The group's most recent split. */
   readonly born: pb.SplitBirth.$Properties | undefined;
-  /** The key of a split for which it waits for the child's id; undefined: none. */
+  /** The key of a split that is waiting for group 0 to assign the child's id, if there is one. */
   readonly splitKey: Uint8Array | undefined;
 }
 
-/** Whether placement does not know yet what the leader would report. */
+/** Whether the report contains anything that the stored descriptor `held` lacks. */
 export function isNews(held: PlacedGroup, led: LeaderReport): boolean {
   return (
     held.epoch.confVersion < led.epoch.confVersion ||
@@ -47,7 +50,7 @@ export function isNews(held: PlacedGroup, led: LeaderReport): boolean {
   );
 }
 
-/** @param held undefined: placement does not know the group, and has to hear which keys it holds */
+/** @param held the stored descriptor, or undefined if group 0 does not know the group. The report then includes the key range. */
 export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): pb.GroupReport.$Properties {
   return {
     group: led.group,
@@ -68,8 +71,10 @@ export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): 
   };
 }
 
-/** Everything that a report changes: members, leader, a split that took effect, a child's id that is asked for.
- *  @returns the groups that are other now, the reported one first; undefined when none is */
+/**
+ * Applies a report: new members, a new leader, a completed split, or a request for a child's id.
+ * @returns the changed groups, the reporting group first, and the next free group id; undefined if nothing changes
+ */
 export function afterReport(
   held: PlacedGroup,
   report: pb.GroupReport.$Properties,
@@ -89,8 +94,10 @@ export function afterReport(
   return after === held ? undefined : { groups: [after, ...children], nextGroup };
 }
 
-/** @param node undefined for a name that is no node: such a report makes no sense here
- *  @returns undefined when it changes nothing */
+/**
+ * @param node returns undefined for an unknown node, which makes the report invalid
+ * @returns undefined if the report is invalid or changes nothing
+ */
 function groupAfterReport(
   held: PlacedGroup,
   report: pb.GroupReport.$Properties,
@@ -98,12 +105,12 @@ function groupAfterReport(
 ): PlacedGroup | undefined {
   const replicas = replicasFromWire(report.replicas);
   const nodes = new Set(replicas.map((replica) => replica.node));
-  const senseless =
+  const invalid =
     replicas.length === 0 ||
     nodes.size !== replicas.length ||
     new Set(replicas.map(({ replica }) => replica)).size !== replicas.length ||
     replicas.some((replica) => node(replica.node) === undefined);
-  if (senseless) return undefined;
+  if (invalid) return undefined;
   let after = held;
   const confVersion = report.epoch?.confVersion ?? 0;
   if (confVersion > held.epoch.confVersion) {
@@ -123,7 +130,7 @@ function groupAfterReport(
   return after === held || sameGroup(after, held) ? undefined : after;
 }
 
-/** Remaining replicas keep their order, since the first one is preferred as leader. */
+/** Sorts the reported replicas so that existing ones keep their order, because the first is the preferred leader. */
 function inOrder(held: PlacedGroup, replicas: readonly PlacedReplica[]): PlacedReplica[] {
   const place = (replica: PlacedReplica): number => {
     const at = held.replicas.findIndex((known) => known.replica === replica.replica);
@@ -132,7 +139,7 @@ function inOrder(held: PlacedGroup, replicas: readonly PlacedReplica[]): PlacedR
   return [...replicas].sort((a, b) => place(a) - place(b) || a.replica - b.replica);
 }
 
-/** The voter `preferred` first: it should lead. The very same array when there is nothing to change. */
+/** Moves the voter `preferred` to the front, which makes it the preferred leader. Returns the same array if nothing changes. */
 export function preferring(
   replicas: readonly PlacedReplica[],
   preferred: ReplicaId,

@@ -57,14 +57,14 @@ describe('the ack quorum of a group that was recovered from lost quorum', () => 
     expect(held(machine).keptAckQuorum).toBeUndefined();
   });
 
-  it('is what it was before the first of two recoveries, and never lower than what somebody set since', () => {
+  it('is the value from before the first of two recoveries, and never below one that was set since', () => {
     const machine = registered();
     tell(machine, report(5, 1, ['n2'], 1));
     tell(machine, report(8, 2, ['n3'], 1));
     expect(held(machine).keptAckQuorum).toBe(2);
   });
 
-  it('is not restored against somebody who wants another one', () => {
+  it('is not restored after an administrator has set another', () => {
     const machine = registered();
     tell(machine, report(5, 1, ['n2'], 1));
     tell(machine, report(6, 1, ['n2', 'n3', 'n1'], 3));
@@ -72,7 +72,7 @@ describe('the ack quorum of a group that was recovered from lost quorum', () => 
     expect(held(machine).keptAckQuorum).toBeUndefined();
   });
 
-  it('is nobody’s but a recovered group’s', () => {
+  it('is kept only for a recovered group', () => {
     const machine = registered();
     tell(machine, report(5, 0, ['n1', 'n2', 'n3'], 1));
     expect(held(machine).keptAckQuorum).toBeUndefined();
@@ -82,7 +82,7 @@ describe('the ack quorum of a group that was recovered from lost quorum', () => 
     expect(ackQuorumToKeep(undefined, { ...report(5, 1, [], 1) }, 2)).toBe(0);
   });
 
-  it('is written by entries that an older program stops at, and by no others', () => {
+  it('is written only by entries in a format that older versions reject', () => {
     const said = report(5, 1, ['n2'], 1);
     const formatOf = (reports: pb.GroupReport.$Properties[]): number | undefined =>
       encodePlacementEntry({ reportGroups: { reports } }, ENVELOPE)[1];

@@ -1,21 +1,27 @@
-/** Remembers the ack quorum of a group that was recovered from lost quorum and began again with one voter and an ack quorum of
- *  one. The leader of group 0 notices the recovery in the first report of the new voters. The old ack quorum stays in group 0's
- *  state until the group has it again, or somebody sets another one. Pure. */
+/**
+ * Remembers the ack quorum that a group had before it was recovered from a lost quorum, so that it can be restored later.
+ *
+ * A recovered group restarts with one voter and an ack quorum of one. The leader of group 0 detects the recovery from the replica
+ * ids in the group's first report. The old ack quorum stays in group 0's state until the group reaches it again or an
+ * administrator sets a different one. All functions are pure.
+ */
 
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { recoveryEpochOf } from '../raft/ids.js';
 import type { PlacedGroup } from './descriptor.js';
 
-/** What group 0's leader writes into a report.
- *  @param defaultAckQuorum for a group that placement had forgotten
- *  @returns 0: the report is of no recovery, or nothing is to be restored */
+/**
+ * Returns the `keptAckQuorum` that the leader of group 0 adds to a report before proposing it.
+ * @param defaultAckQuorum the value to assume for a group that group 0 has lost track of
+ * @returns 0 if the report shows no new recovery or there is nothing to restore
+ */
 export function ackQuorumToKeep(
   held: PlacedGroup | undefined,
   report: pb.GroupReport.$Properties,
   defaultAckQuorum: number,
 ): number {
-  if ((report.group ?? 0) === PLACEMENT_GROUP) return 0; // always a majority of its voters
+  if ((report.group ?? 0) === PLACEMENT_GROUP) return 0; // group 0 always uses a majority of its voters
   const begun = Math.min(...(report.replicas ?? []).map(({ replicaId }) => recoveryEpochOf(replicaId ?? 0)));
   const before = Math.max(0, ...(held?.replicas ?? []).map(({ replica }) => recoveryEpochOf(replica)));
   if (!Number.isFinite(begun) || begun <= before) return 0;
@@ -23,7 +29,10 @@ export function ackQuorumToKeep(
   return had > (report.ackQuorum ?? 0) ? had : 0;
 }
 
-/** After a report of newer members: kept by a recovery, until it is reached or changed by somebody. */
+/**
+ * Returns the kept ack quorum after a report of a newer configuration. It is dropped once it is reached or the ack quorum is
+ * changed.
+ */
 export function keptAfter(
   { ackQuorum, keptAckQuorum = 0 }: PlacedGroup,
   report: pb.GroupReport.$Properties,

@@ -33,7 +33,7 @@ function threeNodes(): PlacementMachine {
 }
 
 describe('a machine that comes back with an empty disk', () => {
-  it('may have the addresses of the node that it was, once that one fell silent', () => {
+  it('may reuse the addresses of its former node once that node is unresponsive', () => {
     const machine = threeNodes();
     const again = () => joinAt(machine, 'n4', '10.0.0.2:7101', '10.0.0.2:7201');
     expect(again()).toMatchObject({
@@ -47,20 +47,20 @@ describe('a machine that comes back with an empty disk', () => {
     expect(again()).toMatchObject({ kind: 'joined', node: { node: 'n4', peerAddress: '10.0.0.2:7101' } });
   });
 
-  it('does not push out one that has only just joined, and was not heard yet', () => {
+  it('does not displace a node that has just joined and not reported yet', () => {
     const machine = threeNodes();
     joinAt(machine, 'n4', 'd:1', 'd:2');
     expect(joinAt(machine, 'n5', 'd:1', 'd:3')).toMatchObject({ reason: 'ADDRESS_IN_USE' });
   });
 
-  it('finds the lost node taken out of three, though no fourth is there yet', () => {
+  it('can have the lost node decommissioned from three nodes before a fourth exists', () => {
     const machine = threeNodes();
     expect(lose(machine, 'n3', false)).toMatchObject({ reason: 'NOT_ENOUGH_NODES' });
     expect(lose(machine, 'n3')).toMatchObject({ node: { state: 'decommissioning', health: 'down' } });
     expect(joinAt(machine, 'n4', '10.0.0.2:7101', '10.0.0.2:7201')).toMatchObject({ kind: 'joined' });
   });
 
-  it('leaves lines that are made meanwhile with a copy on each node that there is', () => {
+  it('leaves lines that are registered meanwhile with one replica on each remaining node', () => {
     const machine = threeNodes();
     lose(machine, 'n3');
     expect(apply(machine, { registerLines: { lines: [line('a')] } })).toMatchObject({ kind: 'registered' });
@@ -75,7 +75,7 @@ describe('a machine that comes back with an empty disk', () => {
   });
 });
 
-describe('a node that listens elsewhere', () => {
+describe('a node with new addresses', () => {
   const marks = (machine: PlacementMachine, report: pb.NodeReport.$Properties, level: number) => {
     const hearing = { node: (id: string) => (id === 'n2' ? { report, atMs: 0 } : undefined) };
     const times = { nowMs: 0, sinceMs: 0, wallMs: ENVELOPE.timeMs };
@@ -83,7 +83,7 @@ describe('a node that listens elsewhere', () => {
   };
   const moved = { peerAddress: '10.9.0.1:7101', clientAddress: '10.9.0.1:7201' };
 
-  it('is entered with its new addresses, once every node knows of such an entry', () => {
+  it('is updated once the cluster level supports address changes', () => {
     const machine = bootstrapped();
     expect(marks(machine, moved, LEVEL_OF.moves - 1)).toEqual([]);
     const found = marks(machine, moved, LEVEL_OF.moves);
@@ -93,7 +93,7 @@ describe('a node that listens elsewhere', () => {
     expect(marks(machine, moved, LEVEL_OF.moves)).toEqual([]);
   });
 
-  it('stays where it was when it does not say, or what it says is no text', () => {
+  it('keeps its addresses if it reports none or invalid ones', () => {
     const machine = bootstrapped();
     const { revision } = machine;
     expect(marks(machine, { peerAddress: '' }, LEVEL_OF.moves)).toEqual([]);
@@ -101,7 +101,7 @@ describe('a node that listens elsewhere', () => {
     expect(machine.revision).toBe(revision);
   });
 
-  it('is nothing that a program of the first formats is shown', () => {
+  it('needs an entry format that older versions do not accept', () => {
     const mark = { nodeId: 'n2', health: 0 };
     expect(placementFormatOf({ markNodes: { marks: [mark] } })).toBe(2);
     expect(placementFormatOf({ markNodes: { marks: [{ ...mark, ...moved }] } })).toBe(3);

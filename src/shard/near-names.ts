@@ -1,13 +1,17 @@
-/** Finds names that are similar to one that does not exist. For people; never part of replicated state. */
+/** Suggests similar station names for one that does not exist. Suggestions are only shown to users and are never replicated. */
 import { compareText } from '../env/sorted.js';
 
-/** One way to call a station, folded; a station may have several. */
+/** One folded name of a station. A station may have several. */
 export interface Called {
   readonly code: string;
   readonly name: string;
 }
 
-/** @param asked folded too  @returns at most `limit` stations, best first: one name contains the other, or few letters differ */
+/**
+ * Finds stations whose name contains the search text, is a prefix of it, or differs from it in few letters.
+ * @param asked the folded search text
+ * @returns at most `limit` stations, best match first
+ */
 export function nearNames(asked: string, known: Iterable<Called>, limit: number): readonly Called[] {
   if (asked === '') return [];
   const best = new Map<string, { called: Called; score: number }>();
@@ -23,7 +27,10 @@ export function nearNames(asked: string, known: Iterable<Called>, limit: number)
 
 const FAR = 1_000;
 
-/** Smaller is nearer. A name that contains the other comes before a similar spelling: `Köln` finds `Köln Hbf` before `Ulm`. */
+/**
+ * A smaller result is a better match. Prefix and substring matches rank above similar spellings, so `Köln` finds `Köln Hbf`
+ * before `Ulm`.
+ */
 function distance(wanted: string, name: string): number {
   if (name === '') return FAR;
   const lengths = Math.abs(wanted.length - name.length);
@@ -35,7 +42,7 @@ function distance(wanted: string, name: string): number {
   return edits <= allowed ? 100 + edits : FAR;
 }
 
-/** Levenshtein's, one row at a time. */
+/** Computes the Levenshtein distance, keeping one row of the matrix at a time. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i += 1) {

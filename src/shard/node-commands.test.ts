@@ -38,7 +38,7 @@ function moveTo(machine: PlacementMachine, group: number, nodes: string[]): void
   apply(machine, { reportGroups: { reports: [report] } });
 }
 
-describe('a node whose disk is gone, as an operator says', () => {
+describe('a node that an administrator declares lost', () => {
   it('counts as down from that entry on, also where it was being decommissioned already', () => {
     for (const before of [[], [setState]]) {
       const machine = bootstrapped();
@@ -58,7 +58,7 @@ describe('a node whose disk is gone, as an operator says', () => {
     }
   });
 
-  it('is nothing that a drain may say', () => {
+  it('cannot be declared lost by a drain', () => {
     const machine = bootstrapped();
     join(machine, joining('n5'));
     apply(machine, { setNodeState: { nodeId: 'n5', state: DRAINING, lost: true } });
@@ -79,7 +79,7 @@ describe('joining', () => {
     expect(machine.view.groupsOn('n5').length).toBeGreaterThan(0);
   });
 
-  it('keeps as much of a long version as there is room for, and no half character', () => {
+  it('truncates a long version without splitting a character', () => {
     const machine = bootstrapped();
     const version = `${'1'.repeat(63)}🚄`;
     apply(machine, { markNodes: { marks: [{ nodeId: 'n1', health: 0, version }] } });
@@ -90,7 +90,7 @@ describe('joining', () => {
     machine.flush();
   });
 
-  it('gives the same node the same answer again, and nobody else its id', () => {
+  it('is idempotent for the same node, and refuses its id to others', () => {
     const machine = bootstrapped();
     join(machine, joining('n5'));
     const { revision } = machine;
@@ -120,7 +120,7 @@ describe('joining', () => {
     expect(machine.view.nodes()).toHaveLength(4);
   });
 
-  it('takes no word of a joining node about its own state', () => {
+  it('ignores the state that a joining node claims', () => {
     const machine = bootstrapped();
     join(machine, joining('n5', { state: REMOVED, placement: true, health: 2 }));
     expect(machine.view.node('n5')).toMatchObject({
@@ -131,7 +131,7 @@ describe('joining', () => {
   });
 });
 
-describe('a node’s life', () => {
+describe('a node’s lifecycle', () => {
   it('is drained and undrained, with an operator while it lasts', () => {
     const machine = bootstrapped();
     const drained = setState(machine, 'n1', DRAINING ?? 0);
@@ -189,7 +189,7 @@ describe('a node’s life', () => {
     expect(setState(machine, 'n3', DECOMMISSIONING ?? 0)).toMatchObject({ changed: true });
     expect(setState(machine, 'n4', DECOMMISSIONING ?? 0)).toMatchObject({
       reason: 'NOT_ENOUGH_NODES',
-      message: expect.stringContaining('3 copies are wanted'),
+      message: expect.stringContaining('groups need 3 replicas'),
     });
   });
 
@@ -233,7 +233,7 @@ describe('labels and marks', () => {
     expect(follower.node('n4')?.state).toBe('draining');
   });
 
-  it('change nothing when they say what is known, or of nobody', () => {
+  it('change nothing if they are already known or refer to an unknown node', () => {
     const machine = bootstrapped();
     const { revision } = machine;
     apply(machine, {

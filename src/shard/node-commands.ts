@@ -1,5 +1,10 @@
-/** Commands of group 0 about nodes: joining, labels, draining, decommissioning, removal, marks of their health. Each changes
- *  the state it is given or refuses with nothing changed. Deterministic and total. */
+/**
+ * Applies group 0's commands about nodes: join, labels, drain, decommission, removal and health marks. Each function either
+ * changes the given state or returns a refusal and changes nothing. All are deterministic and accept any input.
+ *
+ * The messages with which operators are ended here are stored in rows. Do not reword them, because replicas that run different
+ * versions compare the digests of their rows.
+ */
 
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
@@ -33,11 +38,11 @@ export function joinNode(
 ): PlacementAnswer {
   const { head, view } = state;
   if (!state.bootstrapped)
-    return refuse('NO_LEADER', 'the placement driver has not begun its work yet: try again shortly');
+    return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
   if ((asked.clusterId ?? '') !== head.clusterId)
     return refuse(
       'WRONG_CLUSTER',
-      `this is cluster ${head.clusterId}, not ${asked.clusterId ?? ''}: a node belongs to one cluster for good; join with an empty data directory`,
+      `this is cluster ${head.clusterId}, not ${asked.clusterId ?? ''}: a node cannot move between clusters, so join with an empty data directory`,
     );
   const wire = asked.node ?? {};
   const refusal = checkJoin(wire) ?? checkJoinLevel(head.level, wire);
@@ -47,22 +52,25 @@ export function joinNode(
   if (held?.state === 'removed')
     return refuse(
       'NODE_REMOVED',
-      `node ${fresh.node} was removed from the cluster, and its id never comes back: join with a new id and an empty data directory`,
+      `node ${fresh.node} was removed from the cluster, and its id cannot be reused: join with a new id and an empty data directory`,
     );
   if (held !== undefined && held.joinId === fresh.joinId)
     return { kind: 'joined', node: held, revision: head.revision };
   if (held !== undefined)
-    return refuse('NODE_EXISTS', `a node ${fresh.node} is in the cluster already: give this one another id`);
+    return refuse(
+      'NODE_EXISTS',
+      `node ${fresh.node} already exists in the cluster: give the new node a different id`,
+    );
   const members = view.nodes().filter((node) => node.state !== 'removed');
-  const rival = rivalOf(fresh, members, asked.inPlace === true);
+  const rival = checkAddresses(fresh, members, asked.inPlace === true);
   if (rival !== undefined) return rival;
   if (members.length >= NODES_MAX)
-    return refuse('INVALID_REQUEST', `the cluster has ${members.length} nodes, the most there can be`);
+    return refuse('INVALID_REQUEST', `the cluster already has ${members.length} nodes, the maximum`);
   const node: PlacedNode = {
     ...fresh,
     placement: false,
     state: 'active',
-    health: 'disconnected', // until it is heard: it may not have started yet
+    health: 'disconnected', // until its first report, because it may not have started yet
     healthSinceMs: timeMs,
     stateSinceMs: timeMs,
     revision: state.touch(),
@@ -71,9 +79,12 @@ export function joinNode(
   return { kind: 'joined', node, revision: node.revision };
 }
 
-/** Finds another node at one of the addresses. One that fell silent does not count: it may be the same machine before it lost
- *  its disk. If it comes back, it is known by its id, not by its address. */
-function rivalOf(
+/**
+ * Refuses a join if another node already has one of the addresses. With `inPlace`, a node that has become unresponsive does not
+ * count, because it may be the same machine before it lost its disk. If that node returns, it is identified by its id, not its
+ * address.
+ */
+function checkAddresses(
   fresh: PlacedNode,
   members: readonly PlacedNode[],
   inPlace: boolean,
@@ -81,18 +92,22 @@ function rivalOf(
   const wanted = new Set([fresh.peerAddress, fresh.clientAddress]);
   const rival = members.find(
     (node) =>
-      (wanted.has(node.peerAddress) || wanted.has(node.clientAddress)) && !(inPlace && fellSilent(node)),
+      (wanted.has(node.peerAddress) || wanted.has(node.clientAddress)) &&
+      !(inPlace && becameUnresponsive(node)),
   );
   if (rival === undefined) return undefined;
   const address = wanted.has(rival.peerAddress) ? rival.peerAddress : rival.clientAddress;
   const remedy = inPlace
-    ? ` and has not been silent for long. If its disk is lost and this machine replaces it: railkv node decommission ${rival.node} --lost, then join again; else give this node addresses of its own`
+    ? ` and is not considered unresponsive yet. If its disk is lost and this machine replaces it, run railkv node decommission ${rival.node} --lost, then join again. Otherwise give this node addresses of its own`
     : ': give this node addresses of its own';
-  return refuse('ADDRESS_IN_USE', `node ${rival.node} has ${address} already${remedy}`);
+  return refuse('ADDRESS_IN_USE', `node ${rival.node} already uses ${address}${remedy}`);
 }
 
-/** Whether the node was heard once and is silent now. One that has only just joined has not been heard yet. */
-const fellSilent = ({ health, healthSinceMs, stateSinceMs }: PlacedNode): boolean =>
+/**
+ * Whether the node is down, or was reachable and is now disconnected. A node that has just joined and never reported does not
+ * count.
+ */
+const becameUnresponsive = ({ health, healthSinceMs, stateSinceMs }: PlacedNode): boolean =>
   health === 'down' || (health === 'disconnected' && healthSinceMs !== stateSinceMs);
 
 export function setNodeLabels(
@@ -112,15 +127,15 @@ export function setNodeLabels(
   return changed(state, { ...held, labels: sorted });
 }
 
-/** The states from which each state may be reached. */
-const LEADS_ON: Readonly<Record<NodeState, readonly NodeState[]>> = {
+/** For each node state, the states from which a node may change to it. */
+const ALLOWED_FROM: Readonly<Record<NodeState, readonly NodeState[]>> = {
   active: ['draining', 'decommissioning'],
   draining: ['active'],
   decommissioning: ['active', 'draining'],
   removed: [],
 };
 
-/** Whether `setNodeState` would refuse; changes nothing. */
+/** Validates a `setNodeState` command without changing anything. */
 export function checkNodeState(
   state: PlacementState,
   asked: pb.SetNodeState.$Properties,
@@ -131,12 +146,15 @@ export function checkNodeState(
   if ('kind' in held) return held;
   const wanted = NODE_STATES[asked.state ?? 0];
   if (wanted === undefined || wanted === 'removed')
-    return refuse('INVALID_REQUEST', 'a node is removed by decommissioning it');
+    return refuse(
+      'INVALID_REQUEST',
+      'the requested node state is not valid: to remove a node, decommission it',
+    );
   const from = (asked.from ?? []).flatMap((wire) => NODE_STATES[wire] ?? []);
   if (held.state === wanted) return { kind: 'fits', held, wanted };
-  if (!LEADS_ON[wanted].includes(held.state) || (from.length > 0 && !from.includes(held.state)))
+  if (!ALLOWED_FROM[wanted].includes(held.state) || (from.length > 0 && !from.includes(held.state)))
     return refuse('NODE_STATE_CONFLICT', conflict(held));
-  const gone = asked.lost === true && asked.withoutSpare === true; // its copies are lost anyway
+  const gone = asked.lost === true && asked.withoutSpare === true; // its replicas are lost either way
   const refusal = wanted === 'decommissioning' && !gone ? checkEnough(state, held) : undefined;
   return refusal ?? { kind: 'fits', held, wanted };
 }
@@ -180,12 +198,13 @@ export function setNodeState(
 }
 
 function conflict({ node, state }: PlacedNode): string {
-  if (state === 'active') return `node ${node} is active: there is nothing to take back`;
-  if (state === 'draining') return `node ${node} is being drained: railkv node undrain ${node} ends that`;
-  return `node ${node} is being decommissioned: railkv node recommission ${node} first`;
+  if (state === 'active') return `node ${node} is active: it has no drain or decommission to cancel`;
+  if (state === 'draining')
+    return `node ${node} is being drained: to cancel that, run railkv node undrain ${node}`;
+  return `node ${node} is being decommissioned: run railkv node recommission ${node} first`;
 }
 
-/** Leaders of a draining node, copies of a decommissioning one. */
+/** Counts the leaders on a draining node, or the replicas on a decommissioning node. */
 function leftToMove(groups: readonly PlacedGroup[], node: string, state: NodeState): number {
   return groups.filter((group) =>
     state === 'draining'
@@ -194,11 +213,11 @@ function leftToMove(groups: readonly PlacedGroup[], node: string, state: NodeSta
   ).length;
 }
 
-/** Who leads as last reported, else who should. */
+/** The node of the last reported leader, or else of the preferred leader. */
 const leaderNode = (group: PlacedGroup): string =>
   (group.replicas.find(({ replica }) => replica === group.leader.replica) ?? group.replicas[0])?.node ?? '';
 
-/** Refuses when fewer nodes would be left than the copies that some group wants. Group 0 gets along with fewer. */
+/** Refuses a decommission that would leave fewer nodes than some group needs replicas. Group 0 is exempt, because it can shrink. */
 function checkEnough(
   state: PlacementState,
   { node: leaving, health }: PlacedNode,
@@ -212,7 +231,7 @@ function checkEnough(
   if (staying >= wanted) return undefined;
   return refuse(
     'NOT_ENOUGH_NODES',
-    `${wanted} copies are wanted on different nodes, and without ${leaving} only ${staying} ${staying === 1 ? 'node stays' : 'nodes stay'}: add ${wanted - staying} first${health === 'up' ? '' : `, or if its disk is lost for good: railkv node decommission ${leaving} --lost`}`,
+    `groups need ${wanted} replicas on different nodes, and without ${leaving} only ${staying} ${staying === 1 ? 'node remains' : 'nodes remain'}: add ${wanted - staying} first${health === 'up' ? '' : `, or if its disk is permanently lost, run railkv node decommission ${leaving} --lost`}`,
   );
 }
 
@@ -233,15 +252,18 @@ export function removeNode(
     return refuse(
       'NODE_NOT_EMPTY',
       held.state !== 'decommissioning'
-        ? `node ${node} is ${held.state}: railkv node decommission ${node} empties it first`
-        : `node ${node} still carries ${carried} copies: it is removed by itself once they are elsewhere`,
+        ? `node ${node} is ${held.state}: run railkv node decommission ${node} to empty it first`
+        : `node ${node} still has ${carried} replicas: it is removed automatically once they have moved`,
     );
   const operator = operators.ofNode(node);
   const ended = operator && operators.end(operator.id, 'done', 'the node is removed', timeMs);
   return changed(state, { ...held, state: 'removed', stateSinceMs: timeMs }, ended);
 }
 
-/** Marks of nodes that are none, or that say what is known, change nothing. */
+/**
+ * Records the health, version and addresses of nodes. A mark for an unknown or removed node, or without new information, is
+ * ignored.
+ */
 export function markNodes(
   state: PlacementState,
   asked: pb.MarkNodes.$Properties,
@@ -267,16 +289,16 @@ export function markNodes(
   return { kind: 'marked', revision: state.head.revision };
 }
 
-/** '' for what is none: then it stays as it was. */
-const addressOf = (told: string | null | undefined): string =>
-  isText(told ?? '', ADDRESS_BYTES_MAX) ? (told ?? '') : '';
+/** Returns '' for a missing or invalid address, in which case the node keeps its current one. */
+const addressOf = (reported: string | null | undefined): string =>
+  isText(reported ?? '', ADDRESS_BYTES_MAX) ? (reported ?? '') : '';
 
 function member(state: PlacementState, node: string): PlacedNode | PlacementRefusal {
   const held = state.view.node(node);
   if (held === undefined)
     return refuse('NODE_NOT_FOUND', `the cluster has no node ${node}: railkv node list shows them`);
   if (held.state === 'removed')
-    return refuse('NODE_REMOVED', `node ${node} was removed from the cluster: nothing of it can be changed`);
+    return refuse('NODE_REMOVED', `node ${node} was removed from the cluster and cannot be changed`);
   return held;
 }
 

@@ -1,12 +1,14 @@
-/** Operators that run, at most one for each group and node, and the last that ended. Gives out ids, which are never used again,
- *  and reports which rows changed. */
+/**
+ * Tracks the running operators (see operator.ts), at most one per group and one per node, and a history of finished ones. It
+ * assigns operator ids, which are never reused, and reports which rows have changed.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { OperatorResult } from '../proto/placement-names.js';
 import type { GroupId } from '../raft/ids.js';
 import type { PlacedOperator } from './operator.js';
 
-/** Ended ones that are kept. */
+/** The number of finished operators that are kept. */
 export const HISTORY_MAX = 1_000;
 
 export interface OperatorCounters {
@@ -33,12 +35,12 @@ export class OperatorBook {
   readonly #running = new Map<number, PlacedOperator>();
   readonly #byGroup = new Map<GroupId, PlacedOperator>();
   readonly #byNode = new Map<string, PlacedOperator>();
-  /** In the order in which they ended. */
+  /** Finished operators, in the order in which they ended. */
   readonly #history = new Map<number, PlacedOperator>();
   #counters: OperatorCounters = { nextOperator: 1, ended: 0 };
   #watched: Set<number> | undefined;
 
-  /** @param changed is told every operator whose row changed, or is gone. */
+  /** @param rowChanged called with the id of every operator whose row is changed or deleted */
   constructor(private readonly rowChanged: (id: number) => void) {}
 
   get counters(): OperatorCounters {
@@ -49,17 +51,17 @@ export class OperatorBook {
     return this.#running.size;
   }
 
-  /** By id. */
+  /** Returns the running operators, sorted by id. */
   running(): PlacedOperator[] {
     return [...this.#running.values()].sort((a, b) => a.id - b.id);
   }
 
-  /** The newest end first. */
+  /** Returns the finished operators, most recent first. */
   history(): PlacedOperator[] {
     return [...this.#history.values()].reverse();
   }
 
-  /** Running or ended. */
+  /** Finds a running or finished operator. */
   get(id: number): PlacedOperator | undefined {
     return this.#running.get(id) ?? this.#history.get(id);
   }
@@ -72,11 +74,15 @@ export class OperatorBook {
     return this.#byNode.get(node);
   }
 
-  /** From rows. @throws InvariantError when two run for one group or node */
+  /**
+   * Loads the state from decoded rows.
+   * @throws InvariantError if two operators are running for the same group or node
+   */
   restore(counters: OperatorCounters, operators: readonly PlacedOperator[]): void {
     this.#counters = counters;
     for (const operator of operators) {
-      if (operator.id >= counters.nextOperator) fail(`operator ${operator.id} is beyond the counter`);
+      if (operator.id >= counters.nextOperator)
+        fail(`operator ${operator.id} has an id that was not assigned yet`);
       if (operator.result === 'running') this.#run(operator);
     }
     const ended = operators.filter(({ result }) => result !== 'running');
@@ -103,7 +109,10 @@ export class OperatorBook {
     return operator;
   }
 
-  /** Of a running one: steps only go on. @returns undefined when that changes nothing */
+  /**
+   * Updates the progress of a running operator. The step never moves backwards.
+   * @returns undefined if the update is invalid or changes nothing
+   */
   update(
     id: number,
     news: Pick<PlacedOperator, 'step' | 'doing' | 'waitsFor'>,
@@ -121,7 +130,7 @@ export class OperatorBook {
     return operator;
   }
 
-  /** @returns undefined when it does not run. */
+  /** @returns the finished operator, or undefined if it was not running */
   end(
     id: number,
     result: Exclude<OperatorResult, 'running'>,
@@ -147,7 +156,7 @@ export class OperatorBook {
     return operator;
   }
 
-  /** From now on ids of operators that change are noted for whoever takes them, the leader of group 0. */
+  /** Starts recording the ids of changed operators for `takeChanges`. Only the leader of group 0 needs them. */
   watch(): void {
     this.#watched = new Set(this.#running.keys());
   }
@@ -169,7 +178,8 @@ export class OperatorBook {
 
   #run(operator: PlacedOperator): void {
     const other = operator.node === '' ? this.#byGroup.get(operator.group) : this.#byNode.get(operator.node);
-    if (other !== undefined) fail(`operator ${operator.id} and another run for the same group or node`);
+    if (other !== undefined)
+      fail(`operators ${operator.id} and ${other.id} are running for the same group or node`);
     this.#put(operator);
   }
 

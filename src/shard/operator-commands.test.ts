@@ -49,7 +49,7 @@ const settings = (machine: PlacementMachine, asked: pb.PlacementSettings.$Proper
   apply(machine, { setSettings: { settings: asked } });
 
 describe('operators', () => {
-  it('run one to a group, and change nothing that routes show', () => {
+  it('are limited to one per group, and do not change routes', () => {
     const machine = bootstrapped();
     const { revision } = machine;
     expect(start(machine, plan(1, 'balance-replica', move('n2', 'n4')))).toMatchObject([
@@ -59,7 +59,7 @@ describe('operators', () => {
     expect(machine.revision).toBe(revision);
   });
 
-  it('of the cluster’s operators come before placement’s own', () => {
+  it('of administrators replace those of the placement driver', () => {
     const machine = bootstrapped();
     start(machine, plan(1, 'balance-replica', move('n2', 'n4')));
     expect(start(machine, plan(1, 'admin', move('n2', 'n3')))).toMatchObject([{ id: 2 }]);
@@ -88,7 +88,7 @@ describe('operators', () => {
     expect(machine.operators.size).toBe(0);
   });
 
-  it('bring nothing to a node that is being emptied', () => {
+  it('add no replica to a node that is being emptied', () => {
     const machine = bootstrapped();
     apply(machine, { setNodeState: { nodeId: 'n2', state: 2 } });
     expect(start(machine, plan(1, 'balance-replica', move('n2', 'n4')))).toMatchObject([
@@ -105,7 +105,7 @@ describe('operators', () => {
     ]);
   });
 
-  it('say who should lead when a transfer is under way', () => {
+  it('set the preferred leader during a transfer', () => {
     const machine = bootstrapped();
     const nodes = machine.view.group(1)?.replicas.map(({ node }) => node) ?? [];
     const [first = '', second = ''] = nodes;
@@ -121,7 +121,7 @@ describe('operators', () => {
     expect(machine.view.group(1)?.replicas[0]?.node).toBe(first);
   });
 
-  it('go on a step at a time and never back; words change without a step', () => {
+  it('only move forward, and can update their text within a step', () => {
     const machine = bootstrapped();
     start(machine, plan(1, 'repair', move('n2', 'n4')));
     const update = (step: number, doing: string) =>
@@ -133,7 +133,7 @@ describe('operators', () => {
     expect(machine.operators.get(1)).toMatchObject({ step: 1, doing: 'n2 is 7 entries behind' });
   });
 
-  it('are cancelled once, and the second asking says how they ended', () => {
+  it('are cancelled once, and a second request returns how they ended', () => {
     const machine = bootstrapped();
     start(machine, plan(1, 'repair', move('n2', 'n4')));
     expect(end(machine, 1)).toMatchObject({
@@ -146,14 +146,14 @@ describe('operators', () => {
     expect(start(machine, plan(1, 'repair', move('n2', 'n4')))).toMatchObject([{ id: 2 }]);
   });
 
-  it('of a node are not cancelled by id but by taking the node’s state back', () => {
+  it('of a node are cancelled by reactivating the node, not by id', () => {
     const machine = bootstrapped();
     apply(machine, { setNodeState: { nodeId: 'n4', state: 2 } });
     expect(end(machine, 1)).toMatchObject({ results: [{ reason: 'NODE_STATE_CONFLICT' }] });
     expect(machine.operators.ofNode('n4')?.id).toBe(1);
   });
 
-  it('leave a history, the newest first, of which the oldest are forgotten, rows too', () => {
+  it('leave a bounded history, newest first, and delete the rows of the oldest', () => {
     const store = new MemoryBucket();
     const machine = bootstrapped(store);
     for (let at = 0; at < HISTORY_MAX + 5; at += 1) {
@@ -172,7 +172,7 @@ describe('operators', () => {
     expect(again.operators.running()[0]?.id).toBe(HISTORY_MAX + 6);
   });
 
-  it('remember which learners they began until those vote or are gone', () => {
+  it('track the learners that they added until those are promoted or removed', () => {
     const machine = bootstrapped();
     const away = nodeWithout(machine, 1);
     start(machine, plan(1, 'repair', move(away, 'n2')));
@@ -192,7 +192,7 @@ describe('operators', () => {
     expect(machine.view.group(1)?.placementLearners).toEqual([]);
   });
 
-  it('know a learner as their own that joins after they have ended', () => {
+  it('claim a learner that is added after they have ended', () => {
     const machine = bootstrapped();
     const away = nodeWithout(machine, 1);
     raise(machine, LEVEL_OF.lateLearners);
@@ -221,7 +221,7 @@ describe('operators', () => {
 });
 
 describe('maintenance', () => {
-  it('lets nothing begin but what was asked for by name', () => {
+  it('allows only operators that an administrator requested', () => {
     const machine = bootstrapped();
     settings(machine, { maintenance: { on: true, reason: 'new switches' } });
     expect(machine.settings.maintenance).toMatchObject({
@@ -237,7 +237,7 @@ describe('maintenance', () => {
     expect(start(machine, plan(1, 'admin', move('n2', 'n4')))).toMatchObject([{ id: 2 }]);
   });
 
-  it('lets repairs go on when that was said', () => {
+  it('allows repairs if they were enabled', () => {
     const machine = bootstrapped();
     settings(machine, { maintenance: { on: true, repairs: true } });
     expect(start(machine, plan(1, 'repair', move('n2', 'n4')))).toMatchObject([{ id: 1 }]);
@@ -247,7 +247,7 @@ describe('maintenance', () => {
 });
 
 describe('settings', () => {
-  it('change one by one, and what is absent stays', () => {
+  it('change individually, and absent fields keep their values', () => {
     const machine = bootstrapped();
     settings(machine, { downAfterMs: 60_000 });
     settings(machine, { arrivingMax: 9 });
@@ -258,7 +258,7 @@ describe('settings', () => {
     });
   });
 
-  it('tell every node whether sales are paid, and keep the row of older programs while they are open', () => {
+  it('send the sales mode to every node, and keep the old row encoding while it is open', () => {
     const store = new MemoryBucket();
     const machine = bootstrapped(store);
     const follower = new PlacementView();

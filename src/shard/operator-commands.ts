@@ -1,5 +1,10 @@
-/** Commands of group 0 about operators and settings. A plan is checked again against the state as it is now: the picture it
- *  was made from may be older. Deterministic and total. */
+/**
+ * Applies group 0's commands about operators (see operator.ts) and settings. A plan is validated again when it is applied,
+ * because the state may have changed since it was made. All functions are deterministic and accept any input.
+ *
+ * The text of `sayStep` and the message with which a replaced operator is ended are stored in rows. Do not reword them, because
+ * replicas that run different versions compare the digests of their rows.
+ */
 
 import type { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
@@ -54,13 +59,19 @@ function start(
   const known = (plan.steps ?? []).map(stepFromWire);
   const steps = known.filter((step) => step !== undefined);
   if (kind === undefined || kind === 'unspecified' || kind.startsWith('node-'))
-    return refuse('INVALID_REQUEST', 'an operator of a group has a kind of its own');
+    return refuse('INVALID_REQUEST', 'the kind of the operator is missing, unknown or only valid for nodes');
   if (steps.length !== known.length || steps.length < 1 || steps.length > STEPS_MAX)
-    return refuse('INVALID_REQUEST', `an operator has 1 to ${STEPS_MAX} steps that this version knows`);
+    return refuse(
+      'INVALID_REQUEST',
+      `an operator must have 1 to ${STEPS_MAX} steps, all known to this version`,
+    );
   if (!isText(plan.reason ?? '', TEXT_BYTES_MAX) || (plan.deadlineMs ?? 0) <= timeMs)
-    return refuse('INVALID_REQUEST', 'an operator has a reason in words and a deadline that has not passed');
+    return refuse(
+      'INVALID_REQUEST',
+      'an operator needs a short, printable reason and a deadline in the future',
+    );
   const refusal =
-    checkTimely(state, group, plan, kind, steps) ??
+    checkConflicts(state, group, plan, kind, steps) ??
     checkNodes(state, steps) ??
     checkSplit(state, group, steps);
   if (refusal !== undefined) return refusal;
@@ -93,7 +104,7 @@ function start(
   });
 }
 
-function checkTimely(
+function checkConflicts(
   state: PlacementState,
   group: PlacedGroup,
   plan: pb.OperatorPlan.$Properties,
@@ -103,20 +114,28 @@ function checkTimely(
   const { maintenance } = state.settings;
   const confVersion = plan.confVersion ?? 0;
   if (confVersion !== 0 && confVersion !== group.epoch.confVersion)
-    return refuse('CHANGE_PENDING', `group ${group.group} has changed meanwhile: look again`);
+    return refuse(
+      'CHANGE_PENDING',
+      `group ${group.group} has changed since the plan was made: check it and try again`,
+    );
   if (maintenance.on && !goesOnInMaintenance(kind, steps, maintenance.repairs))
-    return refuse('CHANGE_PENDING', 'the cluster is in maintenance, nothing moves: railkv maintenance off');
+    return refuse(
+      'CHANGE_PENDING',
+      'the cluster is in maintenance, so nothing is moved: to end it, run railkv maintenance off',
+    );
   const running = state.operators.ofGroup(group.group);
   if (running !== undefined && (kind !== 'admin' || running.kind === 'admin'))
     return refuse(
       'CHANGE_PENDING',
-      `operator ${running.id} is changing group ${group.group} (${running.doing}): wait for it, or railkv operator cancel ${running.id}`,
+      `operator ${running.id} is changing group ${group.group} (${running.doing}): wait for it, or run railkv operator cancel ${running.id}`,
     );
   return undefined;
 }
 
-/** Whether an operator goes on during maintenance: those that somebody asked for do, and those that move leaders off a draining
- *  node. */
+/**
+ * Whether an operator may run during maintenance. That is true for operators that an administrator requested, for leadership
+ * transfers off a draining node, and for repairs if `repairs` is set.
+ */
 export function goesOnInMaintenance(
   kind: OperatorKind,
   steps: readonly OperatorStep[],
@@ -133,12 +152,12 @@ function checkNodes(state: PlacementState, steps: readonly OperatorStep[]): Plac
     if (node === undefined) return refuse('NODE_NOT_FOUND', `the cluster has no node ${name}`);
     if (!arrivals(steps).includes(name)) continue;
     if (node.state === 'removed' || node.state === 'decommissioning')
-      return refuse('NODE_STATE_CONFLICT', `node ${name} is ${node.state}: nothing new goes there`);
+      return refuse('NODE_STATE_CONFLICT', `node ${name} is ${node.state} and cannot take new replicas`);
   }
   return undefined;
 }
 
-/** A split names a key inside the group's range. The child's id is reserved when the group's leader asks for one. */
+/** Checks that a split key is inside the group's range. The child's id is reserved later, when the group's leader asks for it. */
 function checkSplit(
   state: PlacementState,
   group: PlacedGroup,
@@ -152,15 +171,17 @@ function checkSplit(
   if (steps.length > 1 || !inside || group.group === 0)
     return refuse(
       'INVALID_REQUEST',
-      `group ${group.group} can only be split at a key strictly inside its range, and by nothing else at the same time`,
+      `group ${group.group} can only be split at a key strictly inside its range, and the split must be the operator's only step`,
     );
   if (state.view.size >= GROUPS_MAX)
     return refuse('INVALID_REQUEST', `the cluster would have over ${GROUPS_MAX} groups`);
   return undefined;
 }
 
-/** A transfer of the lead is carried out by changing who is preferred: leaders hand their groups over to that node, after a
- *  restart too. */
+/**
+ * Carries out a `transferLeader` step by changing the group's preferred leader. A leader hands over to the preferred replica on
+ * its own, so the choice also survives restarts.
+ */
 function prefer(state: PlacementState, id: number, step: OperatorStep): void {
   const group = state.view.group(id);
   if (step.kind !== 'transferLeader' || group === undefined) return;
@@ -202,7 +223,10 @@ function endOne(
   const held = state.operators.get(id);
   const result = OPERATOR_RESULTS[end.result ?? 0];
   if (held === undefined)
-    return refuse('OPERATOR_NOT_FOUND', `no operator ${id} runs or is remembered: railkv operator list`);
+    return refuse(
+      'OPERATOR_NOT_FOUND',
+      `operator ${id} is neither running nor in the history: railkv operator list shows them`,
+    );
   if (held.node !== '' && held.result === 'running' && result === 'cancelled')
     return refuse(
       'NODE_STATE_CONFLICT',
@@ -212,7 +236,10 @@ function endOne(
     );
   const message = end.message ?? '';
   if (result === undefined || result === 'running' || !isText(message, TEXT_BYTES_MAX))
-    return refuse('INVALID_REQUEST', 'an operator ends with a result and words');
+    return refuse(
+      'INVALID_REQUEST',
+      'ending an operator requires a final result and a short, printable message',
+    );
   const ended = state.operators.end(id, result, message, timeMs);
   return { kind: 'operator', operator: ended ?? held, changed: ended !== undefined };
 }

@@ -1,5 +1,7 @@
-/** An operator: a change of one group that placement has decided on, step by step, or the emptying of a node. Its form in
- *  memory and on the wire; nothing here decides anything. */
+/**
+ * The in-memory and wire forms of an operator. As in TiKV's Placement Driver (PD), an operator is not a person but a scheduled
+ * task: either a change to one group that is carried out step by step, or the drain or decommission of a node.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
@@ -14,38 +16,39 @@ import type { GroupId } from '../raft/ids.js';
 
 export interface PlacedOperator {
   readonly id: number;
-  /** When `node` is ''. */
+  /** The group to change. It is meaningful only if `node` is ''. */
   readonly group: GroupId;
-  /** Of a drain or decommission. */
+  /** The node that is drained or decommissioned, or '' for an operator of a group. */
   readonly node: string;
   readonly kind: OperatorKind;
   readonly steps: readonly OperatorStep[];
-  /** Under way, counted from 0; as many as steps when all are done. */
+  /** The index of the step in progress. It equals `steps.length` when all are done. */
   readonly step: number;
+  /** A description of the current activity, for display. */
   readonly doing: string;
-  /** '' while it goes on. */
+  /** The reason why the operator is stalled, or '' while it makes progress. */
   readonly waitsFor: string;
   readonly reason: string;
-  /** '': placement itself. */
+  /** The caller that requested the operator, or '' if the placement driver started it. */
   readonly caller: string;
   readonly startedMs: number;
-  /** 0: none. */
+  /** 0 if there is no deadline. */
   readonly deadlineMs: number;
   readonly stepSinceMs: number;
   readonly result: OperatorResult;
   readonly message: string;
   readonly endedMs: number;
-  /** Its place among those that ended; 0 while it runs. */
+  /** The operator's sequence number among finished operators (not a time), or 0 while it is running. */
   readonly endedAt: number;
   readonly confVersion: number;
-  /** Of a node's: how much there was to move at first. */
+  /** For an operator of a node, the number of leaders or replicas that had to be moved at the start. */
   readonly total: number;
 }
 
-/** What placement wants done, before it has an id. */
+/** A proposed operator, which has no id yet. */
 export interface Plan {
   readonly group: GroupId;
-  /** Of the picture it was made from; 0: any. */
+  /** The group's confVersion on which the plan is based, or 0 to accept any. */
   readonly confVersion: number;
   readonly kind: OperatorKind;
   readonly steps: readonly OperatorStep[];
@@ -53,18 +56,18 @@ export interface Plan {
   readonly deadlineMs: number;
 }
 
-/** Nodes that get a copy of the group by this. */
+/** Returns the nodes on which the steps add a replica. */
 export const arrivals = (steps: readonly OperatorStep[]): string[] =>
   steps.flatMap((step) => (step.kind === 'addLearner' ? [step.node] : []));
 
-/** Nodes that lose theirs. */
+/** Returns the nodes from which the steps remove a replica. */
 export const departures = (steps: readonly OperatorStep[]): string[] =>
   steps.flatMap((step) => {
     if (step.kind === 'remove') return [step.node];
     return step.kind === 'joint' && step.remove !== '' ? [step.remove] : [];
   });
 
-/** Every node that a step names. */
+/** Returns every node that the steps refer to. */
 export const nodesOf = (steps: readonly OperatorStep[]): string[] => [...new Set(steps.flatMap(named))];
 
 function named(step: OperatorStep): string[] {
@@ -98,14 +101,18 @@ export function operatorToWire(operator: PlacedOperator): pb.Operator.$Propertie
   };
 }
 
-/** Of a row that this program wrote. @throws InvariantError for one of a later version */
+/**
+ * Decodes an operator from its row.
+ * @throws InvariantError if a newer version wrote a kind, result or step that this version does not know
+ */
 export function operatorFromWire(wire: pb.Operator): PlacedOperator {
   const kind = OPERATOR_KINDS[wire.kind];
   const result = OPERATOR_RESULTS[wire.result];
-  if (kind === undefined || result === undefined) fail(`operator ${wire.operatorId} is of a later version`);
+  if (kind === undefined || result === undefined)
+    fail(`operator ${wire.operatorId} was written by a newer version`);
   const steps = wire.steps.map((step) => {
     const known = stepFromWire(step);
-    if (known === undefined) fail(`operator ${wire.operatorId} has a step of a later version`);
+    if (known === undefined) fail(`operator ${wire.operatorId} has a step that only a newer version knows`);
     return known;
   });
   return {

@@ -1,5 +1,7 @@
-/** Makes the groups of lines that no range holds yet: where, who leads first, under which id. Pure but for the state it
- *  is given to change. */
+/**
+ * Places a new group, such as that of a newly registered line: it chooses the nodes for the replicas and the initial leader. The
+ * only side effect is on the `Loads` that the caller passes in.
+ */
 
 import { fail } from '../env/invariant.js';
 import { lineKey, prefixEnd } from '../proto/keys.js';
@@ -13,7 +15,7 @@ export function lineRange(line: string): KeyRange {
   return { start, end: prefixEnd(start) };
 }
 
-/** How much each node carries, kept while several groups are placed one after another. */
+/** Counts the replicas and leaders of each node, and keeps the counts current while several groups are placed in a row. */
 export class Loads {
   readonly #loads = new Map<
     string,
@@ -32,13 +34,17 @@ export class Loads {
   count(group: PlacedGroup): void {
     for (const [at, replica] of group.replicas.entries()) {
       const load = this.#loads.get(replica.node);
-      if (load === undefined) fail(`group ${group.group} has a replica on ${replica.node}, which is no node`);
+      if (load === undefined)
+        fail(`group ${group.group} has a replica on ${replica.node}, which is not a known node`);
       load.replicas += 1;
       if (at === 0) load.leads += 1;
     }
   }
 
-  /** Nodes that may carry a new group: the fit ones, and the less fit only where there are not `count` of them. */
+  /**
+   * Returns the candidate nodes for a new group. Less suitable nodes are included only if there are fewer than `count` better
+   * ones.
+   */
   list(count: number): NodeLoad[] {
     const all = [...this.#loads].map(([node, load]) => ({ node, ...load }));
     for (let least = 0; least < UNFIT; least += 1) {
@@ -49,18 +55,23 @@ export class Loads {
   }
 }
 
-/** A node that gets no new group at all. */
+/** The fitness of a node that must not get a new group. */
 const UNFIT = 3;
 
-/** 0 is best. A group is made even if one of its nodes is down: the others serve, and it is repaired later. */
+/**
+ * Ranks a node, with 0 as the best. A node that is down is a last resort: the other replicas serve the group, which is repaired
+ * later.
+ */
 function fitness({ state, health }: PlacedNode): number {
   if (state === 'removed' || state === 'decommissioning') return UNFIT;
   if (health === 'down') return 2;
   return state === 'active' && health === 'up' ? 0 : 1;
 }
 
-/** Places one new group and counts it in `loads`. Where fewer nodes stay than it is to have copies, it begins with one on each
- *  of them, and gets the others like any group that lacks some. */
+/**
+ * Places one new group and adds it to `loads`. If there are fewer usable nodes than `replicas`, the group starts with one replica
+ * on each, and the repair checker adds the rest later.
+ */
 export function placeGroup(
   group: GroupId,
   range: KeyRange,
@@ -71,7 +82,7 @@ export function placeGroup(
   const able = loads.list(replicas);
   const nodes = placeReplicas(able, Math.min(replicas, able.length));
   if (nodes === undefined || nodes.length < made.ackQuorum)
-    fail(`${able.length} nodes are to hold what ${made.ackQuorum} copies answer for`);
+    fail(`${able.length} usable nodes are too few for an ack quorum of ${made.ackQuorum}`);
   const placed = newGroup(group, range, nodes, made);
   loads.count(placed);
   return placed;

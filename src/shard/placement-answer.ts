@@ -1,4 +1,4 @@
-/** What group 0's state machine answers to each kind of command. */
+/** The result that group 0's state machine returns for each kind of command. */
 import type { pb } from '../proto/index.js';
 import type { PlacedNode } from './descriptor.js';
 import type { PlacedOperator } from './operator.js';
@@ -10,7 +10,7 @@ export type PlacementAnswer =
   | { readonly kind: 'registered'; readonly response: pb.RegisterLinesResponse.$Properties }
   | { readonly kind: 'reported'; readonly revision: number }
   | { readonly kind: 'joined'; readonly node: PlacedNode; readonly revision: number }
-  /** @param operator of a drain or decommission that runs or was ended by this */
+  /** `operator` is the node's drain or decommission, if one is running or was ended by this command. */
   | {
       readonly kind: 'node';
       readonly node: PlacedNode;
@@ -22,14 +22,14 @@ export type PlacementAnswer =
   | { readonly kind: 'noted'; readonly revision: number }
   | { readonly kind: 'raised'; readonly level: number }
   | { readonly kind: 'settings'; readonly settings: PlacementSettings }
-  /** One for each plan, in order. */
+  /** There is one result for each plan, in the order of the command. */
   | { readonly kind: 'started'; readonly results: readonly (PlacedOperator | PlacementRefusal)[] }
   | { readonly kind: 'updated' }
-  /** One for each that was named, in order. */
+  /** There is one result for each operator, in the order of the command. */
   | { readonly kind: 'ended'; readonly results: readonly (EndedOperator | PlacementRefusal)[] }
   | PlacementRefusal;
 
-/** @param changed false when it had ended before */
+/** The result of ending an operator. `changed` is false if it had already ended. */
 export interface EndedOperator {
   readonly kind: 'operator';
   readonly operator: PlacedOperator;

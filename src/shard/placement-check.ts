@@ -1,5 +1,7 @@
-/** What a placement command must be before it changes anything. Pure: the leader asks before it proposes, apply asks again.
- *  A limit on everything, so that group 0 stays small enough to be sent whole. */
+/**
+ * Validates the commands of group 0. The functions are pure, so the leader runs them before it proposes and apply runs them
+ * again. Every size has a limit, so that group 0's state stays small enough to send as a whole.
+ */
 
 import type { Reason } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
@@ -42,7 +44,8 @@ export function checkBootstrap(asked: pb.BootstrapCluster.$Properties): Placemen
   }
   if (new Set(nodes.map((node) => node.nodeId)).size !== nodes.length)
     return invalid('two nodes have the same id');
-  if (!nodes.some((node) => node.placement === true)) return invalid('no node carries the placement driver');
+  if (!nodes.some((node) => node.placement === true))
+    return invalid('no node is configured to run the placement driver');
   if (replicas < 1 || replicas > Math.min(REPLICAS_MAX, nodes.length))
     return invalid(
       `${replicas} replicas cannot be placed on ${nodes.length} nodes (at most ${REPLICAS_MAX})`,
@@ -75,7 +78,7 @@ export function checkLabels(
   return undefined;
 }
 
-/** A node that asks to join. */
+/** Validates the descriptor of a node that asks to join. */
 export function checkJoin(node: pb.NodeDescriptor.$Properties): PlacementRefusal | undefined {
   const wrong = checkNode(node);
   if (wrong !== undefined) return wrong;
@@ -83,7 +86,9 @@ export function checkJoin(node: pb.NodeDescriptor.$Properties): PlacementRefusal
   if (peer === '' || client === '' || peer === client)
     return invalid(`node ${node.nodeId} needs two addresses, one for its peers and one for clients`);
   if (!isIdentifier(node.joinId ?? '') || !isText(node.version ?? '', NAME_BYTES_MAX))
-    return invalid(`node ${node.nodeId} has to draw a join id, and keep it until it has joined`);
+    return invalid(
+      `node ${node.nodeId} sent an invalid join id or version: it must choose a join id and keep it until it has joined`,
+    );
   return undefined;
 }
 
@@ -94,30 +99,32 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
   for (const [at, line] of lines.entries()) {
     if (!isIdentifier(line.line ?? ''))
       return invalid(
-        `line ${at + 1} of the request has no usable id: 1 to ${COMPONENT_BYTES_MAX} bytes of printable text`,
+        `line ${at + 1} of the request has an invalid id: use 1 to ${COMPONENT_BYTES_MAX} bytes of printable text`,
       );
     if (!isText(line.name ?? '', NAME_BYTES_MAX))
-      return invalid(`the name of line ${line.line} is not usable`);
+      return invalid(`the name of line ${line.line} is too long or not printable`);
     const stations = line.stations ?? [];
     if (stations.length > STATIONS_PER_LINE_MAX)
       return invalid(`line ${line.line} has ${stations.length} stations, at most ${STATIONS_PER_LINE_MAX}`);
     for (const station of stations) {
       if (!isIdentifier(station.code ?? '') || !isText(station.name ?? '', NAME_BYTES_MAX))
         return invalid(
-          `line ${line.line} has a station whose code or name is not usable: "${station.code ?? ''}"`,
+          `line ${line.line} has a station whose code or name is invalid: "${station.code ?? ''}"`,
         );
       const also = station.also ?? [];
       if (also.length > ALSO_MAX || !also.every((text) => text !== '' && isText(text, NAME_BYTES_MAX)))
         return invalid(
-          `station ${station.code} of line ${line.line} has more than ${ALSO_MAX} further names, or one that is not usable`,
+          `station ${station.code} of line ${line.line} has more than ${ALSO_MAX} aliases, or one that is empty, too long or not printable`,
         );
     }
   }
   return undefined;
 }
 
-/** A key component: not empty, printable, no blank at its ends, short, and the same after a trip through UTF-8 (two texts
- *  with broken surrogates could otherwise be one key). */
+/**
+ * Whether the text can be a key component: short, printable, not empty, and without leading or trailing whitespace. It must also
+ * survive a round trip through UTF-8, because two strings with lone surrogates could otherwise map to the same key.
+ */
 function isIdentifier(text: string): boolean {
   return text !== '' && text.trim() === text && isText(text, COMPONENT_BYTES_MAX);
 }

@@ -31,8 +31,8 @@ const join = (driven: DrivenCluster, id: string) =>
 const decommission = (driven: DrivenCluster, nodeId: string) =>
   driven.apply({ setNodeState: { nodeId, state: DECOMMISSIONING } });
 
-describe('copies of group 0', () => {
-  it('are as many as were asked for while so many nodes stay, and else an odd number', () => {
+describe('the replicas of group 0', () => {
+  it('match the configured number if enough nodes remain, and are an odd number otherwise', () => {
     const wanted = (asked: number) => [1, 2, 3, 4, 5, 6, 9].map((staying) => placementCopies(asked, staying));
     expect(wanted(5)).toEqual([1, 2, 3, 3, 5, 5, 5]);
     expect(wanted(7)).toEqual([1, 2, 3, 3, 5, 5, 7]);
@@ -56,7 +56,7 @@ describe('copies of group 0', () => {
     expect(carriers(driven)).toEqual(['n1', 'n3', 'n4', 'n5', 'n6']);
   });
 
-  it('stay where a node is only silent', () => {
+  it('do not change when a node is only unresponsive', () => {
     const driven = cluster(5);
     driven.silent.add('n4');
     driven.run(3_600);

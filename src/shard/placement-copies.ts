@@ -1,13 +1,18 @@
-/** How many copies group 0 should have: as many as the cluster file or an operator asks for. Where fewer nodes remain, an odd
- *  number of them, since an even number survives no more losses than the odd one below it. Only nodes that stay for good count,
- *  so that a silent node changes nothing. Pure. */
+/**
+ * Computes how many replicas group 0 should have. Normally that is the number from the cluster file or from an administrator. If
+ * fewer nodes remain, an odd number is preferred, because an even number tolerates no more failures than the odd number below it.
+ * Only removing a node changes the result, so a node that is merely unresponsive has no effect.
+ */
 import type { NodeState } from '../proto/placement-names.js';
 import type { PlacedNode } from './descriptor.js';
 
 const MOST = 5;
 const LEAST_ODD = 3;
 
-/** @param asked of it, as placement has it  @param staying nodes that stay in the cluster */
+/**
+ * @param asked the configured number of replicas of group 0
+ * @param staying the number of nodes that are neither removed nor being decommissioned
+ */
 export function placementCopies(asked: number, staying: number): number {
   if (staying >= asked) return asked;
   if (staying < LEAST_ODD) return Math.max(1, staying);

@@ -1,8 +1,11 @@
-/** Entries of group 0's log. The leader of group 0 encodes them; nobody else does. */
+/** Encodes and decodes the log entries of group 0. Only the leader of group 0 encodes them. */
 import { pb } from '../proto/index.js';
 
-/** The lowest format that knows everything in the entry. So a cluster in the middle of an upgrade works until somebody uses
- *  what is new. @param recoveryEpoch of group 0 at its leader */
+/**
+ * Returns the lowest entry format that can express the command. Older nodes can therefore apply entries during a rolling upgrade,
+ * as long as no new feature is used.
+ * @param recoveryEpoch the recovery epoch of group 0 on its leader
+ */
 export function placementFormatOf(
   command: pb.PlacementCommand.$Properties | undefined,
   recoveryEpoch = 0,
@@ -23,8 +26,10 @@ function hasFurtherNames({ lines }: pb.RegisterLinesRequest.$Properties): boolea
   return (lines ?? []).some(({ stations }) => (stations ?? []).some(({ also }) => (also ?? []).length > 0));
 }
 
-/** Leaves out the further names of stations, which older nodes cannot keep. Until the next import, stations are found by their
- *  first name alone. */
+/**
+ * Removes station aliases, which older nodes cannot store. Until the next import, the stations are found only by code and main
+ * name.
+ */
 export function withoutFurtherNames(
   request: pb.RegisterLinesRequest.$Properties,
 ): pb.RegisterLinesRequest.$Properties {
@@ -46,7 +51,7 @@ export interface PlacementEnvelope {
   readonly timeMs: number;
   readonly caller: string;
   readonly nameDigest?: boolean;
-  /** Of group 0 at its leader; 0: it was never recovered from lost quorum. */
+  /** The recovery epoch of group 0 on its leader, or 0 if it was never recovered from a lost quorum. */
   readonly recoveryEpoch?: number;
 }
 
@@ -65,7 +70,7 @@ export function encodePlacementEntry(
   }).finish();
 }
 
-/** @returns undefined when the bytes are no entry at all. */
+/** @returns undefined if the bytes are not a valid entry */
 export function decodePlacementEntry(data: Uint8Array): pb.PlacementEntry | undefined {
   try {
     return pb.PlacementEntry.decode(data);

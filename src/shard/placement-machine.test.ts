@@ -119,7 +119,7 @@ describe('registering lines', () => {
     expect(placementFormatOf({ registerLines: withoutFurtherNames(registerLines) })).toBe(1);
   });
 
-  it('repeated changes nothing, not even the revision; with more stations it makes no group', () => {
+  it('is idempotent, including the revision, and creates no group for added stations', () => {
     const machine = bootstrapped();
     const once = { registerLines: { lines: [line('a', 'X')] } };
     apply(machine, once);
@@ -155,7 +155,7 @@ describe('registering lines', () => {
     expect(machine.revision).toBe(1);
   });
 
-  it('is refused with a later retry before the bootstrap', () => {
+  it('is refused with a retryable error before the bootstrap', () => {
     const answer = apply(machineOn(new MemoryBucket()), { registerLines: { lines: [line('a')] } });
     expect(answer).toMatchObject({ kind: 'refused', reason: 'NO_LEADER' });
   });

@@ -1,5 +1,10 @@
-/** The state machine of group 0: which nodes there are, which group holds which range, which lines call where.
- *  Deterministic and total. Reads answer from what is applied here; whoever needs newer waits for it first. */
+/**
+ * The state machine of group 0, the placement driver. It stores the cluster's nodes, the key range and replicas of each group,
+ * the station catalogue, the settings and the operators.
+ *
+ * Apply is deterministic and returns a refusal for any invalid command. Reads use the locally applied state, so a caller that
+ * needs newer data must first wait for it to be applied.
+ */
 
 import { fail } from '../env/invariant.js';
 import { RailkvError } from '../proto/errors.js';
@@ -70,9 +75,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     this.#store = store;
   }
 
-  // --- what the host drives ---
+  // --- The StateMachine interface, called by the host ---
 
-  /** All rows are adopted in one step, since this happens once, before group 0 does anything here. */
+  /** Loads all rows in one step. It need not yield in between, because it runs once, before this replica does any other work. */
   adopt(bucket: BucketId, rows: Rows): Iterable<number> {
     if (bucket !== PLACEMENT_BUCKET) fail(`group 0 has one bucket, not ${JSON.stringify(bucket)}`);
     this.#state = PlacementState.fromRows(rows);
@@ -91,10 +96,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (entry === undefined) return [refuse('INVALID_REQUEST', 'the entry cannot be decoded')];
     if (entry.format > PLACEMENT_FORMAT) fail(`entry of format ${entry.format}: this program is too old`);
     this.digestNamed = entry.nameDigest;
-    return entry.command == null ? [] : [this.#carryOut(entry.command, entry)];
+    return entry.command == null ? [] : [this.#applyCommand(entry.command, entry)];
   }
 
-  #carryOut(command: pb.PlacementCommand, entry: pb.PlacementEntry): PlacementAnswer {
+  #applyCommand(command: pb.PlacementCommand, entry: pb.PlacementEntry): PlacementAnswer {
     const state = this.#state;
     state.recoveredIn(entry.recoveryEpoch);
     if (command.bootstrap != null) return this.#bootstrap(command.bootstrap, entry.timeMs);
@@ -111,14 +116,14 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.endOperators != null) return endOperators(state, command.endOperators, entry);
     if (command.raiseLevel != null) return raiseLevel(state, command.raiseLevel);
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
-    return refuse('INVALID_REQUEST', 'the entry names no command this program knows');
+    return refuse('INVALID_REQUEST', 'the entry contains no command that this version knows');
   }
 
   flush(): void {
     this.#state.flush(this.#store);
   }
 
-  /** Each command has its own. */
+  /** Group 0 keeps no clock in its state, because each entry carries its own time. */
   readonly timeMs = 0;
 
   nextDeadlineMs(): number | undefined {
@@ -131,7 +136,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
 
   // --- reads ---
 
-  /** Of the last entry that changed anything; 0 before the bootstrap. */
+  /** The revision of the last entry that changed anything, or 0 before the bootstrap. */
   get revision(): number {
     return this.#state.head.revision;
   }
@@ -140,12 +145,12 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return this.#state.bootstrapped;
   }
 
-  /** Nodes, groups and routes; also `delta(since)`. Replaced when rows are adopted: do not keep it. */
+  /** The nodes, groups and routes. Do not keep the reference, because `adopt` replaces the object. */
   get view(): PlacementView {
     return this.#state.view;
   }
 
-  /** Operators under way and ended. Replaced when rows are adopted: do not keep it. */
+  /** The running and finished operators. Do not keep the reference, because `adopt` replaces the object. */
   get operators(): OperatorBook {
     return this.#state.operators;
   }
@@ -154,12 +159,12 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return this.#state.settings;
   }
 
-  /** What a change of a node's life would be refused for, as of now. */
+  /** Validates a drain, decommission or reactivation of a node against the current state, without applying it. */
   checkNodeState(asked: pb.SetNodeState.$Properties): ReturnType<typeof checkNodeState> {
     return checkNodeState(this.#state, asked);
   }
 
-  /** Newest recovery of group 0 after which every node was heard. */
+  /** The newest recovery epoch of group 0 for which every node has reported its groups. */
   get reconciledEpoch(): number {
     return this.#state.head.reconciledEpoch;
   }
@@ -179,7 +184,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { clusterId, revision, defaultReplicas, defaultAckQuorum, nodes, answeredBy, level, sales };
   }
 
-  /** @throws RailkvError INVALID_REQUEST when too many are asked for. */
+  /** @throws RailkvError INVALID_REQUEST if the request has more than `STATIONS_PER_QUERY_MAX` stations */
   findStations(asked: pb.FindStationsRequest.$Properties): pb.FindStationsResponse.$Properties {
     const { head, catalogue } = this.#state;
     const stations = asked.stations ?? [];
@@ -232,10 +237,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   ): PlacementAnswer {
     const { head, view } = this.#state;
     if (!this.#state.bootstrapped)
-      return refuse('NO_LEADER', 'the placement driver has not begun its work yet: try again shortly');
+      return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
     const loads = new Loads(view.nodes(), view.groups());
     const able = loads.list(head.defaultReplicas).length;
-    const refusal = checkRegisterLines(asked) ?? this.#checkRoom(asked, recoveryEpoch, able);
+    const refusal = checkRegisterLines(asked) ?? this.#checkCapacity(asked, recoveryEpoch, able);
     if (refusal !== undefined) return refusal;
 
     const revision = this.#state.nextRevision;
@@ -256,8 +261,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { kind: 'registered', response: { lines, revision: this.revision, created } };
   }
 
-  /** Takes in reports of leaders. An older one changes nothing; one of an unknown group may be of a group that a recovery
-   *  lost. */
+  /**
+   * Applies the reports of group leaders. An outdated report changes nothing. After a recovery of group 0, a report of an unknown
+   * group may add that group back (see after-recovery.ts).
+   */
   #reportGroups(
     asked: pb.ReportGroups.$Properties,
     { timeMs, recoveryEpoch }: pb.PlacementEntry,
@@ -280,7 +287,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       this.#state.putGroups(
         after.groups.map((group) => ({
           ...group,
-          placementLearners: stillBegun(group, this.#mayGrow(group)),
+          placementLearners: pendingLearners(group, this.#mayGrow(group)),
           revision,
           createdAtMs: view.group(group.group)?.createdAtMs ?? timeMs,
         })),
@@ -291,16 +298,21 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { kind: 'reported', revision: this.revision };
   }
 
-  /** Whether a learner that an operator ordered may still join: the order is valid until the group's members change, even after
-   *  the operator has ended. */
+  /**
+   * Whether a learner that an operator has ordered may still be added. The group's leader can act on such an order until the
+   * group's members change, even after the operator has ended.
+   */
   #mayGrow({ group, epoch }: PlacedGroup): boolean {
     if (this.operators.ofGroup(group) !== undefined) return true;
     const { view } = this.#state;
     return view.level >= LEVEL_OF.lateLearners && view.group(group)?.epoch.confVersion === epoch.confVersion;
   }
 
-  /** Limits that depend on what is there already. @param able nodes that may carry a new group */
-  #checkRoom(
+  /**
+   * Checks the limits that depend on the current state.
+   * @param able the number of nodes that can take a new group
+   */
+  #checkCapacity(
     asked: pb.RegisterLinesRequest.$Properties,
     recoveryEpoch: number,
     able: number,
@@ -321,7 +333,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (fresh.size > 0 && able < defaultAckQuorum)
       return refuse(
         'NOT_ENOUGH_NODES',
-        `a sale is answered once ${defaultAckQuorum} nodes hold it, and only ${able} can take a new line: add ${defaultAckQuorum - able} first`,
+        `the ack quorum is ${defaultAckQuorum}, and only ${able} of the nodes can take a new line: add ${defaultAckQuorum - able} first`,
       );
     const room = Math.max(0, GROUPS_MAX - this.view.size);
     if (fresh.size > room)
@@ -334,7 +346,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
 
   #line(line: string): pb.Line.$Properties {
     const group = this.view.groupForLine(line);
-    if (group === undefined) fail(`line ${line} is in the catalogue and no range holds it`);
+    if (group === undefined) fail(`line ${line} is in the catalogue but no group covers it`);
     return { line, name: this.#state.catalogue.line(line)?.name ?? line, group: group.group };
   }
 }
@@ -353,8 +365,8 @@ function linesOf(
   }));
 }
 
-/** Learners that placement began and that are still there or may still come. */
-function stillBegun(group: PlacedGroup, mayGrow: boolean): readonly string[] {
+/** Returns the driver's learners that still need tracking, because they are still learners or may still be added. */
+function pendingLearners(group: PlacedGroup, mayGrow: boolean): readonly string[] {
   return group.placementLearners.filter((node) => {
     const replica = group.replicas.find((each) => each.node === node);
     return replica === undefined ? mayGrow : replica.learner;

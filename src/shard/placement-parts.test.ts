@@ -18,7 +18,7 @@ const delta = (groups: number): pb.PlacementDelta.$Properties => ({
 });
 
 describe('partsOf', () => {
-  it('cuts a delta of many groups into messages of a bounded size, which are whole again together', () => {
+  it('splits a delta of many groups into bounded messages that reassemble to the original', () => {
     const asked = delta(20_000);
     const parts = [...partsOf(asked)];
     expect(parts.length).toBeGreaterThan(3);
@@ -30,7 +30,7 @@ describe('partsOf', () => {
     expect(wholeOf(parts)).toEqual(asked);
   });
 
-  it('has one part where nothing has changed, or little', () => {
+  it('yields one part for an empty or small delta', () => {
     for (const groups of [0, 1]) {
       const parts = [...partsOf(delta(groups))];
       expect(parts).toHaveLength(1);
@@ -40,7 +40,7 @@ describe('partsOf', () => {
 });
 
 describe('wholeOf', () => {
-  it('makes nothing of nothing: an empty stream says nothing about placement', () => {
+  it('returns undefined for an empty stream', () => {
     expect(wholeOf([])).toBeUndefined();
   });
 });

@@ -1,13 +1,15 @@
-/** Cuts a delta of placement into parts that fit a message, and joins them again. Pure. Nothing is taken in before all parts
- *  are there: a range that moved from one group to another would otherwise belong to both. */
+/**
+ * Splits a placement delta into parts that each fit into a message, and reassembles them. The receiver must apply nothing until
+ * it has all parts, because a key range that moved between two groups could otherwise belong to both.
+ */
 import { pb } from '../proto/index.js';
 
 type Delta = pb.PlacementDelta.$Properties;
 
-/** Of one part's groups, encoded. */
+/** The maximum encoded size of the groups in one part. */
 export const PART_BYTES_MAX = 1_024 * 1_024;
 
-/** At least one; the first has all that is not groups. */
+/** Yields at least one part. The first part also carries all fields other than `groups`. */
 export function* partsOf({ groups, ...head }: Delta): Generator<Delta, void, undefined> {
   let part: Delta = head;
   let held: pb.GroupDescriptor.$Properties[] = [];
@@ -26,7 +28,7 @@ export function* partsOf({ groups, ...head }: Delta): Generator<Delta, void, und
   yield { ...part, groups: held };
 }
 
-/** @param parts all of them, in order */
+/** @param parts all parts of one delta, in order */
 export function wholeOf(parts: readonly Delta[]): Delta | undefined {
   const [first] = parts;
   return first && { ...first, groups: parts.flatMap(({ groups }) => groups ?? []) };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { decodeHead, encodeHead } from './placement-rows.js';
 
-it('a head of a cluster that was never recovered is the same once read back, by value and by byte', () => {
+it('the head row of a cluster that was never recovered survives a round trip, by value and by byte', () => {
   const head = {
     clusterId: 'c',
     revision: 7,

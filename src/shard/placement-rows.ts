@@ -1,4 +1,4 @@
-/** Rows of group 0's bucket: a letter for the kind, then what names the row. */
+/** The row keys of group 0's bucket, and the encoding of its head row. A key is one letter for the kind of row, followed by an id. */
 
 import { fail } from '../env/invariant.js';
 import { pb } from '../proto/index.js';
@@ -6,7 +6,7 @@ import { levelFromWire, levelToWire } from '../proto/versions.js';
 import type { RowKey } from '../store/bucket.js';
 import { type Recovery, recoveriesFromWire, recoveriesToWire } from './recoveries.js';
 
-/** What a row key names. */
+/** A parsed row key. */
 export type PlacementRow =
   | { readonly kind: 'head' }
   | { readonly kind: 'node'; readonly node: string }
@@ -19,7 +19,7 @@ export type PlacementRow =
 
 export const HEAD_ROW: RowKey = 'h';
 export const SETTINGS_ROW: RowKey = 'c';
-/** Of operators. */
+/** The row with the counters for operator ids and for finished operators. */
 export const COUNTERS_ROW: RowKey = 'q';
 
 const bytesOf = (text: string): RowKey => Buffer.from(text, 'utf8').toString('latin1');
@@ -32,7 +32,7 @@ export const stationRow = (code: string): RowKey => `s${bytesOf(code)}`;
 export const groupRow = (group: number): RowKey => `g${bytesOfNumber(group)}`;
 export const operatorRow = (id: number): RowKey => `o${bytesOfNumber(id)}`;
 
-/** Eight bytes, big-endian, so that rows stand in their numbers' order. */
+/** Encodes a number as eight big-endian bytes, so that rows sort in numeric order. */
 function bytesOfNumber(number: number): RowKey {
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64BE(BigInt(number));
@@ -41,7 +41,10 @@ function bytesOfNumber(number: number): RowKey {
 
 const numberOf = (bytes: RowKey): number => Number(Buffer.from(bytes, 'latin1').readBigUInt64BE());
 
-/** @throws InvariantError for an unknown key. The row's digest was right, so it was written so. */
+/**
+ * @throws InvariantError for an unknown key. That is not disk corruption, because the rows have already passed their digest
+ *   check.
+ */
 export function parseRow(key: RowKey): PlacementRow {
   const rest = key.slice(1);
   switch (key[0]) {
@@ -72,10 +75,10 @@ export interface PlacementHead {
   readonly defaultReplicas: number;
   readonly defaultAckQuorum: number;
   readonly nextGroup: number;
-  /** Of the cluster: the behaviour that is switched on. */
+  /** The cluster level (see cluster-level.ts). */
   readonly level: number;
   readonly recoveries: readonly Recovery[];
-  /** Newest recovery of group 0 after which every node was heard; 0: none yet. */
+  /** The newest recovery epoch of group 0 for which every node has reported its groups, or 0 if there is none. */
   readonly reconciledEpoch: number;
 }
 

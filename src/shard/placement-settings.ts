@@ -1,12 +1,15 @@
-/** What operators may set of the cluster: how long silence lasts before it counts, how much moves at once, when a group is
- *  split, maintenance, and whether orders are paid and buyers told. Replicated in group 0; every number has bounds. Pure. */
+/**
+ * The cluster-wide settings that administrators can change: failure detection times, limits on concurrent moves, split
+ * thresholds, maintenance mode, and the sales mode (whether orders are paid and buyers notified). They are replicated in group 0,
+ * and every number has bounds.
+ */
 import type { pb } from '../proto/index.js';
 import { SALES_MODES, type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
 import { type PlacementRefusal, refuse } from './placement-check.js';
 
 export interface Maintenance {
   readonly on: boolean;
-  /** Lost copies are replaced all the same. */
+  /** If true, lost replicas are replaced even during maintenance. */
   readonly repairs: boolean;
   readonly reason: string;
   readonly sinceMs: number;
@@ -17,28 +20,28 @@ export interface PlacementSettings {
   readonly maintenance: Maintenance;
   readonly disconnectedAfterMs: number;
   readonly downAfterMs: number;
-  /** Running at once, nodes' own ones not counted. */
+  /** The maximum number of concurrent operators. The operators that drain or decommission a node are not counted. */
   readonly operatorsMax: number;
-  /** Copies that one node receives at once: each is a snapshot. */
+  /** The maximum number of replicas that one node receives concurrently. Each needs a snapshot. */
   readonly arrivingMax: number;
-  /** Copies that leave one node at once. */
+  /** The maximum number of replicas that are moved off one node concurrently. */
   readonly leavingMax: number;
   /** How many of `operatorsMax` are reserved for repairs. */
   readonly repairsMax: number;
-  /** Leader transfers to and from one node at once. */
+  /** The maximum number of concurrent leadership transfers to and from one node. */
   readonly transfersMax: number;
   readonly splitCommandsPerSecond: number;
-  /** How long the load has to stay above it. */
+  /** How long a group's load must stay above `splitCommandsPerSecond` before it is split. */
   readonly splitAfterMs: number;
-  /** Differences between two nodes up to this percentage, or of one, are not balanced. */
+  /** Two nodes are not rebalanced if their counts differ by at most this percentage, or by at most one. */
   readonly balancePercent: number;
   readonly sales: SalesMode;
 }
 
-const QUIET: Maintenance = { on: false, repairs: false, reason: '', sinceMs: 0, caller: '' };
+const NO_MAINTENANCE: Maintenance = { on: false, repairs: false, reason: '', sinceMs: 0, caller: '' };
 
 export const DEFAULT_SETTINGS: PlacementSettings = {
-  maintenance: QUIET,
+  maintenance: NO_MAINTENANCE,
   disconnectedAfterMs: 20_000,
   downAfterMs: 30 * 60_000,
   operatorsMax: 256,
@@ -52,10 +55,10 @@ export const DEFAULT_SETTINGS: PlacementSettings = {
   sales: 'open',
 };
 
-type Figure = Exclude<keyof PlacementSettings, 'maintenance' | 'sales'>;
+type NumericSetting = Exclude<keyof PlacementSettings, 'maintenance' | 'sales'>;
 
-/** Least and greatest of each. */
-const BOUNDS: Readonly<Record<Figure, readonly [number, number]>> = {
+/** The minimum and maximum of each numeric setting. */
+const BOUNDS: Readonly<Record<NumericSetting, readonly [number, number]>> = {
   disconnectedAfterMs: [1_000, 10 * 60_000],
   downAfterMs: [5_000, 7 * 24 * 3_600_000],
   operatorsMax: [1, 8_192],
@@ -67,7 +70,7 @@ const BOUNDS: Readonly<Record<Figure, readonly [number, number]>> = {
   splitAfterMs: [1_000, 24 * 3_600_000],
   balancePercent: [1, 50],
 };
-const FIGURES: readonly Figure[] = [
+const NUMERIC_SETTINGS: readonly NumericSetting[] = [
   'disconnectedAfterMs',
   'downAfterMs',
   'operatorsMax',
@@ -81,20 +84,20 @@ const FIGURES: readonly Figure[] = [
 ];
 const REASON_LENGTH_MAX = 512;
 
-/** What is absent or 0 in `asked` stays. */
+/** Validates and applies a change of the settings. A field that is absent or 0 in `asked` keeps its value. */
 export function changedSettings(
   held: PlacementSettings,
   asked: pb.PlacementSettings.$Properties,
   by: { readonly timeMs: number; readonly caller: string },
 ): PlacementSettings | PlacementRefusal {
   let after = held;
-  for (const figure of FIGURES) {
-    const value = asked[figure] ?? 0;
-    const [least, most] = BOUNDS[figure];
+  for (const name of NUMERIC_SETTINGS) {
+    const value = asked[name] ?? 0;
+    const [least, most] = BOUNDS[name];
     if (value === 0) continue;
     if (!Number.isInteger(value) || value < least || value > most)
-      return refuse('INVALID_REQUEST', `${figure} of ${value} is not within ${least} to ${most}`);
-    if (value !== after[figure]) after = { ...after, [figure]: value };
+      return refuse('INVALID_REQUEST', `${name} of ${value} is not within ${least} to ${most}`);
+    if (value !== after[name]) after = { ...after, [name]: value };
   }
   if (after.downAfterMs <= after.disconnectedAfterMs)
     return refuse(
@@ -105,20 +108,23 @@ export function changedSettings(
   if (sales !== 0) {
     const mode = salesFromWire(sales);
     if (salesToWire(mode) !== sales)
-      return refuse('INVALID_REQUEST', `sales of ${sales} is none of ${SALES_MODES.join(', ')}`);
+      return refuse('INVALID_REQUEST', `sales mode ${sales} is not one of ${SALES_MODES.join(', ')}`);
     if (mode !== after.sales) after = { ...after, sales: mode };
   }
-  const wish = asked.maintenance;
-  if (wish == null) return after;
-  const reason = wish.reason ?? '';
+  const requested = asked.maintenance;
+  if (requested == null) return after;
+  const reason = requested.reason ?? '';
   if (reason.length > REASON_LENGTH_MAX)
-    return refuse('INVALID_REQUEST', `a reason has at most ${REASON_LENGTH_MAX} characters`);
-  const on = wish.on ?? false;
-  const repairs = on && (wish.repairs ?? false);
+    return refuse(
+      'INVALID_REQUEST',
+      `the maintenance reason may have at most ${REASON_LENGTH_MAX} characters`,
+    );
+  const on = requested.on ?? false;
+  const repairs = on && (requested.repairs ?? false);
   const same = held.maintenance;
   if (same.on === on && same.repairs === repairs && (same.reason === reason || !on)) return after;
   const sinceMs = same.on === on ? same.sinceMs : by.timeMs;
-  const maintenance = on ? { on, repairs, reason, sinceMs, caller: by.caller } : QUIET;
+  const maintenance = on ? { on, repairs, reason, sinceMs, caller: by.caller } : NO_MAINTENANCE;
   return { ...after, maintenance };
 }
 
@@ -126,13 +132,16 @@ export function settingsToWire(settings: PlacementSettings): pb.PlacementSetting
   return { ...settings, maintenance: { ...settings.maintenance }, sales: salesToWire(settings.sales) };
 }
 
-/** As its row has it: byte for byte what programs write that know of no sales but open ones. */
+/**
+ * Returns the stored form. The sales mode `open` is stored as 0, so that the row is identical to that of versions without sales
+ * modes.
+ */
 export function settingsToRow(settings: PlacementSettings): pb.PlacementSettings.$Properties {
   const wire = settingsToWire(settings);
   return settings.sales === 'open' ? { ...wire, sales: 0 } : wire;
 }
 
-/** Of a row, where every figure stands; one that an older version did not know is its default. */
+/** Decodes the stored settings. A setting that is missing, because an older version wrote the row, gets its default. */
 export function settingsFromWire(wire: pb.PlacementSettings.$Properties): PlacementSettings {
   const maintenance = {
     on: wire.maintenance?.on ?? false,
@@ -142,9 +151,9 @@ export function settingsFromWire(wire: pb.PlacementSettings.$Properties): Placem
     caller: wire.maintenance?.caller ?? '',
   };
   let settings: PlacementSettings = { ...DEFAULT_SETTINGS, maintenance, sales: salesFromWire(wire.sales) };
-  for (const figure of FIGURES) {
-    const value = wire[figure] ?? 0;
-    if (value !== 0) settings = { ...settings, [figure]: value };
+  for (const name of NUMERIC_SETTINGS) {
+    const value = wire[name] ?? 0;
+    if (value !== 0) settings = { ...settings, [name]: value };
   }
   return settings;
 }

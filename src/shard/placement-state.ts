@@ -1,4 +1,4 @@
-/** Group 0's state in memory, and its rows. Remembers which rows changed since they were last encoded. */
+/** Holds group 0's state in memory, loads it from rows, and tracks the rows that have changed since the last flush. */
 
 import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
@@ -41,7 +41,7 @@ import {
 } from './placement-settings.js';
 import { leastRevision, PlacementView } from './placement-view.js';
 
-const UNBORN: PlacementHead = {
+const EMPTY_HEAD: PlacementHead = {
   clusterId: '',
   revision: 0,
   defaultReplicas: 0,
@@ -60,7 +60,7 @@ export class PlacementState {
     this.#dirty.add(COUNTERS_ROW);
   });
   readonly #dirty = new Set<RowKey>();
-  #head = UNBORN;
+  #head = EMPTY_HEAD;
   #settings = DEFAULT_SETTINGS;
   #leastRevision = 0;
 
@@ -72,12 +72,12 @@ export class PlacementState {
     return this.#settings;
   }
 
-  /** Before the bootstrap there is nothing to read. */
+  /** False until the bootstrap command is applied. The state is empty before that. */
   get bootstrapped(): boolean {
     return this.#head.revision > 0;
   }
 
-  /** @throws InvariantError when the rows contradict each other: the replica halts. */
+  /** @throws InvariantError if the rows contradict each other, which halts the replica */
   static fromRows(rows: Rows): PlacementState {
     const state = new PlacementState();
     const groups: PlacedGroup[] = [];
@@ -118,7 +118,7 @@ export class PlacementState {
           break;
       }
     }
-    if (!state.bootstrapped && rows.size !== 0) fail('placement rows without their head');
+    if (!state.bootstrapped && rows.size !== 0) fail('group 0 has rows but no head row');
     state.view.putGroups(groups);
     state.view.setRevision(state.#head.revision);
     state.view.setLevel(state.#head.level);
@@ -140,7 +140,7 @@ export class PlacementState {
   }
 
   setHead(head: PlacementHead): void {
-    if (head.revision <= this.#head.revision) fail('every change has a revision of its own');
+    if (head.revision <= this.#head.revision) fail('a change of group 0 did not increase the revision');
     this.#head = head;
     this.view.setRevision(head.revision);
     this.view.setLevel(head.level);
@@ -148,7 +148,7 @@ export class PlacementState {
     this.#dirty.add(HEAD_ROW);
   }
 
-  /** By the entry that is being applied. */
+  /** Takes note of the recovery epoch of the entry that is being applied, so that new revisions fall into that epoch's range. */
   recoveredIn(epoch: number): void {
     this.#leastRevision = leastRevision(epoch);
   }
@@ -157,7 +157,10 @@ export class PlacementState {
     return Math.max(this.#head.revision + 1, this.#leastRevision);
   }
 
-  /** A change of its own. @returns its revision */
+  /**
+   * Records a change by advancing the revision, and optionally sets other fields of the head.
+   * @returns the new revision
+   */
   touch(
     also: Partial<Pick<PlacementHead, 'nextGroup' | 'level' | 'recoveries' | 'reconciledEpoch'>> = {},
   ): number {
@@ -166,7 +169,7 @@ export class PlacementState {
     return revision;
   }
 
-  /** Nodes hear of sales by the revision that `touch` makes. */
+  /** If the sales mode changes, the caller must also call `touch`, because other nodes learn of it only through a new revision. */
   setSettings(settings: PlacementSettings): void {
     this.#settings = settings;
     this.view.sales = settings.sales;
@@ -182,24 +185,24 @@ export class PlacementState {
     this.putGroups([group]);
   }
 
-  /** Stores groups together, since ranges may move from one of them to another. */
+  /** Stores several groups in one step, because a key range may move from one of them to another. */
   putGroups(groups: readonly PlacedGroup[]): void {
     this.view.putGroups(groups);
     for (const group of groups) {
       this.#dirty.add(groupRow(group.group));
-      if (group.group === PLACEMENT_GROUP) this.#followCarriers(group);
+      if (group.group === PLACEMENT_GROUP) this.#updatePlacementFlags(group);
     }
   }
 
-  /** Marks the nodes that carry group 0, for clients. Group 0's own log says which these are. */
-  #followCarriers({ replicas, revision }: PlacedGroup): void {
+  /** Updates each node's `placement` flag from the members of group 0, so that clients know which nodes serve that group. */
+  #updatePlacementFlags({ replicas, revision }: PlacedGroup): void {
     for (const node of this.view.nodes()) {
       const placement = replicas.some((replica) => replica.node === node.node);
       if (node.placement !== placement) this.putNode({ ...node, placement, revision });
     }
   }
 
-  /** @returns whether that changed anything. */
+  /** @returns whether the catalogue changed */
   enterLine(line: string, name: string, stations: readonly CatalogueStation[]): boolean {
     const change = this.catalogue.enter(line, name, stations);
     if (change.line) this.#dirty.add(lineRow(line));
@@ -207,13 +210,13 @@ export class PlacementState {
     return change.line || change.stations.length > 0;
   }
 
-  /** Writes every row that changed since the last time. */
+  /** Writes every row that has changed since the last flush. */
   flush(store: BucketStore): void {
     for (const key of [...this.#dirty].sort(compareText)) store.put(PLACEMENT_BUCKET, key, this.#encode(key));
     this.#dirty.clear();
   }
 
-  /** @returns undefined for a row that is gone */
+  /** @returns undefined if the row was deleted */
   #encode(key: RowKey): Uint8Array | undefined {
     const row = parseRow(key);
     switch (row.kind) {
@@ -221,23 +224,23 @@ export class PlacementState {
         return encodeHead(this.#head);
       case 'node': {
         const node = this.view.node(row.node);
-        if (node === undefined) fail(`node ${row.node} is dirty and gone`);
+        if (node === undefined) fail(`node ${row.node} is marked as changed but does not exist`);
         return encodeNode(node);
       }
       case 'group': {
         const group = this.view.group(row.group);
-        if (group === undefined) fail(`group ${row.group} is dirty and gone`);
+        if (group === undefined) fail(`group ${row.group} is marked as changed but does not exist`);
         return encodeGroup(group);
       }
       case 'line': {
         const line = this.catalogue.line(row.line);
-        if (line === undefined) fail(`line ${row.line} is dirty and gone`);
+        if (line === undefined) fail(`line ${row.line} is marked as changed but does not exist`);
         const stations = [...line.stations].sort(compareText);
         return pb.LineRow.encode({ line: line.line, name: line.name, stations }).finish();
       }
       case 'station': {
         const station = this.catalogue.station(row.code);
-        if (station === undefined) fail(`station ${row.code} is dirty and gone`);
+        if (station === undefined) fail(`station ${row.code} is marked as changed but does not exist`);
         return pb.Station.encode(stationToWire(station)).finish();
       }
       case 'settings':

@@ -1,5 +1,7 @@
-/** Nodes, groups and ranges as of a revision of group 0. The placement machine keeps one; a node that carries no replica of
- *  group 0 keeps one too, fed by deltas. Knows no lines' names and no stations: those are the catalogue's. */
+/**
+ * The routing table: the nodes, groups and key ranges as of one revision of group 0. The state machine of group 0 has one. A node
+ * without a replica of group 0 also has one, which it updates from deltas. Line names and stations are in catalogue.ts instead.
+ */
 
 import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
@@ -21,16 +23,16 @@ import {
 import { type Recovery, recoveriesFromWire, recoveriesToWire } from './recoveries.js';
 import { inKeyOrder, pageOf } from './route-pages.js';
 
-/** Who leads a group as far as the asked node knows: 0 when it does not. */
+/** Returns the leader of a group as far as the local node knows, or 0 if it does not know. */
 export type KnownLeader = (group: GroupId) => ReplicaId;
 
-/** What changed since somebody last looked. */
+/** The groups and nodes that have changed since the last call of `takeChanges`. */
 export interface ViewChanges {
   readonly groups: Set<GroupId>;
   readonly nodes: Set<string>;
 }
 
-/** Each recovery epoch of group 0 has a range of revisions of its own, so that none is given again that a lost entry had. */
+/** Each recovery epoch of group 0 has its own range of revisions, so that the revision of a lost entry is never used again. */
 const REVISIONS_PER_EPOCH = 2 ** 32;
 
 export const leastRevision = (recoveryEpoch: number): number => recoveryEpoch * REVISIONS_PER_EPOCH;
@@ -43,26 +45,26 @@ export class PlacementView {
   #revision = 0;
   #level = FIRST_LEVEL;
   #recoveries: readonly Recovery[] = [];
-  /** Whether orders are paid and buyers told. */
+  /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
   #changes: ViewChanges | undefined;
 
-  /** 0: nothing is known yet. */
+  /** 0 while the view is empty. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** Of the cluster: the behaviour that is switched on. */
+  /** The cluster level (see cluster-level.ts). */
   get level(): number {
     return this.#level;
   }
 
-  /** From lost quorum, of any group. */
+  /** All recoveries from a lost quorum, of any group. */
   get recoveries(): readonly Recovery[] {
     return this.#recoveries;
   }
 
-  /** By node id. */
+  /** Returns all nodes, sorted by id. */
   nodes(): PlacedNode[] {
     return [...this.#nodes.values()].sort((a, b) => compareText(a.node, b.node));
   }
@@ -71,12 +73,12 @@ export class PlacementView {
     return this.#nodes.get(id);
   }
 
-  /** By group id, group 0 included. */
+  /** Returns all groups including group 0, sorted by id. */
   groups(): PlacedGroup[] {
     return [...this.#groups.values()].sort((a, b) => a.group - b.group);
   }
 
-  /** Groups, group 0 included. */
+  /** The number of groups, including group 0. */
   get size(): number {
     return this.#groups.size;
   }
@@ -85,7 +87,7 @@ export class PlacementView {
     return this.#groups.get(id);
   }
 
-  /** Groups of which this node carries a replica, by group id. */
+  /** Returns the groups that have a replica on the node, sorted by id. */
   groupsOn(node: string): PlacedGroup[] {
     return this.groups().filter((group) => group.replicas.some((replica) => replica.node === node));
   }
@@ -106,7 +108,10 @@ export class PlacementView {
     return this.#ranges.within({ start, end: prefixEnd(start) }).map((id) => this.#known(id));
   }
 
-  /** Routes of lines, keys and groups, in key order, each once; all where none is named. What no range holds is left out. */
+  /**
+   * Returns a page of routes for the requested lines, keys and groups, or for all groups if the request lists none. The routes
+   * are in key order and without duplicates. A line or key that no group covers is omitted.
+   */
   routes(asked: pb.GetRoutesRequest.$Properties, leader: KnownLeader): pb.GetRoutesResponse.$Properties {
     const named = [asked.lines, asked.keys, asked.groups].some((names) => (names ?? []).length > 0);
     const from = asked.pageStart ?? new Uint8Array(0);
@@ -131,8 +136,10 @@ export class PlacementView {
     }
   }
 
-  /** Everything that changed after the revision `asked`, as whole descriptors. After a recovery of group 0 it is everything,
-   *  because the asking node may know entries that were lost. */
+  /**
+   * Returns the full descriptors of all nodes and groups that changed after revision `asked`. If group 0 was recovered since
+   * then, it returns the whole state, because the requesting node may have seen entries that were lost.
+   */
   delta(asked: number): pb.PlacementDelta.$Properties {
     const whole = asked > 0 && recoveryOf(asked) !== recoveryOf(this.#revision);
     const since = whole ? 0 : asked;
@@ -151,8 +158,10 @@ export class PlacementView {
     };
   }
 
-  /** Takes in what another node's view said. One that is older than this view changes nothing.
-   *  @returns the groups that are new or changed here. */
+  /**
+   * Applies a delta from another node's view. A delta that is not newer than this view is ignored.
+   * @returns the groups that were added or changed
+   */
   applyDelta(delta: pb.PlacementDelta.$Properties): readonly PlacedGroup[] {
     if ((delta.revision ?? 0) <= this.#revision) return [];
     if (delta.whole === true) this.#forget();
@@ -177,12 +186,12 @@ export class PlacementView {
     this.#level = FIRST_LEVEL;
   }
 
-  /** From now on changes are noted for whoever takes them, the leader of group 0; everything counts as changed at first. */
+  /** Starts recording changes for `takeChanges`, which only the leader of group 0 needs. Initially everything counts as changed. */
   watch(): void {
     this.#changes = { groups: new Set(this.#groups.keys()), nodes: new Set(this.#nodes.keys()) };
   }
 
-  /** What changed since the last time; `undefined` while nobody watches. */
+  /** Returns the changes since the last call, or undefined if `watch` is not active. */
   takeChanges(): ViewChanges | undefined {
     const changes = this.#changes;
     if (changes !== undefined) this.#changes = { groups: new Set(), nodes: new Set() };
@@ -193,13 +202,13 @@ export class PlacementView {
     this.#changes = undefined;
   }
 
-  /** Moves on to `revision`, which never falls. */
+  /** The revision must never decrease. */
   setRevision(revision: number): void {
     if (revision < this.#revision) fail(`revision ${revision} is below ${this.#revision}`);
     this.#revision = revision;
   }
 
-  /** It never falls either. */
+  /** The level must never decrease. */
   setLevel(level: number): void {
     if (level < this.#level) fail(`level ${level} is below ${this.#level}`);
     this.#level = level;
@@ -214,8 +223,10 @@ export class PlacementView {
     this.#changes?.nodes.add(node.node);
   }
 
-  /** Sets groups, new or changed, together: ranges may move from one to another of them.
-   *  @throws InvariantError when two ranges would overlap or a replica id or node would be twice in a group. */
+  /**
+   * Adds or replaces several groups in one step, because a key range may move from one of them to another.
+   * @throws InvariantError if two ranges would overlap, or a group lists a replica id or a node twice
+   */
   putGroups(groups: readonly PlacedGroup[]): void {
     for (const group of groups) {
       checkMembers(group);
@@ -228,10 +239,11 @@ export class PlacementView {
       this.#groups.set(group.group, group);
       this.#changes?.groups.add(group.group);
     }
-    if (this.#ranges.size !== this.#groups.size) fail('every group has one range');
+    if (this.#ranges.size !== this.#groups.size)
+      fail('the number of key ranges differs from the number of groups');
   }
 
-  /** Where the asked node does not know who leads, the last reported leader is given. */
+  /** Falls back to the last reported leader if the local node does not know the current one. */
   #route(group: PlacedGroup, leader: ReplicaId): pb.Route.$Properties {
     return routeToWire(group, leader === 0 ? group.leader.replica : leader);
   }

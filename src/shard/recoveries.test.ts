@@ -4,7 +4,7 @@ import { apartSince, lostIn, lostNodes, mergeRecoveries } from './recoveries.js'
 const recovery = (epoch: number, id: string, ...lost: string[]) => ({ epoch, id, lostNodes: lost });
 
 describe('recoveries', () => {
-  it('are known once each, whoever tells of them, with all that any told', () => {
+  it('are merged without duplicates, with all lost nodes that any report listed', () => {
     const held = [recovery(1, 'a', 'n3')];
     expect(mergeRecoveries(held, [recovery(1, 'a', 'n3'), recovery(0, '', 'n9')])).toBe(held);
     const more = mergeRecoveries(held, [recovery(2, 'c', 'n5'), recovery(1, 'a', 'n2')]);
@@ -14,12 +14,12 @@ describe('recoveries', () => {
     expect(lostIn(more, 'n1')).toBeUndefined();
   });
 
-  it('of one epoch and two names were made apart', () => {
+  it('with the same epoch and different ids are a split brain', () => {
     expect(apartSince([recovery(1, 'a')], [recovery(1, 'b')])).toBe(1);
     expect(apartSince([recovery(1, 'a'), recovery(2, 'c')], [recovery(2, 'd')])).toBe(2);
   });
 
-  it('are the same where one side knows fewer, or is of an older version that named none', () => {
+  it('do not conflict if one side knows fewer or has no ids', () => {
     expect(apartSince([recovery(1, 'a')], [recovery(1, 'a'), recovery(2, 'b')])).toBeUndefined();
     expect(apartSince([recovery(1, 'a')], [])).toBeUndefined();
     expect(apartSince([recovery(1, 'a')], [recovery(1, '')])).toBeUndefined();

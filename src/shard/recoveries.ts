@@ -1,15 +1,17 @@
-/** All recoveries from lost quorum of the cluster: which nodes each declared lost for good, and a random name. The name tells
- *  two recoveries of one epoch apart that people made in two halves of a cluster which did not see each other. Kept in group
- *  0's state, so that nodes that join later know them too. Pure. */
+/**
+ * The record of the cluster's recoveries from a lost quorum. Each lists the nodes that it declared permanently lost, and has a
+ * random id. The id distinguishes two recoveries with the same epoch that were run independently on the two sides of a partition.
+ * The record is part of group 0's state, so that nodes that join later learn of it too.
+ */
 
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
 
 export interface Recovery {
   readonly epoch: number;
-  /** Drawn at random with its plan; '' for one of an older version. */
+  /** Chosen at random when the recovery is planned. It is '' if an older version made the recovery. */
   readonly id: string;
-  /** Sorted. */
+  /** The ids of the nodes that the recovery declared lost, sorted. */
   readonly lostNodes: readonly string[];
 }
 
@@ -29,7 +31,7 @@ export const recoveriesFromWire = (
     lostNodes: [...(lostNodes ?? [])].sort(compareText),
   }));
 
-/** Both, each recovery once, by epoch and name. @returns `held` itself when there is nothing more to know */
+/** Returns the union of two lists, without duplicates and sorted by epoch and id. Returns `held` itself if `more` adds nothing. */
 export function mergeRecoveries(held: readonly Recovery[], more: readonly Recovery[]): readonly Recovery[] {
   let merged = held;
   for (const recovery of more) {
@@ -44,7 +46,7 @@ export function mergeRecoveries(held: readonly Recovery[], more: readonly Recove
   return merged;
 }
 
-/** Sorted. */
+/** Returns the sorted ids of all nodes that any recovery declared lost. */
 export const lostNodes = (recoveries: readonly Recovery[]): readonly string[] =>
   [...new Set(recoveries.flatMap((each) => each.lostNodes))].sort(compareText);
 
@@ -52,8 +54,11 @@ export const lostNodes = (recoveries: readonly Recovery[]): readonly string[] =>
 export const lostIn = (recoveries: readonly Recovery[], node: string): Recovery | undefined =>
   recoveries.find((each) => each.lostNodes.includes(node));
 
-/** Whether two nodes took part in different recoveries of one epoch: their replicas may then have the same ids and different
- *  logs. @returns the epoch; undefined when there is none */
+/**
+ * Detects a split brain: two nodes that took part in different recoveries with the same epoch. Their replicas may then have the
+ * same ids but different logs.
+ * @returns that epoch, or undefined if there is none
+ */
 export function apartSince(own: readonly Recovery[], theirs: readonly Recovery[]): number | undefined {
   const rival = own.find(({ epoch, id }) => {
     const same = theirs.filter((each) => each.epoch === epoch && each.id !== '');

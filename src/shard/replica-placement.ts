@@ -1,23 +1,25 @@
-/** Which nodes carry a new group, and which of them should lead it first. Pure and deterministic: the same picture gives the
- *  same choice on every replica of group 0.
+/**
+ * Chooses the nodes for a new group's replicas, and its initial leader. The choice is deterministic, so every replica of group 0
+ * makes the same one.
  *
- *  Copies keep apart before they spread evenly: a node in a zone, then on a host, that holds fewer of the group's copies is
- *  taken before one with fewer replicas (PD's isolation score does the same). */
+ * Fault isolation takes priority over balance, as with the isolation score of TiKV's Placement Driver. A node is preferred if its
+ * zone has fewer replicas of the group, then if its host has fewer, and only then if it has fewer replicas overall.
+ */
 import { compareText } from '../env/sorted.js';
 
 export interface NodeLoad {
   readonly node: string;
-  /** '' when nobody said: all such nodes count as one zone. */
+  /** '' if the node has no zone label. All such nodes count as one zone. */
   readonly zone: string;
-  /** '' when nobody said: the node counts as a host of its own. */
+  /** '' if the node has no host label. It then counts as a separate host. */
   readonly host: string;
-  /** Replicas it carries. */
+  /** The number of replicas on the node. */
   readonly replicas: number;
-  /** Groups of which it is the first choice to lead. */
+  /** The number of groups for which the node is the preferred leader. */
   readonly leads: number;
 }
 
-/** @returns `count` distinct nodes, the preferred leader first; undefined when there are not so many. */
+/** @returns `count` distinct nodes with the preferred leader first, or undefined if there are too few nodes */
 export function placeReplicas(nodes: readonly NodeLoad[], count: number): readonly string[] | undefined {
   if (count < 1 || nodes.length < count) return undefined;
   const rest = [...nodes].sort((a, b) => compareText(a.node, b.node));

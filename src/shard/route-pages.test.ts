@@ -63,7 +63,7 @@ describe('routes of 100,000 groups', () => {
     expect(groupsOf(answers)).toEqual(all);
   });
 
-  it('of some groups, lines and keys are found without a look at the others, and paged as well', () => {
+  it('can be looked up and paged by group, line and key without scanning the others', () => {
     const asked = {
       groups: [10, 60_000, 999_999],
       lines: [nameOf(4), 'unknown'],
@@ -91,7 +91,7 @@ describe('a page', () => {
     expect([...pages(view, { all: true, limit: 10 })].map(({ routes }) => routes?.length)).toEqual([1, 1]);
   });
 
-  it('of a node that does not know a boundary yet begins with the range in which it lies', () => {
+  it('starts with the containing range on a node that does not know the boundary yet', () => {
     const view = viewOf(3);
     const inside = Uint8Array.from([...lineKey(nameOf(1)), 5]);
     expect(groupsOf([view.routes({ all: true, limit: 10, pageStart: inside }, NOBODY)])).toEqual([11, 12]);
@@ -100,7 +100,7 @@ describe('a page', () => {
     ]);
   });
 
-  it('is everything for a program that knows none', () => {
+  it('contains all routes for a client that does not use paging', () => {
     const answer = viewOf(5_000).routes({}, NOBODY);
     expect(answer.routes).toHaveLength(5_000);
     expect(answer.next).toHaveLength(0);

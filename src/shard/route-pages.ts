@@ -1,24 +1,29 @@
-/** Cuts the routes that a caller asks for into pages. Pure. A page ends at a key and not after a count, so that another node
- *  may give the next one: splits add boundaries and never remove any. */
+/**
+ * Paginates routes. The cursor is a key rather than an offset, so that any node can serve the next page. That works because
+ * splits only add range boundaries and never remove one.
+ */
 import { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
 import { compareEnds } from '../proto/range-map.js';
 import type { PlacedGroup } from './descriptor.js';
 
-/** Routes of one page, whatever the caller would take. */
+/** The maximum number of routes in a page, even if the caller's limit is higher. */
 export const ROUTES_PAGE_MAX = 4_096;
-/** Of one page's routes, encoded: four of them are within the limit that gRPC clients have for a message. */
+/** The maximum encoded size of a page's routes. It is a quarter of the default message limit of gRPC clients. */
 export const ROUTES_PAGE_BYTES_MAX = 1_024 * 1_024;
 
 export interface RoutesPage {
   readonly routes: pb.Route.$Properties[];
-  /** Empty: this was the last. */
+  /** The key at which the next page starts. It is empty on the last page. */
   readonly next: Uint8Array;
 }
 
 const NOWHERE = new Uint8Array(0);
 
-/** @param groups in key order  @param limit 0: all of them */
+/**
+ * @param groups must be in key order
+ * @param limit the maximum number of routes, or 0 to return all of them without paging
+ */
 export function pageOf(
   groups: Iterable<PlacedGroup>,
   limit: number,
@@ -39,7 +44,7 @@ export function pageOf(
   return { routes, next: NOWHERE };
 }
 
-/** Of these, each once and in key order, those that hold `from` or a later key. */
+/** Returns the groups that cover `from` or a later key, in key order and without duplicates. */
 export function inKeyOrder(groups: Iterable<PlacedGroup>, from: Uint8Array): PlacedGroup[] {
   const after = ({ range }: PlacedGroup): boolean =>
     compareEnds(from, range.end) < 0 || range.end.length === 0;

@@ -46,8 +46,8 @@ function registered(): PlacementMachine {
   return machine;
 }
 
-describe('a group that is split while placement moves a copy of it', () => {
-  it('leaves its child the copy that was begun as one of placement’s own, which it may take away or go on with', () => {
+describe('a group that is split while the driver moves one of its replicas', () => {
+  it('passes the driver’s learner to the child as the driver’s own', () => {
     const machine = registered();
     const steps = [{ addLearner: { nodeId: 'n4' } }, { catchUp: { nodeId: 'n4' } }];
     const plan = {
@@ -64,7 +64,7 @@ describe('a group that is split while placement moves a copy of it', () => {
     expect(machine.view.group(PARENT)?.placementLearners).toEqual(['n4']);
   });
 
-  it('leaves its child nothing of a copy that has not begun yet', () => {
+  it('passes nothing to the child for a learner that was not added yet', () => {
     const machine = registered();
     const plan = {
       group: PARENT,
@@ -78,7 +78,7 @@ describe('a group that is split while placement moves a copy of it', () => {
     expect(machine.view.group(CHILD)?.placementLearners).toEqual([]);
   });
 
-  it('leaves its child a copy that a person asked for as that person’s', () => {
+  it('passes an administrator’s learner to the child without claiming it for the driver', () => {
     const machine = registered();
     split(machine, withLearner(4), 2);
     expect(machine.view.group(CHILD)?.replicas.filter(({ learner }) => learner)).toHaveLength(1);

@@ -1,38 +1,46 @@
-/** The part of placement in a split: it gives the child its id before the split, and takes parent and child from the parent's
- *  report afterwards. The parent's own log is the truth. A child enters the map together with what its parent gave up, so that
- *  every key always has a group. Pure. */
+/**
+ * Group 0's part in a split. Before the split it reserves an id for the child. Afterwards it updates the parent and adds the
+ * child from the parent's report, because the parent's own log is the source of truth. Both descriptors change in one step, so
+ * that every key always belongs to a group. All functions are pure.
+ */
 import type { pb } from '../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
 import { compareEnds, isEmptyRange, type KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 
-/** Good as long as the parent is at this rangeVersion: only one split of an epoch ever takes effect, so the id is used once. */
+/**
+ * A group id that is reserved for the child of a split. It is valid while the parent is at this rangeVersion. At most one split
+ * per rangeVersion takes effect, so the id is used at most once.
+ */
 export interface SplitReservation {
   readonly key: Uint8Array;
   readonly child: GroupId;
   readonly rangeVersion: number;
 }
 
-/** What a group gave away last. */
+/** The child that a group's most recent split created. */
 export interface SplitBirth {
   readonly child: GroupId;
   readonly range: KeyRange;
   readonly replicas: PlacedGroup['replicas'];
-  /** Of both, since the split. */
+  /** The rangeVersion of both parent and child after the split. */
   readonly rangeVersion: number;
 }
 
 const sameKey = (a: Uint8Array, b: Uint8Array): boolean => compareKeys(a, b) === 0;
 
-/** The child's id for a split of the group at `key`, if placement gave one that is still good. */
+/** Returns the id that is reserved for the child of a split at `key`, if the reservation is still valid. */
 export function reservedChild(held: PlacedGroup, key: Uint8Array): GroupId | undefined {
   const { split, epoch } = held;
   if (split === undefined || split.rangeVersion !== epoch.rangeVersion) return undefined;
   return sameKey(split.key, key) ? split.child : undefined;
 }
 
-/** Whether a report asks for a child's id that placement can give: it knows the group as its leader does, and the key cuts. */
+/**
+ * Whether a report needs a new reservation. It must have the same rangeVersion as the descriptor, and a split key strictly inside
+ * the group's range for which no id is reserved yet.
+ */
 export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties): boolean {
   const key = report.splitKey ?? NO_KEY;
   if (
@@ -46,10 +54,12 @@ export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties
   return inside && reservedChild(held, key) === undefined;
 }
 
-/** Takes in splits of a group of which placement may have missed several. What the earlier ones gave away lies behind the last
- *  child's range, and enters the map by its own leaders' reports, from the end of the parent's range on (after-recovery.ts).
- *  @returns parent, and child where that is not known, after splits that placement did not know; undefined: there are none, or
- *  not all behind the child is known yet */
+/**
+ * Applies the most recent split in a report. Group 0 may have missed earlier splits too. Their children's ranges follow that of
+ * the latest child, and must first be adopted from their own leaders' reports, in reverse key order (see after-recovery.ts).
+ * @returns the updated parent, and the child unless it is already known; undefined if the report has no new split, or the ranges
+ *   after the child are not all known yet
+ */
 export function afterSplit(
   held: PlacedGroup,
   report: pb.GroupReport.$Properties,
@@ -79,7 +89,7 @@ export function afterSplit(
   const child: PlacedGroup = {
     group: born.child,
     range: born.range,
-    // Below any epoch that its leader will report.
+    // This confVersion is lower than any that the child's leader will report.
     epoch: { confVersion: 0, rangeVersion },
     replicas: leaderFirst(held, report, born.replicas),
     ackQuorum: report.ackQuorum ?? held.ackQuorum,
@@ -87,7 +97,8 @@ export function afterSplit(
     createdAtMs: held.createdAtMs,
     leader: { replica: 0, term: 0 },
     wantedReplicas: held.wantedReplicas,
-    // Counted as placement's own, so that they can be removed: no operator of the child began them, and none will end them.
+    // The child inherits the learners that the placement driver added to the parent. No operator of the child added them, so
+    // otherwise nothing would ever remove them.
     placementLearners: held.placementLearners.filter((node) =>
       born.replicas.some((replica) => replica.node === node && replica.learner),
     ),
@@ -96,7 +107,7 @@ export function afterSplit(
   return { parent, child };
 }
 
-/** Puts the parent's leader first, so that the child is led on the same node. */
+/** Puts the replica on the parent leader's node first, so that the child's leader is on the same node. */
 function leaderFirst(
   held: PlacedGroup,
   report: pb.GroupReport.$Properties,

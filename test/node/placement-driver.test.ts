@@ -180,7 +180,7 @@ describe('the placement driver', () => {
     const dry = { nodeId: 'n1', dryRun: true };
     const drained = await ask(cluster, (operations, caller) => operations.drainNode(caller, dry, 1e15));
     expect(drained.arithmetic?.copies).toBe(copies().get('n1'));
-    expect(drained.arithmetic?.text?.join(' ')).toContain('go on selling');
+    expect(drained.arithmetic?.text?.join(' ')).toContain('continue selling');
     await expect(
       ask(cluster, (operations, caller) => operations.decommissionNode(caller, dry, 1e15)),
     ).rejects.toMatchObject({ reason: 'NOT_ENOUGH_NODES' });

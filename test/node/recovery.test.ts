@@ -238,7 +238,7 @@ describe('placement that was recovered', () => {
     await cluster.run(5_000);
     await expect(register()).rejects.toMatchObject({
       reason: 'RECOVERY_PENDING',
-      message: expect.stringContaining(`still to be heard: ${silent.id}`),
+      message: expect.stringContaining(`waiting for reports from: ${silent.id}`),
     });
     await cluster.finish(silent.start());
     await cluster.until(

@@ -1,4 +1,7 @@
-/** What taking a node away does to the groups that it carries: counted before anybody does it, and said in words. Pure. */
+/**
+ * Predicts how draining or decommissioning a node affects the quorums of its groups, and describes the result for the
+ * administrator before the change is made. All functions are pure.
+ */
 
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -11,7 +14,7 @@ import { chooseTarget } from './target.js';
 
 const GROUPS_MAX = 32;
 
-/** @param going drained: leaders go, and it may be stopped; decommissioned: copies go, and it will be gone */
+/** @param going `drained` moves the node's leaders so that it can be stopped. `decommissioned` moves its replicas and removes it. */
 export function quorumArithmetic(
   picture: ClusterPicture,
   settings: PlacementSettings,
@@ -31,7 +34,9 @@ export function quorumArithmetic(
     blocked: blocked.length,
     groups: sums.slice(0, GROUPS_MAX),
     text:
-      going === 'drained' ? sayDrain(entry, led.length, blocked, stopping) : sayDecommission(entry, blocked),
+      going === 'drained'
+        ? describeDrain(entry, led.length, blocked, stopping)
+        : describeDecommission(entry, blocked),
   };
 }
 
@@ -40,17 +45,19 @@ export interface GroupSum extends pb.GroupArithmetic.$Properties {
   readonly votersAlive: number;
   readonly needed: number;
   readonly goesOn: boolean;
-  /** '': nowhere. */
+  /** The node that would take over the leadership or the replica, or '' if there is none. */
   readonly targetNodeId: string;
-  /** How many copies remain where the one on the node needs no replacement; 0: as many as now. */
+  /** The number of replicas that remain if the node's replica needs no replacement, or 0 if the number stays the same. */
   readonly wantedAfter: number;
 }
 
 const isBlocked = ({ targetNodeId, wantedAfter }: GroupSum): boolean =>
   targetNodeId === '' && wantedAfter === 0;
 
-/** For every group that the node carries: first those whose copy can go nowhere, then those that would stop, then the
- *  weakest. */
+/**
+ * Returns the impact on every group that has a replica on the node. Groups without a target come first, then those that would
+ * lose their quorum. Within each class, groups with the fewest spare voters come first.
+ */
 export function leavingArithmetic(
   picture: ClusterPicture,
   settings: PlacementSettings,
@@ -83,15 +90,15 @@ function sum(
   const needed = Math.max(group.ackQuorum, Math.floor(voters.length / 2) + 1);
   const election = Math.max(needed, voters.length - group.ackQuorum + 1);
   const goesOn = alive >= needed;
-  const wantedAfter = going === 'decommissioned' ? fewerCopies(picture, group, node, voters.length) : 0;
+  const wantedAfter = going === 'decommissioned' ? reducedReplicas(picture, group, node, voters.length) : 0;
   const targetNodeId =
     going === 'drained'
-      ? heir(picture, group, node)
+      ? nextLeader(picture, group, node)
       : wantedAfter > 0
         ? ''
-        : home(picture, settings, group, node);
-  const fewer = wantedAfter > 0 ? `; it goes on with ${wantedAfter} copies, on nodes that stay` : '';
-  const text = `group ${group.group}: ${voters.length} copies vote, ${alive} of them answer without ${node}, ${needed} must for a sale: selling ${goesOn ? 'goes on' : 'stops'} while it is away${goesOn && alive < election ? `, but no leader can be elected (${election} must answer)` : ''}${fewer}`;
+        : replicaTarget(picture, settings, group, node);
+  const fewer = wantedAfter > 0 ? `; it continues with ${wantedAfter} replicas on the remaining nodes` : '';
+  const text = `group ${group.group}: ${alive} of ${voters.length} voters are reachable without ${node}, and a sale needs ${needed}: selling ${goesOn ? 'continues' : 'stops'} while it is unavailable${goesOn && alive < election ? `, but no leader can be elected (that needs ${election} voters)` : ''}${fewer}`;
   return {
     group: group.group,
     voters: voters.length,
@@ -105,21 +112,23 @@ function sum(
   };
 }
 
-/** How many copies group 0 has without the node, when fewer nodes remain than it has copies. 0: the copy on the node goes
- *  elsewhere. */
-function fewerCopies(picture: ClusterPicture, group: PictureGroup, node: string, voters: number): number {
+/**
+ * Returns the reduced number of replicas of group 0 if too few nodes would remain for its current number. Returns 0 if the node's
+ * replica is to be moved instead.
+ */
+function reducedReplicas(picture: ClusterPicture, group: PictureGroup, node: string, voters: number): number {
   if (group.group !== PLACEMENT_GROUP) return 0;
   const staying = picture.nodes().filter((entry) => entry.node.node !== node && stays(entry.node.state));
   const wanted = placementCopies(group.wanted, staying.length);
   return wanted < voters ? wanted : 0;
 }
 
-/** Who would lead instead of the node; the present leader if that is another node. */
-function heir(picture: ClusterPicture, group: PictureGroup, node: string): string {
+/** Returns the node that would lead the group instead of `node`. That is the current leader if `node` does not lead. */
+function nextLeader(picture: ClusterPicture, group: PictureGroup, node: string): string {
   return leads(group, node) ? (successor(picture, group, node) ?? '') : group.leader || group.preferred;
 }
 
-function home(
+function replicaTarget(
   picture: ClusterPicture,
   settings: PlacementSettings,
   group: PictureGroup,
@@ -131,12 +140,12 @@ function home(
     .map((member) => member.node);
   const target = chooseTarget(picture, taken, staying, { arrivingMax: settings.arrivingMax });
   if (target.kind === 'node') return target.node;
-  // A node that is only busy now can take the copy later.
+  // A node that is only busy at the moment can take the replica later.
   const later = chooseTarget(picture, taken, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
   return later.kind === 'node' ? later.node : '';
 }
 
-function sayDrain(
+function describeDrain(
   { node, carried }: NodeEntry,
   led: number,
   blocked: readonly GroupSum[],
@@ -145,21 +154,21 @@ function sayDrain(
   const text = [
     led === 0
       ? `${node.node} leads nothing: it can be stopped`
-      : `${node.node} leads ${led} ${led === 1 ? 'group' : 'groups'}: ${blocked.length === 0 ? 'each has another copy that can lead' : `${blocked.length} of them have no other copy that can lead now`}`,
+      : `${node.node} leads ${led} ${led === 1 ? 'group' : 'groups'}: ${blocked.length === 0 ? 'each has another replica that can lead' : `${blocked.length} of them have no other replica that can lead now`}`,
   ];
   if (carried.size > 0)
     text.push(
       stopping.length === 0
-        ? `while it is stopped, all ${carried.size} groups that it carries go on selling`
-        : `while it is stopped, ${stopping.length} of the ${carried.size} groups that it carries sell nothing: too few of their other copies answer`,
+        ? `while it is stopped, all ${carried.size} groups that it hosts continue selling`
+        : `while it is stopped, ${stopping.length} of the ${carried.size} groups that it hosts cannot sell, because too few of their other replicas are reachable`,
     );
   return text;
 }
 
-function sayDecommission({ node, carried }: NodeEntry, blocked: readonly GroupSum[]): string[] {
-  if (carried.size === 0) return [`${node.node} carries nothing: it is removed at once`];
+function describeDecommission({ node, carried }: NodeEntry, blocked: readonly GroupSum[]): string[] {
+  if (carried.size === 0) return [`${node.node} has no replicas: it is removed immediately`];
   return [
-    `${node.node} carries ${carried.size} ${carried.size === 1 ? 'copy' : 'copies'}: ${blocked.length === 0 ? 'each has somewhere to go' : `${blocked.length} of them have nowhere to go: add a node`}`,
-    'once they are elsewhere it is removed for good: its id never comes back',
+    `${node.node} has ${carried.size} ${carried.size === 1 ? 'replica' : 'replicas'}: ${blocked.length === 0 ? 'each has somewhere to go' : `${blocked.length} of them have nowhere to go: add a node`}`,
+    'once they have moved, the node is removed permanently and its id cannot be reused',
   ];
 }

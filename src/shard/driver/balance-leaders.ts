@@ -1,8 +1,13 @@
-/** Spreads leaders over the nodes that carry copies, from those that lead more than the mean to those that lead less. Two nodes
- *  that share a group hand one over directly. Others do so along a chain of nodes, each of which ends with as many leaders as
- *  before: without chains, a difference of one could not always be reached.
- *  A leader moves once: it waits for the best node rather than to go to a second-best one. Nodes that copies still come to or
- *  leave are left out, since it is not known yet what they should lead. */
+/**
+ * Rebalances leaders from nodes that lead more groups than the mean to nodes that lead fewer.
+ *
+ * Two nodes that share a group transfer its leadership directly. Otherwise leadership is passed along a chain of nodes, in which
+ * every intermediate node gains one group and loses another. Without chains, the counts could not always be brought within one of
+ * each other.
+ *
+ * To avoid moving a leader twice, the balancer waits for the best target rather than using the second best. It also skips nodes
+ * that are still receiving or losing replicas, because their final share is not known yet.
+ */
 
 import { compareText } from '../../env/sorted.js';
 import type { GroupId } from '../../raft/ids.js';
@@ -22,15 +27,15 @@ interface Search {
   readonly picture: ClusterPicture;
   readonly settings: PlacementSettings;
   readonly movable: Movable;
-  /** Leaders for each node if all had as many, counting those that others still have to hand over. */
+  /** The mean number of leaders per eligible node, including the leaders that ineligible nodes still have to hand over. */
   readonly mean: number;
-  /** Some copies still move: afterwards, nodes below the mean may be within reach that are not now. */
+  /** True while some replicas are still moving. Afterwards, a chain may reach nodes below the mean that none reaches now. */
   readonly moving: boolean;
-  /** Nodes that need no transfer, like all that can be reached from them. */
+  /** Nodes from which a search has found no useful transfer, and all nodes that are reachable from them. */
   readonly done: Set<string>;
 }
 
-/** The next transfers, which belong together; none when there is nothing to do now. */
+/** Returns the next chain of leadership transfers, or an empty list if there is nothing to do now. */
 export function balanceLeaders(
   picture: ClusterPicture,
   settings: PlacementSettings,
@@ -38,7 +43,7 @@ export function balanceLeaders(
 ): readonly Proposal[] {
   if (couldMove(picture, { kind: 'balance-leader', steps: [] }, settings) !== '') return [];
   const able = picture.nodes().filter(mayLead);
-  const resting = able.filter(rests);
+  const resting = able.filter(hasNoMoves);
   const least = resting.reduce((few, { leads }) => Math.min(few, leads.size), Number.POSITIVE_INFINITY);
   const mean = picture.nodes().reduce((sum, { leads }) => sum + leads.size, 0) / able.length;
   const moving = resting.length < able.length;
@@ -56,7 +61,7 @@ export function balanceLeaders(
 const mayLead = ({ node }: NodeEntry): boolean =>
   node.state === 'active' && node.health === 'up' && !node.lowOnDisk;
 
-const rests = ({ arriving, leaving }: NodeEntry): boolean => arriving === 0 && leaving === 0;
+const hasNoMoves = ({ arriving, leaving }: NodeEntry): boolean => arriving === 0 && leaving === 0;
 
 const isBusy = ({ transfers }: NodeEntry, { transfersMax }: PlacementSettings): boolean =>
   transfers >= transfersMax;
@@ -64,8 +69,11 @@ const isBusy = ({ transfers }: NodeEntry, { transfersMax }: PlacementSettings): 
 const descending = (a: NodeEntry, b: NodeEntry): number =>
   b.leads.size - a.leads.size || compareText(a.node.node, b.node.node);
 
-/** Finds the shortest chain to a node below the mean that leads at most `enough`, breadth first; of several, to the one that
- *  leads least. Where no group connects the node to any below the mean, to the one that leads least of all. */
+/**
+ * Searches breadth-first for the shortest chain to a node that is below the mean and leads at most `enough` groups. Among chains
+ * of equal length, it picks the node with the fewest leaders. If no chain reaches a node below the mean, it falls back to the
+ * reachable node with the fewest leaders.
+ */
 function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] {
   const { picture, settings, mean, moving, done } = search;
   const start = from.node.node;
@@ -79,9 +87,11 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
       for (const [node, groups] of entry.heirs) {
         const reached = picture.node(node);
         if (reached === undefined || node === start || came.has(node)) continue;
-        if (!mayLead(reached) || !rests(reached)) continue;
+        if (!mayLead(reached) || !hasNoMoves(reached)) continue;
         const sought = reached.leads.size <= enough && reached.leads.size < mean;
-        const group = isBusy(reached, settings) ? undefined : handed(search, groups, entry.node.node, node);
+        const group = isBusy(reached, settings)
+          ? undefined
+          : transferableGroup(search, groups, entry.node.node, node);
         if (group === undefined) {
           later ||= sought;
           continue;
@@ -104,8 +114,8 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
   return [];
 }
 
-/** The first of these groups that one of the nodes leads and the other could take over. */
-function handed(
+/** Returns the first of `groups` whose leadership can be transferred from node `from` to node `to`. */
+function transferableGroup(
   { picture, movable }: Search,
   groups: ReadonlySet<GroupId>,
   from: string,

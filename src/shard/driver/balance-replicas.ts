@@ -1,5 +1,7 @@
-/** Moves copies from nodes that carry many to those that carry few, where that brings no two copies of a group closer together.
- *  Each move lowers the sum of the squares of what nodes carry, so the moves come to an end. */
+/**
+ * Rebalances replicas from nodes that have many to nodes that have few, provided that the move does not worsen a group's
+ * isolation by zone and host. Each move lowers the sum of the squared replica counts of all nodes, so rebalancing terminates.
+ */
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -10,10 +12,10 @@ import { leads, relocation } from './steps.js';
 import { places, whyNotNow } from './target.js';
 import { type Proposal, type Word, wants } from './word.js';
 
-/** Whether a group may be chosen: sound, at rest, not just moved. */
+/** Whether a group may be rebalanced: it is healthy, no change is in progress, and it is not backing off after a failure. */
 export type Movable = (group: PictureGroup) => boolean;
 
-/** The next move; undefined when there is none now. The caller notes it in the picture before it asks again. */
+/** Returns the next move, or undefined if there is none now. The caller must record the move in `picture` before it calls again. */
 export function balanceReplicas(
   picture: ClusterPicture,
   settings: PlacementSettings,
@@ -40,7 +42,7 @@ const ascending = (a: NodeEntry, b: NodeEntry): number =>
   a.copies.size - b.copies.size || compareText(a.node.node, b.node.node);
 
 function pick(picture: ClusterPicture, from: NodeEntry, to: NodeEntry, movable: Movable): Word | undefined {
-  let led: Word | undefined; // a copy that leads moves only where no other can
+  let led: Word | undefined; // a leader is moved only if no follower can be
   for (const [zones, groups] of from.byZones) {
     if (!fitsZones(zones, from.node.zone, to.node.zone)) continue;
     for (const id of groups) {
@@ -54,7 +56,7 @@ function pick(picture: ClusterPicture, from: NodeEntry, to: NodeEntry, movable: 
   return led;
 }
 
-/** Whether the new node's zone holds no more of the group's other copies than the old one's. */
+/** Whether the target zone has no more of the group's other replicas than the source zone. */
 function fitsZones(zones: string, from: string, to: string): boolean {
   if (from === to) return true;
   const others: unknown = JSON.parse(zones);

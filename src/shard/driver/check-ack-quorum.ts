@@ -1,17 +1,19 @@
-/** Restores the ack quorum of a group that was recovered from lost quorum. Such a group begins with an ack quorum of one, and
- *  one lost disk may lose answered sales until enough copies vote and are up to date. Pure. */
+/**
+ * Restores the ack quorum of a group that was recovered from a lost quorum. Such a group restarts with an ack quorum of one, so
+ * the loss of one disk can lose acknowledged sales until enough voters have caught up.
+ */
 import type { PlacementSettings } from '../placement-settings.js';
 import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
 import { fine, type Word, wants } from './word.js';
 
-/** Answers "fine" while copies are missing, so that the next checkers are asked: they bring the copies. */
+/** Returns "fine" while replicas are missing, so that the later checkers run and add them. */
 export function checkAckQuorum(
   picture: ClusterPicture,
   group: PictureGroup,
   _settings: PlacementSettings,
 ): Word {
   const { ackQuorum, keptAckQuorum: kept } = group;
-  if (kept <= ackQuorum) return fine(`a sale is answered once ${ackQuorum} hold it`);
+  if (kept <= ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
   const voters = group.members.filter(({ learner }) => !learner);
   const ready = voters.filter(
     ({ node, damaged, caughtUp }) => caughtUp && !damaged && picture.node(node)?.node.health === 'up',
@@ -19,7 +21,7 @@ export function checkAckQuorum(
   const needed = Math.max(kept, Math.floor(voters.length / 2) + 1);
   if (group.leader === '' || ready < needed)
     return fine(
-      `a sale is answered once ${ackQuorum} ${ackQuorum === 1 ? 'holds' : 'hold'} it since the group was recovered, and ${kept} as before once ${needed} copies vote and are caught up: ${ready} are`,
+      `the ack quorum has been ${ackQuorum} since the group was recovered, and returns to ${kept} once ${needed} voters are caught up (${ready} so far)`,
     );
   return wants(
     'repair',

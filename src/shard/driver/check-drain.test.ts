@@ -5,7 +5,7 @@ import { simGroup, simNode } from '../testing/sim-cluster.js';
 describe('draining', () => {
   const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-  it('gives the leaders away and keeps the copies', () => {
+  it('transfers the leaders and keeps the replicas', () => {
     const sim = clusterOf(
       names.map((name) => simNode(name)),
       crowd(6, ['n1', 'n2', 'n3']),
@@ -40,7 +40,7 @@ describe('draining', () => {
     expect(sim.agenda.waiting.size).toBe(4);
   });
 
-  it('leaves a leader where it is while a repair waits and too few answer to elect another, or its heir is behind', () => {
+  it('keeps a leader while a repair waits and no election is possible, or its successor is behind', () => {
     const sim = clusterOf(
       names.slice(0, 3).map((name) => simNode(name)),
       [],
@@ -77,7 +77,7 @@ describe('draining', () => {
     for (const group of sim.picture.groups()) expect(voters(group)).toHaveLength(3);
   });
 
-  it('empties a group whose every copy is to go: one that does not lead goes first, and then takes over', () => {
+  it('moves all replicas of a group, starting with a follower that then takes over', () => {
     const sim = clusterOf(
       [...names, 'n6'].map((name) => simNode(name)),
       [simGroup(1, ['n1', 'n2', 'n3'])],
@@ -87,7 +87,7 @@ describe('draining', () => {
     expect(voters(sim.picture.group(1)).sort()).toEqual(['n4', 'n5', 'n6']);
   });
 
-  it('empties a group whose two copies are to go while one leads and the other one should', () => {
+  it('moves both the actual and the preferred leader of a group', () => {
     const sim = clusterOf(
       ['n1', 'n2', 'n3'].map((name) => simNode(name)),
       [{ ...simGroup(1, ['n3', 'n4'], { wanted: 2 }), ackQuorum: 1, leader: 'n4' }],

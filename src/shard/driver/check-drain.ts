@@ -1,4 +1,7 @@
-/** Empties nodes: moves copies off decommissioning ones, and leaders off those and draining ones. Pure. */
+/**
+ * The checker that empties nodes. It moves replicas off decommissioning nodes, and leaders off decommissioning and draining
+ * nodes.
+ */
 import type { PlacementSettings } from '../placement-settings.js';
 import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
 import { leads, ledElsewhere, relocation, successor } from './steps.js';
@@ -8,7 +11,7 @@ import { blocked, fine, type Word, waits, wants } from './word.js';
 export function checkDrain(picture: ClusterPicture, group: PictureGroup, settings: PlacementSettings): Word {
   const stateOf = (node: string): string => picture.node(node)?.node.state ?? '';
   const leaving = group.members.filter(({ node }) => stateOf(node) === 'decommissioning');
-  // When all copies leave their nodes, one of the others has to move before the leader's copy can.
+  // If all replicas have to move, a follower must move first so that the leader has a replica to hand over to.
   const going =
     leaving.find(({ node }) => !leads(group, node)) ??
     leaving.find(({ node }) => ledElsewhere(group, node)) ??
@@ -23,7 +26,7 @@ export function checkDrain(picture: ClusterPicture, group: PictureGroup, setting
         )
       : moveAway(picture, group, going.node, settings);
   const drained = group.members.find(({ node }) => stateOf(node) === 'draining' && leads(group, node));
-  if (drained === undefined) return fine('nothing of it is on a node that is to be emptied');
+  if (drained === undefined) return fine('no drain or decommission requires a move');
   return handOver(picture, group, drained.node, settings);
 }
 
@@ -53,8 +56,10 @@ function moveAway(
   return wants('drain', group, steps, `${why}: its copy goes to ${target.node}`);
 }
 
-/** Names a node that could take the copy if a learner that a person put there were removed. Placement leaves such learners
- *  alone. */
+/**
+ * Suggests a node that could take the replica if a learner that an administrator added there were removed. The placement driver
+ * never removes such a learner itself.
+ */
 function orFree(picture: ClusterPicture, group: PictureGroup): string {
   const kept = group.members.find(({ node, learner }) => {
     const entry = picture.node(node);

@@ -1,4 +1,7 @@
-/** Asks the checkers about one group, in order: the first one that wants something decides. Pure. */
+/**
+ * Runs the checkers on one group in order of priority. The first checker whose verdict is not "fine" decides. All functions are
+ * pure.
+ */
 
 import type { PlacementSettings } from '../placement-settings.js';
 import { checkAckQuorum } from './check-ack-quorum.js';
@@ -28,10 +31,10 @@ function checkJoint(_picture: ClusterPicture, group: PictureGroup): Word {
     return waits(`operator ${group.operator.id} is under way: ${group.operator.doing}`);
   return group.joint
     ? waits('both the old and the new voters decide until enough of the new ones hold the change')
-    : fine('no change of it is under way');
+    : fine('no change is in progress');
 }
 
-/** The first that is not content; undefined when all are. */
+/** Returns the first verdict that is not "fine", or undefined if the group needs nothing. */
 export function firstWord(
   picture: ClusterPicture,
   group: PictureGroup,
@@ -47,8 +50,10 @@ export function firstWord(
   return undefined;
 }
 
-/** Moves the leader off a node that is to be stopped even while a repair has to wait, since a transfer changes no copy. Only
- *  where the answering voters can elect a leader. */
+/**
+ * Moves the leader off a node that is about to be stopped even while a repair has to wait, because a leadership transfer changes
+ * no replica. It does so only if the reachable voters can elect a leader.
+ */
 function leaderGoesFirst(
   picture: ClusterPicture,
   group: PictureGroup,
@@ -60,7 +65,7 @@ function leaderGoesFirst(
   return couldElect(picture, group) ? word : undefined;
 }
 
-/** All of them, for people. */
+/** Returns the verdict of every checker, to explain a group to an administrator. */
 export function allWords(
   picture: ClusterPicture,
   group: PictureGroup,

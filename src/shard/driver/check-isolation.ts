@@ -1,4 +1,7 @@
-/** Moves copies apart that share a zone or a host without need, one at a time, and only to a place that is better. Pure. */
+/**
+ * The checker that separates replicas which share a zone or a host. It moves one replica at a time, and only if that improves
+ * isolation.
+ */
 import type { PlacementSettings } from '../placement-settings.js';
 import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
 import { crowding, crowdingOf, sharesZone } from './isolation.js';
@@ -13,7 +16,7 @@ export function checkIsolation(
 ): Word {
   const nodes = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
   const sum = crowdingOf(places(picture, nodes));
-  if (sum === 0) return fine('every copy has a zone and a host of its own');
+  if (sum === 0) return fine('every replica has a zone and a host of its own');
   const taken = new Set(group.members.map(({ node }) => node));
   let best: { from: string; to: string; gain: number } | undefined;
   let later = '';
@@ -48,7 +51,7 @@ function apart(picture: ClusterPicture, group: PictureGroup, from: string, to: s
   );
 }
 
-/** Whether any node that could ever take a copy would keep them further apart. */
+/** Whether moving a replica to any eligible node, even one that is busy now, would improve isolation. */
 function couldBeBetter(picture: ClusterPicture, nodes: readonly string[]): boolean {
   return nodes.some((from) => {
     const entry = picture.node(from);
@@ -70,11 +73,11 @@ function asGoodAsCanBe(picture: ClusterPicture, group: PictureGroup, sum: number
   const able = picture.nodes().filter(couldTake);
   const zones = new Set(able.map(({ node }) => node.zone));
   if (!sharesZone(sum))
-    return blocked('copies share a host, and no node on another host can take one: add one');
+    return blocked('replicas share a host, and no node on another host can take one: add one');
   if (zones.size === 1 && zones.has('')) return fine('no node has a zone label, so all count as one zone');
   if (zones.size < group.wanted)
     return blocked(
-      `${group.wanted} copies are wanted in different zones, and only ${zones.size} ${zones.size === 1 ? 'zone has nodes' : 'zones have nodes'}: add a node with another zone label`,
+      `${group.wanted} replicas are wanted in different zones, and only ${zones.size} ${zones.size === 1 ? 'zone has nodes' : 'zones have nodes'}: add a node with another zone label`,
     );
-  return blocked('copies share a zone, and no node in another zone can take one: add one there');
+  return blocked('replicas share a zone, and no node in another zone can take one: add one there');
 }

@@ -42,7 +42,7 @@ describe('repair', () => {
     expect(voters(sim.picture.group(1))).toEqual(['n1', 'n2', 'n4']);
   });
 
-  it('never says to start a node that runs, of which only the copy is damaged', () => {
+  it('does not advise starting a running node whose replica is corrupt', () => {
     const sim = clusterOf(five, []);
     const { members, ...group } = simGroup(1, ['n1', 'n2', 'n3']);
     const damaged = ['n2', 'n3'];
@@ -66,7 +66,7 @@ describe('repair', () => {
     expect(sim.agenda.waiting.get(1)).toContain('start n3 again, or add a node');
   });
 
-  it('makes a damaged copy again where it was when there is nowhere else', () => {
+  it('recreates a corrupt replica in place if there is no other node', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const members = group.members.map((member) => ({ ...member, damaged: member.node === 'n2' }));
     const sim = clusterOf(five.slice(0, 3), [{ ...group, members }]);
@@ -103,14 +103,14 @@ describe('repair', () => {
     ]);
   });
 
-  it('leaves learners alone that somebody else added', () => {
+  it('leaves an administrator’s learners alone', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: true };
     const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
     expect(sim.decide()).toEqual([]);
   });
 
-  it('takes away anybody’s learner on a node that was removed', () => {
+  it('removes any learner on a removed node', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: false };
     const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
@@ -118,7 +118,7 @@ describe('repair', () => {
     expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
   });
 
-  it('says whose learner has the last node, where a copy has nowhere else to go', () => {
+  it('points out an administrator’s learner that occupies the only possible target', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: true };
     const nodes = ['n2', 'n3', 'n4'].map((name) => simNode(name));
@@ -132,7 +132,7 @@ describe('repair', () => {
     );
   });
 
-  it('does nothing about a group that has lost its majority, and says whom to start', () => {
+  it('does nothing for a group without a majority, and lists the nodes to start', () => {
     const sim = clusterOf(five, crowd(1, ['n1', 'n2', 'n3']));
     sim.putNode(simNode('n3', { health: 'down' }));
     sim.putNode(simNode('n2', { health: 'disconnected' }));
@@ -140,7 +140,7 @@ describe('repair', () => {
     expect(sim.agenda.waiting.get(1)).toContain('start n2 and n3');
   });
 
-  it('replaces what a leader with an ack quorum of one has lost, one after the other: it commits alone', () => {
+  it('replaces lost replicas one by one under a leader with an ack quorum of one, which commits alone', () => {
     const sim = clusterOf(five, [simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1 })]);
     sim.putNode(simNode('n2', { health: 'down' }));
     sim.putNode(simNode('n3', { health: 'down' }));
@@ -176,13 +176,13 @@ describe('repair', () => {
     ]);
   });
 
-  it('takes one away where one too many votes, the lost one first', () => {
+  it('removes a surplus voter, preferring a lost one', () => {
     const sim = clusterOf(five, [simGroup(1, ['n1', 'n2', 'n3', 'n4'], { wanted: 3, ackQuorum: 2 })]);
     sim.putNode(simNode('n2', { health: 'down' }));
     expect(sim.decide()).toMatchObject([{ steps: [{ kind: 'joint', add: '', remove: 'n2' }] }]);
   });
 
-  it('takes one of two copies of group 0 away: its ack quorum follows its voters', () => {
+  it('removes one of two replicas of group 0, because its ack quorum follows its voters', () => {
     const sim = clusterOf(
       [simNode('n1', { state: 'decommissioning' }), simNode('n2')],
       [simGroup(0, ['n2', 'n1'], { wanted: 1 }), simGroup(1, ['n2', 'n1'], { wanted: 1 })],

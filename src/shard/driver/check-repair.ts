@@ -1,5 +1,7 @@
-/** Replaces lost copies, adds missing ones and removes surplus ones. A copy that holds data is removed only once another one
- *  has it. Pure. */
+/**
+ * The checker that replaces lost replicas, adds missing ones and removes surplus ones. It removes a replica with data only when
+ * another replica has that data.
+ */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -15,7 +17,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
   const sound = voters.filter((member) => !lost.includes(member));
   const answering = sound.filter(({ node }) => picture.node(node)?.node.health === 'up');
   const majority = Math.floor(voters.length / 2) + 1;
-  // With an ack quorum below the majority, a leader in office commits with fewer copies than an election needs.
+  // If the ack quorum is below the majority, an existing leader can commit with fewer replicas than an election would need.
   const needed = group.leader === '' ? majority : Math.min(majority, group.ackQuorum);
   if (answering.length < needed && voters.length > 0) {
     const away = voters.filter((member) => !answering.includes(member)).map(({ node }) => node);
@@ -59,7 +61,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
       [{ kind: 'remove', node: stray.node }],
       `the copy on ${stray.node} was begun for an operator that has ended`,
     );
-  // A person may have asked a leader for it that had not heard of the removal yet.
+  // An administrator may have added this learner through a leader that did not yet know that the node was removed.
   const left = group.members.find(
     ({ learner, node }) => learner && picture.node(node)?.node.state === 'removed',
   );
@@ -70,10 +72,10 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
     return waits(
       `${silent.node} does not answer: its copy is replaced once that has lasted ${Math.round(settings.downAfterMs / 1_000)} s (downAfterMs)`,
     );
-  return fine(`${voters.length} of ${group.wanted} copies are there and sound`);
+  return fine(`${voters.length} of ${group.wanted} replicas exist and are healthy`);
 }
 
-/** '' when it is not. */
+/** Returns the reason why the replica counts as lost, or '' if it does not. */
 export function whyLost(picture: ClusterPicture, { node, damaged }: PictureMember): string {
   const entry = picture.node(node);
   if (entry === undefined || entry.node.state === 'removed') return `${node} was removed from the cluster`;
@@ -82,7 +84,7 @@ export function whyLost(picture: ClusterPicture, { node, damaged }: PictureMembe
   return entry.node.health === 'down' ? `${node} is down` : '';
 }
 
-/** Where the new copy goes: to a learner that placement began and can still use, else to a new node. */
+/** Chooses the node for a new replica. It reuses a usable learner that the placement driver has already added, if there is one. */
 function place(
   picture: ClusterPicture,
   group: PictureGroup,
@@ -112,7 +114,7 @@ function replace(
   const staying = sound.map(({ node }) => node);
   const target = place(picture, group, staying, settings);
   const entry = picture.node(lost.node);
-  // All other copies are sound, so the damaged one may be removed before its replacement is there.
+  // If all other replicas are healthy, the corrupt one may be removed first and then recreated on the same node.
   const inPlace =
     lost.damaged &&
     entry !== undefined &&
@@ -177,8 +179,8 @@ function tooMany(
   const [worst] = [...voters].sort(
     (a, b) => rank(b) - rank(a) || crowd(b) - crowd(a) || load(b) - load(a) || b.replica - a.replica,
   );
-  if (worst === undefined) return fine('there is no copy at all');
-  // The ack quorum of group 0 is always a majority of its voters, and falls with them.
+  if (worst === undefined) return fine('the group has no replicas');
+  // Group 0 is exempt, because its ack quorum is always a majority of its voters and shrinks with them.
   if (group.group !== PLACEMENT_GROUP && group.ackQuorum > voters.length - 1)
     return blocked(
       `${voters.length} copies vote and ${group.wanted} are wanted, but ${group.ackQuorum} must hold a sale: railkv group set-ack-quorum ${group.group} first`,

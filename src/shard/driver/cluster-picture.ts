@@ -1,6 +1,10 @@
-/** The cluster as the leader of group 0 sees it: the replicated state, and what nodes and leaders have told since. It is
- *  updated piece by piece, with the sums that decisions need, so that no decision has to look through all groups.
- *  All counts are those after the operators under way, so that two decisions never use the same room. */
+/**
+ * The scheduler's view of the cluster on the leader of group 0: the replicated state, plus what nodes and group leaders have
+ * reported.
+ *
+ * It is updated incrementally and maintains per-node totals, so that no decision has to scan all groups. The totals used for
+ * scheduling assume that the running operators have completed, so that two decisions never claim the same capacity.
+ */
 
 import { compareText } from '../../env/sorted.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
@@ -10,14 +14,14 @@ import { arrivals, departures } from '../operator.js';
 
 export interface PictureNode {
   readonly node: string;
-  /** '' when nobody said: all such nodes count as one zone. */
+  /** '' if the node has no zone label. All such nodes count as one zone. */
   readonly zone: string;
-  /** '' when nobody said: the node counts as a host of its own. */
+  /** '' if the node has no host label. It then counts as a separate host. */
   readonly host: string;
   readonly state: NodeState;
   readonly health: NodeHealth;
   readonly lowOnDisk: boolean;
-  /** A recovery from lost quorum declared it lost for good: it never comes back. */
+  /** True if a recovery from a lost quorum declared the node permanently lost. */
   readonly lost: boolean;
 }
 
@@ -26,11 +30,11 @@ export interface PictureMember {
   readonly replica: ReplicaId;
   readonly learner: boolean;
   readonly damaged: boolean;
-  /** As far as its leader said. */
+  /** Whether the replica is caught up, according to its leader's last report. */
   readonly caughtUp: boolean;
 }
 
-/** An operator of the group, under way or just decided. */
+/** An operator of the group that is running or has just been decided. */
 export interface PictureOperator {
   readonly id: number;
   readonly kind: OperatorKind;
@@ -41,44 +45,44 @@ export interface PictureOperator {
 export interface PictureGroup {
   readonly group: GroupId;
   readonly members: readonly PictureMember[];
-  /** '' when nobody is known to lead. */
+  /** The leader's node, or '' if no leader is known on a node that is up. */
   readonly leader: string;
-  /** Who should lead. */
+  /** The node of the preferred leader. */
   readonly preferred: string;
   readonly wanted: number;
   readonly ackQuorum: number;
-  /** Before a recovery from lost quorum; 0: nothing is to be restored. */
+  /** The ack quorum to restore after a recovery from a lost quorum, or 0 if there is none. */
   readonly keptAckQuorum: number;
   readonly confVersion: number;
   readonly joint: boolean;
-  /** Nodes on which placement began a learner. */
+  /** The nodes on which the placement driver has added a learner. */
   readonly begun: readonly string[];
   readonly commandsPerSecond: number;
   /** Linearizable reads of plain keys, which its leader serves. */
   readonly keyReadsPerSecond: number;
-  /** Empty: none proposed. */
+  /** The split key that the leader suggests. It is empty if there is none. */
   readonly splitKey: Uint8Array;
   readonly operator: PictureOperator | undefined;
 }
 
-/** A node with what it carries. */
+/** A node with its replicas and leaders. */
 export interface NodeEntry {
   readonly node: PictureNode;
-  /** Voting copies, as they will be. */
+  /** The groups that will have a voter on the node once the running operators complete. */
   readonly copies: ReadonlySet<GroupId>;
-  /** Groups that it should lead, as it will be. */
+  /** The groups whose preferred leader will be on the node once the running operators complete. */
   readonly leads: ReadonlySet<GroupId>;
-  /** Copies of any kind, as they are. */
+  /** The groups that have a voter or a learner on the node now. */
   readonly carried: ReadonlySet<GroupId>;
-  /** Groups that it leads, as last reported. */
+  /** The groups that the node leads now, as last reported. */
   readonly led: ReadonlySet<GroupId>;
   readonly arriving: number;
   readonly leaving: number;
-  /** Leader transfers to and from it. */
+  /** The number of leadership transfers in progress to and from the node. */
   readonly transfers: number;
-  /** Its copies, by the zones of their groups' other copies: copies with the same zones fit the same nodes. */
+  /** The groups in `copies`, keyed by the zones of their other replicas. Groups with the same key can move to the same zones. */
   readonly byZones: ReadonlyMap<string, ReadonlySet<GroupId>>;
-  /** Groups that it should lead, by the other nodes that carry them: these could take over. */
+  /** The groups in `leads`, keyed by each other node that has a voter and could take over the leadership. */
   readonly heirs: ReadonlyMap<string, ReadonlySet<GroupId>>;
 }
 
@@ -95,7 +99,7 @@ interface Entry extends NodeEntry {
   heirs: Map<string, Set<GroupId>>;
 }
 
-/** What a group adds to the sums, to be subtracted before the group changes. */
+/** A group's contribution to the per-node totals. It is kept so that it can be subtracted when the group changes. */
 interface Share {
   readonly copies: readonly string[];
   readonly zones: readonly string[];
@@ -111,12 +115,12 @@ export class ClusterPicture {
   #version = 0;
   #sorted: readonly NodeEntry[] | undefined;
 
-  /** Rises with every change. */
+  /** A counter that increases with every change, except for `noteLoad`. */
   get version(): number {
     return this.#version;
   }
 
-  /** Operators of groups under way or decided. */
+  /** The number of group operators that are running or have just been decided. */
   get running(): number {
     return this.#running;
   }
@@ -125,7 +129,7 @@ export class ClusterPicture {
     return this.#repairs;
   }
 
-  /** By id. The sums of an entry change while one goes through the list; the list does not. */
+  /** Returns the nodes sorted by id. The list is stable during an iteration, but the totals in its entries are live. */
   nodes(): readonly NodeEntry[] {
     this.#sorted ??= [...this.#nodes.values()].sort((a, b) => compareText(a.node.node, b.node.node));
     return this.#sorted;
@@ -154,7 +158,7 @@ export class ClusterPicture {
     const moved = held.node.zone !== node.zone;
     held.node = node;
     if (!moved) return;
-    for (const group of [...held.copies]) this.#again(group);
+    for (const group of [...held.copies]) this.#recount(group);
   }
 
   putGroup(group: PictureGroup): void {
@@ -165,7 +169,7 @@ export class ClusterPicture {
     this.#count(group, 1);
   }
 
-  /** Notes figures of a group on which no sum depends. */
+  /** Updates a group's load statistics, on which no total depends. */
   noteLoad(
     id: GroupId,
     load: Pick<PictureGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey'>,
@@ -174,13 +178,13 @@ export class ClusterPicture {
     if (held !== undefined) this.#groups.set(id, { ...held, ...load });
   }
 
-  /** Notes the operator of a group, or that it has none any more. */
+  /** Sets or clears the operator of a group. */
   setOperator(id: GroupId, operator: PictureOperator | undefined): void {
     const held = this.#groups.get(id);
     if (held !== undefined) this.putGroup({ ...held, operator });
   }
 
-  #again(id: GroupId): void {
+  #recount(id: GroupId): void {
     const held = this.#groups.get(id);
     if (held === undefined) return;
     this.#count(held, -1);
@@ -264,7 +268,7 @@ function emptyEntry(node: PictureNode): Entry {
   };
 }
 
-/** Nodes of the copies that will vote. */
+/** Returns the nodes that will have a voter once the group's operator completes. */
 function plannedVoters(group: PictureGroup): string[] {
   const voters = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
   if (group.operator === undefined) return voters;

@@ -1,10 +1,10 @@
-/** The limits on what moves at once, and maintenance. Pure. */
+/** Decides whether an operator may start, given maintenance mode and the limits on concurrent operators. */
 import { goesOnInMaintenance } from '../operator-commands.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { ClusterPicture } from './cluster-picture.js';
 import type { Proposal } from './word.js';
 
-/** Why this may not begin now; '' when it may. */
+/** Returns the reason why the operator may not start now, or '' if it may. */
 export function couldMove(
   picture: ClusterPicture,
   { kind, steps }: Pick<Proposal, 'kind' | 'steps'>,
@@ -21,6 +21,6 @@ export function couldMove(
   return others >= most ? `${running} operators are under way; the rest is kept for repairs` : '';
 }
 
-/** How much two counts may differ before anything is moved: by one, or by so many percent of the greater. */
+/** The largest difference between two counts that is not rebalanced: `percent` of the greater count, but at least one. */
 export const tolerated = (greater: number, percent: number): number =>
   Math.max(1, Math.floor((greater * percent) / 100));

@@ -1,6 +1,10 @@
-/** Whether a decommissioned node is really empty. Placement's map lags behind the groups' own logs, and a copy that it does not
- *  show would be forgotten with its node. So the node itself, the leaders of groups and all other nodes are heard too. This
- *  knowledge is in the memory of group 0's leader; apply checks the map once more. Pure. */
+/**
+ * Checks that a decommissioning node is really empty before it is removed.
+ *
+ * Group 0's routing table lags behind the groups' own logs, and a replica that it does not show would be lost with the node. So
+ * the check also uses the reports of the node itself, of the group leaders and of all other nodes. Only the leader of group 0 has
+ * those reports, in memory. Apply checks the routing table once more.
+ */
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { PlacementView } from '../placement-view.js';
@@ -11,17 +15,20 @@ export interface EmptiedParts {
   readonly view: Pick<PlacementView, 'group' | 'groups' | 'nodes' | 'recoveries'>;
   readonly hearing: Pick<Hearing, 'node' | 'group'>;
   readonly settings: Pick<PlacementSettings, 'disconnectedAfterMs' | 'downAfterMs'>;
-  /** Monotonic. */
+  /** Monotonic time. */
   readonly nowMs: number;
 }
 
-/** For a node on which the map shows no copy. @returns why it is not removed yet, for people; '' when it may be */
+/**
+ * Checks a node that has no replica according to the routing table.
+ * @returns the reason why the node cannot be removed yet, or '' if it can
+ */
 export function notEmptyYet(node: PlacedNode, parts: EmptiedParts): string {
-  const silentForGood = lostIn(parts.view.recoveries, node.node) !== undefined;
+  const declaredLost = lostIn(parts.view.recoveries, node.node) !== undefined;
   return (
     unknownElsewhere(node, parts) ||
     membersUnknown(node, parts) ||
-    (silentForGood ? '' : ownWord(node, parts))
+    (declaredLost ? '' : ownReportObjection(node, parts))
   );
 }
 
@@ -45,8 +52,14 @@ function membersUnknown({ node }: PlacedNode, { view, hearing }: EmptiedParts): 
     : `group ${behind.group} has changed its members since placement knew them: ${node} may be one`;
 }
 
-/** What the node itself says. One that is down is not asked: its copies were replaced, and it is refused when it comes back. */
-function ownWord({ node, health, revision }: PlacedNode, { hearing, settings, nowMs }: EmptiedParts): string {
+/**
+ * Checks the node's own report. A node that is down is exempt, because its replicas were replaced and it is rejected if it
+ * returns.
+ */
+function ownReportObjection(
+  { node, health, revision }: PlacedNode,
+  { hearing, settings, nowMs }: EmptiedParts,
+): string {
   if (health === 'down') return '';
   const heard = hearing.node(node);
   if (heard === undefined || nowMs - heard.atMs >= settings.disconnectedAfterMs)

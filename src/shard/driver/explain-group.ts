@@ -1,5 +1,7 @@
-/** Explains a group to people: what placement wants of it, what each checker says, which nodes could take a copy, and what it
- *  waits for. Pure. */
+/**
+ * Explains the placement of a group to an administrator: its desired state, the verdict of each checker, the nodes that could
+ * take a replica, and what the group is waiting for. All functions are pure.
+ */
 
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -23,7 +25,7 @@ export interface ExplainParts {
   readonly agenda: Agenda;
   readonly hearing: Pick<Hearing, 'group'>;
   readonly readiness: Readiness;
-  /** Monotonic. */
+  /** Monotonic time. */
   readonly nowMs: number;
 }
 
@@ -45,7 +47,7 @@ export function explainGroup(
     group: groupToWire(placed),
     wantedReplicas: group.wanted,
     heard: parts.hearing.group(id) !== undefined,
-    checkers: words(parts, group).map(({ checker, word }) => ({
+    checkers: verdicts(parts, group).map(({ checker, word }) => ({
       checker,
       verdict: VERDICTS.indexOf(word.verdict),
       text: word.text,
@@ -54,7 +56,7 @@ export function explainGroup(
     nodes: picture
       .nodes()
       .filter(({ node }) => node.state !== 'removed')
-      .map((entry) => nodeWord(parts, group, entry)),
+      .map((entry) => explainNode(parts, group, entry)),
     operator: operator === undefined ? null : operatorToWire(operator),
     history: ended.slice(0, HISTORY).map(operatorToWire),
     hearing: readinessToWire(readiness),
@@ -68,33 +70,37 @@ export const readinessToWire = ({ enough, heard, groups, waitsFor }: Readiness):
   waitsFor,
 });
 
-interface Said {
+interface CheckerVerdict {
   readonly checker: string;
   readonly word: Word;
 }
 
-function words(parts: ExplainParts, group: PictureGroup): readonly Said[] {
+function verdicts(parts: ExplainParts, group: PictureGroup): readonly CheckerVerdict[] {
   const { picture, facts, agenda, nowMs } = parts;
   const hotSince = agenda.hot.get(group.group);
   const hotForMs = hotSince === undefined ? 0 : nowMs - hotSince;
   const cooling = agenda.cooling.get(group.group);
-  const said: Said[] = [];
+  const said: CheckerVerdict[] = [];
   if (cooling !== undefined && cooling > nowMs) {
     const left = Math.ceil((cooling - nowMs) / 1_000);
     said.push({
       checker: 'history',
-      word: waits(`its last operator failed: it is left alone for ${left} s more`),
+      word: waits(`its last operator failed: the next attempt is in ${left} s`),
     });
   }
   said.push(...allWords(picture, group, facts.settings));
-  said.push({ checker: 'balance-replica', word: balanceWord(parts, group, 'copies') });
-  said.push({ checker: 'balance-leader', word: balanceWord(parts, group, 'leads') });
+  said.push({ checker: 'balance-replica', word: balanceVerdict(parts, group, 'copies') });
+  said.push({ checker: 'balance-leader', word: balanceVerdict(parts, group, 'leads') });
   said.push({ checker: 'split', word: checkSplit(picture, group, facts.settings, hotForMs) });
   return said;
 }
 
-function balanceWord({ picture, facts }: ExplainParts, group: PictureGroup, sum: 'copies' | 'leads'): Word {
-  const [one, several] = sum === 'copies' ? ['copy', 'copies'] : ['leader', 'leaders'];
+function balanceVerdict(
+  { picture, facts }: ExplainParts,
+  group: PictureGroup,
+  sum: 'copies' | 'leads',
+): Word {
+  const [one, several] = sum === 'copies' ? ['replica', 'replicas'] : ['leader', 'leaders'];
   const counted = (count: number): string => `${count} ${count === 1 ? one : several}`;
   if (group.group === PLACEMENT_GROUP) return fine('the placement driver is not moved for balance');
   const able = picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
@@ -102,23 +108,26 @@ function balanceWord({ picture, facts }: ExplainParts, group: PictureGroup, sum:
   const [few] = [...able].sort((a, b) => a[sum].size - b[sum].size);
   const [many] = own.sort((a, b) => b[sum].size - a[sum].size);
   if (few === undefined || many === undefined)
-    return blocked(`no node that is active and heard ${sum === 'copies' ? 'carries' : 'leads'} it`);
+    return blocked(`no active, reachable node ${sum === 'copies' ? 'hosts' : 'leads'} it`);
   const most = tolerated(many[sum].size, facts.settings.balancePercent);
   const difference = many[sum].size - few[sum].size;
   if (difference === 0)
     return fine(`no node has fewer ${several} than ${many.node.node}, which has ${many[sum].size}`);
   const text = `${many.node.node} has ${counted(many[sum].size)} and ${few.node.node}, which has fewest, ${few[sum].size}`;
-  if (difference <= most) return fine(`${text}: a difference of ${most} is left alone`);
+  if (difference <= most) return fine(`${text}: a difference of up to ${most} is tolerated`);
   if (!own.some((from) => able.some((to) => couldGoTo(picture, group, from, to, sum, most))))
     return fine(
       sum === 'copies'
-        ? `${text}: its copies are kept further apart where they are than on any node that has fewer`
-        : `${text}: no other node of it leads enough fewer`,
+        ? `${text}: moving one of its replicas to a node with fewer would worsen their isolation`
+        : `${text}: none of its other voters leads few enough groups to take over`,
     );
-  return waits(`${text}: this or another group may be moved for that`);
+  return waits(`${text}: this or another group may be moved to rebalance them`);
 }
 
-/** Whether moving the copy, or the lead, from `from` to `to` would even out what the two nodes have. */
+/**
+ * Whether moving the group's replica or leadership from `from` to `to` is possible and would improve the balance of the two
+ * nodes.
+ */
 function couldGoTo(
   picture: ClusterPicture,
   group: PictureGroup,
@@ -138,7 +147,7 @@ function couldGoTo(
   return member === undefined && crowding(to.node, others) <= crowding(from.node, others);
 }
 
-function nodeWord(
+function explainNode(
   { picture, facts }: ExplainParts,
   group: PictureGroup,
   entry: NodeEntry,
@@ -154,11 +163,11 @@ function nodeWord(
     sum === 0
       ? ''
       : sharesZone(sum)
-        ? 'it shares a zone with another copy'
-        : 'it shares a host with another copy';
+        ? 'it shares a zone with another replica'
+        : 'it shares a host with another replica';
   const why = whyNotNow(entry, facts.settings);
   if (held !== undefined) {
-    const text = [held.learner ? 'a copy that does not vote' : 'a copy', near].filter(Boolean).join('; ');
+    const text = [held.learner ? 'a learner (does not vote)' : 'a replica', near].filter(Boolean).join('; ');
     return {
       nodeId: node,
       member: true,
@@ -166,6 +175,6 @@ function nodeWord(
       text: group.leader === node ? `${text}; it leads` : text,
     };
   }
-  const text = why || near || `it carries ${entry.copies.size} copies`;
+  const text = why || near || `it has ${entry.copies.size} replicas`;
   return { nodeId: node, member: false, couldTake: why === '', text };
 }

@@ -13,7 +13,7 @@ function simOf(names: readonly string[], zones: (name: string) => string = () =>
   return sim;
 }
 
-describe('the arithmetic of taking a node away', () => {
+describe('the quorum impact of removing a node', () => {
   it('says that a drained node of three can be stopped and selling goes on', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
@@ -21,8 +21,8 @@ describe('the arithmetic of taking a node away', () => {
     const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
     expect(sums).toMatchObject({ leaders: 1, copies: 2, blocked: 0 });
     expect(sums.text).toEqual([
-      'n1 leads 1 group: each has another copy that can lead',
-      'while it is stopped, all 2 groups that it carries go on selling',
+      'n1 leads 1 group: each has another replica that can lead',
+      'while it is stopped, all 2 groups that it hosts continue selling',
     ]);
     expect(sums.groups?.[0]).toMatchObject({ voters: 3, votersAlive: 2, needed: 2, goesOn: true });
   });
@@ -33,7 +33,7 @@ describe('the arithmetic of taking a node away', () => {
     sim.putGroup(simGroup(2, ['n1', 'n2', 'n3'], { ackQuorum: 3 }));
     const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
     expect(sums.groups?.[0]).toMatchObject({ group: 2, needed: 3, votersAlive: 2, goesOn: false });
-    expect(sums.text?.[1]).toContain('1 of the 2 groups that it carries sell nothing');
+    expect(sums.text?.[1]).toContain('1 of the 2 groups that it hosts cannot sell');
   });
 
   it('says when a sale can go on but nobody could be elected', () => {
@@ -44,7 +44,7 @@ describe('the arithmetic of taking a node away', () => {
     sim.putNode(simNode('n4', { health: 'disconnected' }));
     const worse = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
     expect(worse.groups?.[0]).toMatchObject({ votersAlive: 3, goesOn: true });
-    expect(worse.groups?.[0]?.text).toContain('no leader can be elected (4 must answer)');
+    expect(worse.groups?.[0]?.text).toContain('no leader can be elected (that needs 4 voters)');
   });
 
   it('counts fewer copies of group 0 where fewer nodes stay', () => {
@@ -58,7 +58,7 @@ describe('the arithmetic of taking a node away', () => {
       { group: 1, targetNodeId: 'n4', wantedAfter: 0 },
       { group: 0, targetNodeId: '', wantedAfter: 3 },
     ]);
-    expect(sums.groups?.[1]?.text).toContain('it goes on with 3 copies, on nodes that stay');
+    expect(sums.groups?.[1]?.text).toContain('it continues with 3 replicas on the remaining nodes');
     sim.putNode(simNode('n6'));
     const more = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
     expect(more.groups).toMatchObject([{ group: 1 }, { group: 0, targetNodeId: 'n6', wantedAfter: 0 }]);
@@ -76,7 +76,7 @@ describe('the arithmetic of taking a node away', () => {
   });
 });
 
-describe('asking why', () => {
+describe('explaining a group', () => {
   function driven(): DrivenCluster {
     const machine = bootstrapped();
     apply(machine, { registerLines: { lines: [line('a')] } });
@@ -100,7 +100,7 @@ describe('asking why', () => {
     );
   }
 
-  it('gets every checker’s word, each node’s fitness, and what is under way', () => {
+  it('returns every checker’s verdict, each node’s suitability and the running operator', () => {
     const cluster = driven();
     const said = explain(cluster, 2);
     expect(said?.checkers?.map(({ checker }) => checker)).toEqual([
@@ -126,11 +126,11 @@ describe('asking why', () => {
     const word = explain(cluster, 2)?.checkers?.find(({ checker }) => checker === 'isolation');
     expect(word).toMatchObject({
       verdict: 4,
-      text: '3 copies are wanted in different zones, and only 2 zones have nodes: add a node with another zone label',
+      text: '3 replicas are wanted in different zones, and only 2 zones have nodes: add a node with another zone label',
     });
   });
 
-  it('waits for no balance where zones allow none, and says one leader where it is one', () => {
+  it('does not wait for rebalancing that zones prevent, and uses the singular for one leader', () => {
     const machine = bootstrapped();
     apply(machine, { setNodeLabels: { nodeId: 'n4', labels: { zone: 'b' } } });
     for (let at = 0; at < 8; at += 1) apply(machine, { registerLines: { lines: [line(`l${at}`)] } });
@@ -145,8 +145,8 @@ describe('asking why', () => {
       .filter(({ checker }) => checker?.startsWith('balance'));
     expect(said.filter(({ verdict }) => verdict !== 1)).toEqual([]);
     const texts = said.map(({ text }) => text ?? '');
-    expect(texts.filter((text) => text.includes('kept further apart where they are'))).not.toEqual([]);
-    expect(texts.filter((text) => / 1 (leaders|copies)\b/.test(text))).toEqual([]);
+    expect(texts.filter((text) => text.includes('would worsen their isolation'))).not.toEqual([]);
+    expect(texts.filter((text) => / 1 (leaders|replicas)\b/.test(text))).toEqual([]);
   });
 
   it('gets the reason when a copy is lost and no other node can take one', () => {
@@ -159,7 +159,7 @@ describe('asking why', () => {
     expect(word?.text).toContain('start n1 again, or add a node');
   });
 
-  it('shows nodes with what they carry and why they get nothing', () => {
+  it('shows each node’s replicas and why it gets no new ones', () => {
     const cluster = driven();
     cluster.silent.add('n4');
     cluster.run(60);

@@ -1,18 +1,21 @@
-/** What placement needs of what nodes tell the leader of group 0, and whether that is enough to decide by. */
+/**
+ * The scheduler's interface to the reports that nodes send to group 0, and the test of whether enough have arrived to schedule
+ * safely.
+ */
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 
-/** What nodes reported last. Every node that carries group 0 keeps it, so that a new leader need not begin from nothing. */
+/** The most recent reports. Every node with a replica of group 0 keeps them, so that a new leader does not start without any. */
 export interface Hearing {
-  /** @returns its last report; `atMs` monotonic */
+  /** @returns the node's last report, and the monotonic time at which it arrived */
   node(id: string): { readonly report: pb.NodeReport.$Properties; readonly atMs: number } | undefined;
-  /** @returns what the leader of the group said last, on which node */
+  /** @returns the last report of the group's leader, the node that sent it, and the monotonic time at which it arrived */
   group(
     id: GroupId,
   ):
     | { readonly node: string; readonly figures: pb.GroupFigures.$Properties; readonly atMs: number }
     | undefined;
-  /** Groups of which something new was heard since the last time. */
+  /** Returns the groups whose reports have changed since the last call. */
   takeNews(): ReadonlySet<GroupId>;
 }
 
@@ -20,14 +23,15 @@ export interface Readiness {
   readonly enough: boolean;
   readonly heard: number;
   readonly groups: number;
-  /** For people; '' when enough. */
+  /** A message that explains the wait, or '' if `enough` is true. */
   readonly waitsFor: string;
 }
 
-/** A new leader moves nothing until it has heard of this share of the groups: an unheard group looks like a lost one. */
-const ENOUGH = 0.9;
-const PATIENCE_MS = 5 * 60_000;
-/** Reports that came so long before the election still count, since all are repeated more often than that. */
+/** A new leader schedules nothing until this fraction of the groups has reported, because a group without a report looks lost. */
+const REPORTED_FRACTION_MIN = 0.9;
+/** After this time, a new leader starts scheduling regardless. */
+const REPORT_WAIT_MS_MAX = 5 * 60_000;
+/** Reports from up to this long before the election still count, because every report is repeated more often than that. */
 const FRESH_MS = 30_000;
 
 export function readiness(
@@ -43,10 +47,10 @@ export function readiness(
     const held = hearing.group(id);
     if (held !== undefined && held.atMs >= sinceMs - FRESH_MS) heard += 1;
   }
-  const enough = heard >= count * ENOUGH || nowMs - sinceMs >= PATIENCE_MS;
-  const left = Math.max(0, Math.ceil((sinceMs + PATIENCE_MS - nowMs) / 1_000));
+  const enough = heard >= count * REPORTED_FRACTION_MIN || nowMs - sinceMs >= REPORT_WAIT_MS_MAX;
+  const left = Math.max(0, Math.ceil((sinceMs + REPORT_WAIT_MS_MAX - nowMs) / 1_000));
   const waitsFor = enough
     ? ''
-    : `the placement driver has a new leader, which has heard of ${heard} of ${count} groups: nothing moves before it has of ${Math.ceil(count * ENOUGH)}, or for ${left} s`;
+    : `the placement driver has a new leader, which has reports from ${heard} of ${count} groups: nothing moves until it has ${Math.ceil(count * REPORTED_FRACTION_MIN)} or another ${left} s have passed`;
   return { enough, heard, groups: count, waitsFor };
 }

@@ -1,5 +1,8 @@
-/** Splits a group that has had too many commands for a while, at a key that has half of them on either side. The group's leader
- *  proposes the key. There is none when a single run or plain key gets most commands, because a split does not help then. */
+/**
+ * Load-based splitting: splits a group that has been overloaded for a while, at a key that divides its load in half. The group's
+ * leader suggests the key. It suggests none if a single run or plain key gets most of the commands, because a split would not
+ * help.
+ */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -11,7 +14,7 @@ import { blocked, fine, type Word, waits, wants } from './word.js';
  *  go to the leader too, and the services make several for each order. */
 export const splitLoad = (group: PictureGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
 
-/** @param hotForMs for how long it has been above the threshold */
+/** @param hotForMs how long the group's load has been above the threshold */
 export function checkSplit(
   picture: ClusterPicture,
   group: PictureGroup,

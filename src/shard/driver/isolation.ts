@@ -1,15 +1,18 @@
-/** How well a group's copies keep apart: two in one zone weigh more than any number on one host (PD's isolation score does the
- *  same). Pure arithmetic; less is better, 0 is best. */
+/**
+ * Scores how well a group's replicas are isolated from each other's failures. The score is called crowding: lower is better, and
+ * 0 is best. Two replicas in one zone count for more than any number on one host, as in the isolation score of TiKV's Placement
+ * Driver.
+ */
 
 export interface Place {
   readonly zone: string;
-  /** '': a host of its own. */
+  /** '' if the node counts as a separate host. */
   readonly host: string;
 }
 
 const SAME_ZONE = 1_000;
 
-/** What `place` adds to the copies that are on `others` already. */
+/** Returns the crowding that a replica at `place` adds to the replicas at `others`. */
 export function crowding(place: Place, others: readonly Place[]): number {
   let sum = 0;
   for (const other of others) {
@@ -19,7 +22,7 @@ export function crowding(place: Place, others: readonly Place[]): number {
   return sum;
 }
 
-/** The sum for all copies of a group. */
+/** Returns the total crowding of all replicas of a group. */
 export function crowdingOf(places: readonly Place[]): number {
   let sum = 0;
   for (const [at, place] of places.entries()) sum += crowding(place, places.slice(at + 1));

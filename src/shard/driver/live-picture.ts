@@ -1,5 +1,7 @@
-/** Keeps the picture up to date with group 0's state and with what nodes report, and notes on the agenda which groups have to
- *  be checked again. */
+/**
+ * Keeps the `ClusterPicture` up to date with group 0's state and the nodes' reports, and marks the groups that the checkers must
+ * examine again in the `Agenda`.
+ */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
@@ -19,7 +21,7 @@ import { splitLoad } from './hot-split.js';
 import { pictureGroup, pictureNode, pictureOperator } from './picture-parts.js';
 import { Agenda } from './round.js';
 
-/** Group 0's state machine, as far as placement reads it. */
+/** The part of group 0's state machine that the scheduler reads. */
 export interface PlacementFacts {
   readonly view: PlacementView;
   readonly operators: OperatorBook;
@@ -27,7 +29,7 @@ export interface PlacementFacts {
   readonly defaultReplicas: number;
 }
 
-/** For so long a decision counts as an operator before it is in group 0's state. */
+/** How long a decision counts as a running operator while it has not appeared in group 0's state. */
 const DECIDED_MS = 15_000;
 
 export class LivePicture {
@@ -50,17 +52,17 @@ export class LivePicture {
     this.facts.operators.unwatch();
   }
 
-  /** A decision that is being proposed. */
+  /** Records a decision that is being proposed. */
   decided(group: GroupId, operator: PictureOperator, nowMs: number): void {
     this.#decided.set(group, { operator, untilMs: nowMs + DECIDED_MS });
   }
 
-  /** The decision has become an operator, or was refused. */
+  /** Forgets a pending decision, because it has become an operator or was refused. */
   settled(group: GroupId): void {
     if (this.#decided.delete(group)) this.#putGroup(group);
   }
 
-  /** @returns ids of operators that changed. */
+  /** @returns the ids of the operators that have changed since the last call */
   update(nowMs: number): ReadonlySet<number> {
     const { view, operators, settings } = this.facts;
     const groups = new Set<GroupId>(this.hearing.takeNews());
@@ -105,10 +107,10 @@ export class LivePicture {
     }
     if (!some) return;
     this.agenda.nodesChanged();
-    groups.add(PLACEMENT_GROUP); // how many copies it has depends on the number of nodes
+    groups.add(PLACEMENT_GROUP); // its desired number of replicas depends on the number of nodes
   }
 
-  /** All groups are checked again, since limits or maintenance have changed. */
+  /** Makes the balancers run again, because limits or maintenance mode may have changed. */
   #newSettings(settings: PlacementSettings): void {
     this.#settings = settings;
     this.agenda.balancedAt = -1;
@@ -153,7 +155,7 @@ function differences(a: ReadonlySet<GroupId>, b: ReadonlySet<GroupId>): GroupId[
   return [...[...a].filter((id) => !b.has(id)), ...[...b].filter((id) => !a.has(id))];
 }
 
-/** Whether nothing differs that a sum or a checker goes by. */
+/** Whether the groups are equal in every field that a per-node total or a checker depends on. */
 function onlyLoadDiffers(a: PictureGroup, b: PictureGroup): boolean {
   return (
     a.leader === b.leader &&

@@ -1,5 +1,7 @@
-/** Decides which nodes are marked as up, disconnected, down or moved. What the leader of group 0 hears is only in its memory; a
- *  mark is an entry, so the next leader goes on from it. Pure. */
+/**
+ * The failure detector of the placement driver. It decides which nodes to mark as up, disconnected or down, or as having a new
+ * address. Reports exist only in the memory of group 0's leader, but a mark is a log entry, so the next leader continues from it.
+ */
 
 import type { pb } from '../../proto/index.js';
 import { NODE_HEALTHS, type NodeHealth } from '../../proto/placement-names.js';
@@ -9,14 +11,14 @@ import type { PlacementSettings } from '../placement-settings.js';
 import type { Hearing } from './hearing.js';
 
 export interface MarkTimes {
-  /** Monotonic. */
+  /** Monotonic time. */
   readonly nowMs: number;
-  /** Since when this leader listens. */
+  /** The monotonic time at which this node became the leader of group 0. */
   readonly sinceMs: number;
   readonly wallMs: number;
 }
 
-/** @param level of the cluster: below the one that knows of moves, addresses stay as they are */
+/** @param level the cluster level. Address changes are not recorded below the level that supports them. */
 export function marksOf(
   nodes: readonly PlacedNode[],
   hearing: Pick<Hearing, 'node'>,
@@ -38,7 +40,7 @@ export function marksOf(
 
 type Addresses = Pick<pb.NodeMark.$Properties, 'peerAddress' | 'clientAddress'>;
 
-/** Addresses that nodes report and placement does not know yet. An older program does not report any. */
+/** Returns the reported addresses that differ from the stored ones. Older versions report no addresses. */
 function newAddresses(
   held: PlacedNode,
   { peerAddress, clientAddress }: pb.NodeReport.$Properties,
@@ -49,7 +51,7 @@ function newAddresses(
   };
 }
 
-/** How long the node has been silent, as far as this leader knows. */
+/** Returns the ms since the node last reported. If the node is already marked, this includes the time counted by earlier leaders. */
 export function silenceOf(
   node: PlacedNode,
   hearing: Pick<Hearing, 'node'>,
@@ -71,8 +73,8 @@ function healthOf(
   times: MarkTimes,
 ): NodeHealth {
   const silentMs = silenceOf(node, hearing, settings, times);
-  // Nobody may have listened for part of that time, if the whole cluster was off. So a node that starts slowly gets time to
-  // speak.
+  // If the whole cluster was stopped, no leader was listening for part of that time. A new leader therefore waits before it marks
+  // a node as down, so that a node that starts slowly has time to report.
   const listenedMs = times.nowMs - times.sinceMs;
   if (
     silentMs >= settings.downAfterMs &&
@@ -80,6 +82,6 @@ function healthOf(
   )
     return 'down';
   if (silentMs >= settings.disconnectedAfterMs) return 'disconnected';
-  // A new leader that has not heard the node yet keeps the mark of the last one.
+  // A new leader that has no report from the node yet keeps the previous leader's mark.
   return hearing.node(node.node) === undefined ? node.health : 'up';
 }

@@ -1,4 +1,4 @@
-/** Nodes as an operator of the cluster sees them: what is replicated, what was heard, what is left to move and why. Pure. */
+/** Builds the status of nodes for administrators: the replicated descriptor, the last report, and what is left to move and why. */
 import type { pb } from '../../proto/index.js';
 import { nodeToWire, type PlacedNode } from '../descriptor.js';
 import type { ClusterPicture } from './cluster-picture.js';
@@ -14,7 +14,10 @@ export interface NodePictureParts {
   readonly times: MarkTimes;
 }
 
-/** By id. @param removed those that are no more, too */
+/**
+ * Returns the status of every node, sorted by id.
+ * @param removed whether to include removed nodes
+ */
 export function nodePictures(parts: NodePictureParts, removed: boolean): pb.NodePicture.$Properties[] {
   return parts.facts.view
     .nodes()
@@ -55,8 +58,8 @@ function notes({ facts, picture, hearing }: NodePictureParts, node: PlacedNode):
   const operator = facts.operators.ofNode(node.node);
   if (operator !== undefined) said.push(operator.waitsFor || operator.doing);
   const why = entry === undefined ? '' : whyNotNow(entry, facts.settings);
-  if (why !== '' && node.state === 'active') said.push(`it gets no copies now: ${why}`);
+  if (why !== '' && node.state === 'active') said.push(`it gets no new replicas now: ${why}`);
   const damaged = hearing.node(node.node)?.report.damagedGroups?.length ?? 0;
-  if (damaged > 0) said.push(`${damaged} of its copies are damaged and are replaced`);
+  if (damaged > 0) said.push(`${damaged} of its replicas are corrupt and are being replaced`);
   return said.filter((text) => text !== '');
 }

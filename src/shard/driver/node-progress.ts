@@ -1,4 +1,4 @@
-/** How far the emptying of a node is, with the reason where it stands still. Pure. */
+/** Computes the progress of a node's drain or decommission, with the reason if it is stalled. */
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedOperator } from '../operator.js';
 import type { ClusterPicture } from './cluster-picture.js';
@@ -7,8 +7,10 @@ import type { Agenda } from './round.js';
 
 const NOTHING_LEFT = 'nothing is left that placement knows of';
 
-/** @param notEmpty why a node of which the map shows nothing is not removed yet; '' when it may be
- *  @returns remove: nothing is left on a decommissioned node, which ends its operator */
+/**
+ * @param notEmpty returns why a node without replicas in the routing table cannot be removed yet, or '' if it can
+ * @returns the progress, and `remove`, which is true if a decommissioning node is empty. Removing the node ends its operator.
+ */
 export function nodeProgress(
   operator: PlacedOperator,
   picture: ClusterPicture,

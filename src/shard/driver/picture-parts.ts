@@ -1,4 +1,4 @@
-/** One node and one group of the picture, put together from what is replicated and what was heard. Pure. */
+/** Builds one node or one group of the `ClusterPicture` from its replicated descriptor and its latest report. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacedGroup, PlacedNode } from '../descriptor.js';
 import type { PlacedOperator } from '../operator.js';
@@ -6,7 +6,7 @@ import { placementCopies } from '../placement-copies.js';
 import type { PictureGroup, PictureMember, PictureNode } from './cluster-picture.js';
 import type { Hearing } from './hearing.js';
 
-/** @param lost nodes that recoveries from lost quorum declared lost */
+/** @param lost the nodes that a recovery from a lost quorum declared lost */
 export function pictureNode(
   node: PlacedNode,
   hearing: Pick<Hearing, 'node'>,
@@ -28,7 +28,7 @@ export interface GroupParts {
   readonly nodeOf: (id: string) => PlacedNode | undefined;
   readonly isDamaged: (node: string, group: number) => boolean;
   readonly defaultReplicas: number;
-  /** Nodes that stay in the cluster. */
+  /** The number of nodes that are neither removed nor being decommissioned. */
   readonly staying: number;
 }
 

@@ -62,7 +62,7 @@ describe('the driver', () => {
     expect(history(driven).every(({ result }) => result === 'done')).toBe(true);
   });
 
-  it('goes on with what is under way between two turns, and decides nothing there', () => {
+  it('advances running operators between turns without starting new ones', () => {
     join(driven, 'n5', 'b');
     expect(driven.driver.isOperating).toBe(false);
     driven.run(30, () => driven.machine.operators.size > 0);
@@ -100,7 +100,7 @@ describe('the driver', () => {
     expect(driven.machine.view.node('n2')?.health).toBe('down');
   });
 
-  it('lets a node speak first that is to count as down for hours in which nobody listened', () => {
+  it('gives a node time to report before marking it down after the whole cluster was stopped', () => {
     driven.silent.add('n2');
     driven.run(60);
     driven.driver.rest();
@@ -169,7 +169,7 @@ describe('the driver', () => {
   const stateOf = (node: string) => driven.machine.view.node(node)?.state;
   const waitsFor = (node: string) => driven.machine.operators.ofNode(node)?.waitsFor;
 
-  it('does not remove a node that says itself that it carries a copy of which placement knows nothing', () => {
+  it('does not remove a node that reports a replica unknown to the routing table', () => {
     driven.hidden.set('n2', [99]);
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
@@ -181,7 +181,7 @@ describe('the driver', () => {
     expect(stateOf('n2')).toBe('removed');
   });
 
-  it('does not remove a node while another one carries a group that placement does not know: it may be a member', () => {
+  it('does not remove a node while another node reports an unknown group', () => {
     driven.hidden.set('n3', [77]);
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
@@ -203,7 +203,7 @@ describe('the driver', () => {
     expect(stateOf('n2')).toBe('removed');
   });
 
-  it('removes a silent node only once it is down: what it carries, nobody else can say', () => {
+  it('removes an unresponsive node only once it is down, because it cannot confirm that it is empty', () => {
     driven.silent.add('n2');
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
@@ -239,7 +239,7 @@ describe('the driver', () => {
     expect(failures()).toBe(8);
   });
 
-  it('makes damaged copies again', () => {
+  it('recreates corrupt replicas', () => {
     const group = driven.machine.view.groupForLine('l3');
     const node = group?.replicas[1]?.node ?? '';
     driven.damaged.set(node, [group?.group ?? 0]);
@@ -293,19 +293,19 @@ describe('the driver', () => {
 });
 
 describe('a new leader of group 0', () => {
-  it('moves nothing before it has heard of nine groups in ten, or for five minutes', () => {
+  it('moves nothing until 90 percent of the groups have reported or five minutes have passed', () => {
     const driven = cluster();
     for (const node of ['n1', 'n2']) driven.silent.add(node);
     join(driven, 'n5', 'b');
     driven.run(4 * 60);
     expect(driven.driver.readiness(driven.nowMs)).toMatchObject({ enough: false });
-    expect(driven.driver.readiness(driven.nowMs).waitsFor).toContain('nothing moves before');
+    expect(driven.driver.readiness(driven.nowMs).waitsFor).toContain('nothing moves until');
     expect(driven.machine.operators.size + history(driven).length).toBe(0);
     driven.run(90);
     expect(driven.driver.readiness(driven.nowMs)).toMatchObject({ enough: true, waitsFor: '' });
   });
 
-  it('comes to the same end from group 0’s rows alone', () => {
+  it('reaches the same result from group 0’s rows alone', () => {
     const driven = cluster();
     join(driven, 'n5', 'b');
     for (let at = 0; at < 40; at += 1) {

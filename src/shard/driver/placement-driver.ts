@@ -1,6 +1,10 @@
-/** The placement driver at the leader of group 0: every turn it takes in what changed and gives out entries to propose and
- *  orders for leaders of groups. Deterministic, synchronous, no clock of its own; all it must not forget is in group 0's
- *  state. Whoever drives it proposes the commands of a turn, says how each was answered, and only then takes the next. */
+/**
+ * The scheduler that runs on the leader of group 0. In each turn it reads what has changed, and returns commands to propose to
+ * group 0 and orders to send to group leaders.
+ *
+ * It is deterministic and synchronous, and has no clock of its own. Everything that must survive a failover is in group 0's
+ * state. The caller proposes the commands of a turn, passes each result to `answered`, and only then starts the next turn.
+ */
 
 import type { pb } from '../../proto/index.js';
 import { stepToWire } from '../../proto/operator-steps.js';
@@ -19,21 +23,21 @@ import type { Proposal } from './word.js';
 
 export interface DriverParts {
   readonly hearing: Hearing;
-  /** Of group 0's local replica; its view is another one after rows were adopted. */
+  /** Returns the state of the local replica of group 0. Its `view` is a new object after the replica has reloaded its rows. */
   readonly facts: () => PlacementFacts;
 }
 
 export interface DriverTurn {
-  /** To be proposed one after the other, each with its answer told to `answered`. */
+  /** The caller proposes these in order, and passes each result to `answered`. */
   readonly commands: readonly pb.PlacementCommand.$Properties[];
-  /** By the node that leads the groups. May be lost: they come again. */
+  /** Orders by the node that leads their groups. They may be lost, because they are sent again. */
   readonly orders: ReadonlyMap<string, readonly pb.StepOrder.$Properties[]>;
 }
 
 const ORDER_AGAIN_MS = 2_000;
-/** Words alone are written no more often. */
-const WORDS_MS = 5_000;
-/** A cancelled operator's leader is told for so long. */
+/** The minimum interval between updates of an operator that change only its progress text. */
+const TEXT_UPDATE_MS = 5_000;
+/** How long the cancellation of an operator is repeated to the group's leader. */
 const CANCEL_MS = 20_000;
 const MINUTE_MS = 60_000;
 
@@ -51,12 +55,12 @@ export class PlacementDriver {
     number,
     { readonly step: number; readonly node: string; readonly atMs: number }
   >();
-  readonly #worded = new Map<number, number>();
+  readonly #textUpdatedAtMs = new Map<number, number>();
   readonly #cancelled = new Map<number, Cancelled>();
 
   constructor(private readonly parts: DriverParts) {}
 
-  /** This node leads group 0 no more: everything but what is replicated is forgotten. */
+  /** Discards all state that is not replicated. It is called when this node stops being the leader of group 0. */
   rest(): void {
     this.#live?.end();
     this.#live = undefined;
@@ -64,7 +68,7 @@ export class PlacementDriver {
     this.#sinceMs = undefined;
     this.#enough = false;
     this.#ordered.clear();
-    this.#worded.clear();
+    this.#textUpdatedAtMs.clear();
     this.#cancelled.clear();
   }
 
@@ -73,16 +77,21 @@ export class PlacementDriver {
     return (this.#facts?.operators.size ?? 0) > 0;
   }
 
-  /** Between two turns: what is under way goes on, and nothing is decided.
-   *  @param nowMs monotonic */
+  /**
+   * Advances the running operators between two turns, without starting new ones.
+   * @param nowMs monotonic time
+   */
   advance(nowMs: number, wallMs: number): DriverTurn {
     const { facts, live } = this.#upToDate(nowMs);
     const commands: pb.PlacementCommand.$Properties[] = [];
     return { commands, orders: this.#advance(facts, live, nowMs, wallMs, commands) };
   }
 
-  /** A few times a second, while this node leads group 0 and has applied its own term's first entry.
-   *  @param nowMs monotonic */
+  /**
+   * Marks nodes, advances the running operators and starts new ones. Call it a few times a second while this node is the leader
+   * of group 0 and has applied the first entry of its term.
+   * @param nowMs monotonic time
+   */
   turn(nowMs: number, wallMs: number): DriverTurn {
     this.#sinceMs ??= nowMs;
     const { facts, live } = this.#upToDate(nowMs);
@@ -104,19 +113,19 @@ export class PlacementDriver {
     return { commands, orders };
   }
 
-  /** @param answer undefined when it is not known whether the command was applied */
+  /** @param answer undefined if it is unknown whether the command was applied */
   answered(command: pb.PlacementCommand.$Properties, answer: PlacementAnswer | undefined): void {
     const plans = command.startOperators?.plans ?? [];
-    if (answer === undefined || plans.length === 0) return; // what was not applied is decided again in a while
+    if (answer === undefined || plans.length === 0) return; // a plan that was not applied expires and is decided again
     for (const [at, plan] of plans.entries()) {
       const result = answer.kind === 'started' ? answer.results[at] : answer;
       if (result?.kind === 'refused') this.#live?.settled(plan.group ?? 0);
     }
   }
 
-  // --- for those who ask ---
+  // --- Accessors for status queries ---
 
-  /** undefined while this node does not lead group 0. */
+  /** The scheduler's view of the cluster, or undefined while this node is not the leader of group 0. */
   get picture(): ClusterPicture | undefined {
     return this.#live?.picture;
   }
@@ -143,12 +152,12 @@ export class PlacementDriver {
     const facts = this.parts.facts();
     const same = this.#facts?.view === facts.view && this.#facts.operators === facts.operators;
     const live = same ? this.#live : undefined;
-    const taken = live ?? this.#anew(facts, nowMs);
+    const taken = live ?? this.#rebuild(facts, nowMs);
     this.#noteEnds(taken.update(nowMs), facts, taken.agenda, nowMs);
     return { facts, live: taken };
   }
 
-  #anew(facts: PlacementFacts, nowMs: number): LivePicture {
+  #rebuild(facts: PlacementFacts, nowMs: number): LivePicture {
     this.#live?.end();
     this.#facts = frozen(facts, this.parts.facts);
     this.#live = new LivePicture(this.#facts, this.parts.hearing);
@@ -166,7 +175,7 @@ export class PlacementDriver {
       const operator = operators.get(id);
       if (operator === undefined || operator.result === 'running' || operator.node !== '') continue;
       this.#ordered.delete(id);
-      this.#worded.delete(id);
+      this.#textUpdatedAtMs.delete(id);
       if (operator.result === 'done') {
         agenda.succeeded(operator.group);
         continue;
@@ -194,7 +203,7 @@ export class PlacementDriver {
         ends.push({ operatorId: operator.id, result, message: progress.message });
         return;
       }
-      if (this.#isNews(operator, progress, nowMs))
+      if (this.#needsUpdate(operator, progress, nowMs))
         updates.push({
           operatorId: operator.id,
           step: progress.step,
@@ -229,7 +238,7 @@ export class PlacementDriver {
     }
     for (const { operator } of this.#cancelled.values()) {
       const leader = live.picture.group(operator.group)?.leader ?? '';
-      // Whoever works for the group's next operator by now has forgotten this one.
+      // If the group has a new operator, its leader has already dropped the old order and needs no cancellation.
       if (facts.operators.ofGroup(operator.group) === undefined)
         this.#order(orders, operator, operator.step, leader, nowMs, true);
     }
@@ -238,12 +247,17 @@ export class PlacementDriver {
     return orders;
   }
 
-  #isNews(operator: PlacedOperator, progress: Extract<Progress, { kind: 'on' }>, nowMs: number): boolean {
+  #needsUpdate(
+    operator: PlacedOperator,
+    progress: Extract<Progress, { kind: 'on' }>,
+    nowMs: number,
+  ): boolean {
     if (progress.step === operator.step) {
       if (progress.doing === operator.doing && progress.waitsFor === operator.waitsFor) return false;
-      if (nowMs - (this.#worded.get(operator.id) ?? Number.NEGATIVE_INFINITY) < WORDS_MS) return false;
+      if (nowMs - (this.#textUpdatedAtMs.get(operator.id) ?? Number.NEGATIVE_INFINITY) < TEXT_UPDATE_MS)
+        return false;
     }
-    this.#worded.set(operator.id, nowMs);
+    this.#textUpdatedAtMs.set(operator.id, nowMs);
     return true;
   }
 
@@ -265,7 +279,7 @@ export class PlacementDriver {
   }
 }
 
-/** View and operators of now; settings and defaults as they are whenever asked. */
+/** Pins the current `view` and `operators` objects, but reads the settings and defaults again on every access. */
 const frozen = ({ view, operators }: PlacementFacts, facts: () => PlacementFacts): PlacementFacts => ({
   view,
   operators,
@@ -285,5 +299,5 @@ function startCommand(decided: readonly Proposal[], wallMs: number): pb.Placemen
   return { startOperators: { plans } };
 }
 
-/** How long each step may take. */
+/** The minutes that each kind of step adds to an operator's deadline. The default is 5. */
 const MINUTES: Readonly<Record<string, number>> = { catchUp: 60, transfer: 2, split: 10 };

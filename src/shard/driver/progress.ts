@@ -1,5 +1,7 @@
-/** How far an operator is. Each step counts as done when the group's state shows it; the leader's report only adds words and
- *  refusals. So the next leader of group 0 goes on from the same place. Pure. */
+/**
+ * Computes the progress of a group's operator. A step is done when the group's state shows its effect, and the leader's step
+ * report mainly adds a description or a refusal. A new leader of group 0 can therefore continue from the same step.
+ */
 
 import type { pb } from '../../proto/index.js';
 import { compareKeys } from '../../proto/keys.js';
@@ -21,7 +23,7 @@ export type Progress =
 export interface ProgressParts {
   readonly picture: ClusterPicture;
   readonly group: PictureGroup | undefined;
-  /** What holds a key now. */
+  /** Returns the group that currently covers the key. */
   readonly groupForKey: (key: Uint8Array) => PlacedGroup | undefined;
   readonly report: pb.StepReport.$Properties | null | undefined;
   readonly wallMs: number;
@@ -34,22 +36,22 @@ export function progressOf(operator: PlacedOperator, parts: ProgressParts): Prog
   for (;;) {
     const step = operator.steps[at];
     if (step === undefined) return ended('done', '');
-    if (!isDone(step, group, parts, said(operator, at, report)?.done === true)) break;
+    if (!isDone(step, group, parts, reportFor(operator, at, report)?.done === true)) break;
     at += 1;
   }
   const step = operator.steps[at];
   if (step === undefined) return ended('done', '');
-  // A joint configuration is left first, even if the operator is not wanted any more.
+  // Let the group leave a joint configuration first, even if the operator is obsolete or overdue.
   if (!group.joint) {
-    const senseless = whySenseless(operator, at, parts);
-    if (senseless !== '') return ended('obsolete', senseless);
+    const obsolete = whyObsolete(operator, at, parts);
+    if (obsolete !== '') return ended('obsolete', obsolete);
     if (operator.deadlineMs !== 0 && wallMs >= operator.deadlineMs)
       return ended('timed-out', `it came as far as: ${operator.waitsFor || operator.doing}`);
   }
-  const word = said(operator, at, report);
-  if (word !== undefined && (word.refused ?? '') !== '')
-    return ended('failed', `${word.refusedReason ?? ''}: ${word.refused ?? ''}`);
-  const doing = word?.doing || sayStep(step);
+  const stepReport = reportFor(operator, at, report);
+  if (stepReport !== undefined && (stepReport.refused ?? '') !== '')
+    return ended('failed', `${stepReport.refusedReason ?? ''}: ${stepReport.refused ?? ''}`);
+  const doing = stepReport?.doing || sayStep(step);
   const waitsFor = group.leader === '' ? 'the group has no leader that is heard' : '';
   return { kind: 'on', step: at, doing, waitsFor };
 }
@@ -60,8 +62,8 @@ const ended = (result: Exclude<OperatorResult, 'running'>, message: string): Pro
   message,
 });
 
-/** What the leader said about this very step. */
-function said(
+/** Returns the leader's report if it is about this operator and this step. */
+function reportFor(
   operator: PlacedOperator,
   step: number,
   report: pb.StepReport.$Properties | null | undefined,
@@ -98,8 +100,8 @@ function isDone(step: OperatorStep, group: PictureGroup, parts: ProgressParts, s
   }
 }
 
-/** Why the operator makes no sense any more; '' while it does. */
-function whySenseless(operator: PlacedOperator, at: number, { picture, group }: ProgressParts): string {
+/** Returns the reason why the operator has become obsolete, or '' if it has not. */
+function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: ProgressParts): string {
   if (operator.kind === 'admin') return '';
   for (const step of operator.steps.slice(at)) {
     if (step.kind === 'addLearner' || step.kind === 'catchUp') {

@@ -28,7 +28,7 @@ describe('balance', () => {
     expect(sim.decide()).toEqual([]);
   });
 
-  it('moves leaders along a chain where the fullest shares no group with the emptiest', () => {
+  it('moves leaders along a chain if the busiest node shares no group with the least busy', () => {
     const groups = [
       ...crowd(4, ['n1', 'n2']),
       ...Array.from({ length: 2 }, (_, at) => simGroup(at + 10, ['n2', 'n3'])),
@@ -43,7 +43,7 @@ describe('balance', () => {
     expect(counts(sim, 'leads')).toEqual([2, 2, 2]);
   });
 
-  it('brings no two copies together: one zone of one node carries everything of its zone', () => {
+  it('never worsens isolation, so the only node of a zone keeps all replicas of that zone', () => {
     const nodes = [
       simNode('a1', { zone: 'a' }),
       simNode('a2', { zone: 'a' }),
@@ -55,7 +55,7 @@ describe('balance', () => {
     expect(counts(sim, 'copies')).toEqual([4, 4, 8, 8]);
   });
 
-  it('is not held up by one group that nobody else could lead', () => {
+  it('is not blocked by one group without another possible leader', () => {
     const nodes = [
       simNode('n1'),
       simNode('n2'),
@@ -131,7 +131,7 @@ describe('a hot group', () => {
   });
 });
 
-describe('from any picture', () => {
+describe('from any initial state', () => {
   const node = fc.record({
     zone: fc.constantFrom('', 'a', 'b', 'c'),
     host: fc.constantFrom('', '', '', 'h1', 'h2'),
@@ -195,7 +195,7 @@ describe('from any picture', () => {
       return !learner && !damaged && caughtUp && entry !== undefined && entry.node.health !== 'down';
     }).length;
 
-  it('placement comes to rest, balanced, as far apart as can be, and never with fewer copies than it found or wants', () => {
+  it('the scheduler converges, balanced and isolated, and never drops below the initial or wanted replica count', () => {
     fc.assert(
       fc.property(picture, (drawn) => {
         const sim = build(drawn);

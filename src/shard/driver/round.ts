@@ -1,5 +1,8 @@
-/** One round of decisions: checkers look at groups that changed, then the schedulers balance. Each decision is noted in the
- *  picture at once, so that the next one takes it into account. Deterministic: the same picture gives the same decisions. */
+/**
+ * One scheduling round: the checkers examine the groups that have changed, hot groups are split, and then the balancers run. Each
+ * decision is recorded in the `ClusterPicture` immediately, so that the next one takes it into account. The same input always
+ * gives the same decisions.
+ */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { sayStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
@@ -12,32 +15,35 @@ import { checkSplit, splitLoad } from './hot-split.js';
 import type { Proposal } from './word.js';
 
 export interface RoundLimits {
-  /** Groups looked at by checkers. */
+  /** The maximum number of groups that the checkers examine in one round. */
   readonly checksMax: number;
   readonly decisionsMax: number;
 }
 
 export const ROUND: RoundLimits = { checksMax: 4_096, decisionsMax: 256 };
 
-/** A group whose operator failed is left alone: briefly, since it may be short of copies, and twice as long after each further one. */
-const COOL_MS_MIN = 5_000;
-const COOL_MS_MAX = 60_000;
+/**
+ * The backoff of a group after a failed operator. It starts short, because the group may lack replicas, and doubles with each
+ * failure.
+ */
+const BACKOFF_MS_MIN = 5_000;
+const BACKOFF_MS_MAX = 60_000;
 
-/** What is remembered between rounds. */
+/** The scheduler's work lists, which are kept between rounds. */
 export class Agenda {
-  /** To be looked at by the checkers. */
+  /** Groups that the checkers must examine. */
   readonly dirty = new Set<GroupId>();
   /** Groups whose plan has to wait, and why. */
   readonly waiting = new Map<GroupId, string>();
-  /** Groups whose copies are as far apart as the present nodes allow, but not as far as wanted: only another node helps. */
+  /** Groups whose isolation is as good as the current nodes allow, but worse than desired. Only a change of nodes can improve it. */
   readonly crowded = new Set<GroupId>();
   /** Groups above the threshold for a split, and since when. */
   readonly hot = new Map<GroupId, number>();
-  /** Groups whose operator failed, and until when they are left alone. */
+  /** Groups that are backing off after a failed operator, and until when. */
   readonly cooling = new Map<GroupId, number>();
-  /** Operators of a group that failed in a row. */
+  /** The number of consecutive failed operators of each group. */
   readonly #failures = new Map<GroupId, number>();
-  /** Version of the picture in which nothing was left to balance. */
+  /** The `ClusterPicture` version at which the replica balancer last ran. The next field is the same for the leader balancer. */
   balancedAt = -1;
   leadersBalancedAt = -1;
 
@@ -48,14 +54,14 @@ export class Agenda {
   failed(group: GroupId, nowMs: number): void {
     const earlier = this.#failures.get(group) ?? 0;
     this.#failures.set(group, earlier + 1);
-    this.cooling.set(group, nowMs + Math.min(COOL_MS_MAX, COOL_MS_MIN * 2 ** earlier));
+    this.cooling.set(group, nowMs + Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** earlier));
   }
 
   succeeded(group: GroupId): void {
     this.#failures.delete(group);
   }
 
-  /** Nodes came, went or changed: groups without a place for a copy may have one now. */
+  /** Called when a node was added, removed or changed, because a group that had no better node for a replica may have one now. */
   nodesChanged(): void {
     for (const group of this.crowded) this.dirty.add(group);
     this.crowded.clear();
@@ -90,7 +96,7 @@ export function decide(
   for (const [group, untilMs] of agenda.cooling) {
     if (untilMs > nowMs) continue;
     agenda.cooling.delete(group);
-    agenda.touch(group); // nothing else would ask again
+    agenda.touch(group); // nothing else would trigger another check
     agenda.balancedAt = -1;
     agenda.leadersBalancedAt = -1;
   }
@@ -105,7 +111,7 @@ export function decide(
     !agenda.waiting.has(group.group) &&
     !agenda.dirty.has(group.group) &&
     !agenda.cooling.has(group.group);
-  if (agenda.dirty.size > 0) return decided; // what is lost comes before what is uneven
+  if (agenda.dirty.size > 0) return decided; // repairs take priority over rebalancing
   if (agenda.balancedAt !== picture.version) {
     while (!full()) {
       const proposal = balanceReplicas(picture, settings, movable);
@@ -133,9 +139,9 @@ function check(
   take: (proposal: Proposal) => void,
   full: () => boolean,
 ): void {
-  let looked = 0;
-  const look = (id: GroupId): void => {
-    looked += 1;
+  let examined = 0;
+  const examine = (id: GroupId): void => {
+    examined += 1;
     agenda.dirty.delete(id);
     agenda.waiting.delete(id);
     const group = picture.group(id);
@@ -145,17 +151,17 @@ function check(
     const { checker, word } = said;
     if (word.verdict === 'wants') take(word.proposal);
     else if (checker === 'isolation' && word.verdict === 'blocked') agenda.crowded.add(id);
-    // A group with an operator is not asked again here: its end marks the group as dirty.
+    // A group with an operator need not be on the waiting list, because the end of the operator marks it as dirty.
     else if (group.operator === undefined) agenda.waiting.set(id, word.text);
   };
   for (const id of [...agenda.dirty]) {
-    if (looked >= checksMax || full()) return;
-    look(id);
+    if (examined >= checksMax || full()) return;
+    examine(id);
   }
-  // Asks the groups that have waited longest, and moves each to the end.
+  // Check the groups that have waited longest first. Each one that still has to wait moves to the end of the list.
   for (const id of [...agenda.waiting.keys()]) {
-    if (looked >= checksMax || full()) return;
-    look(id);
+    if (examined >= checksMax || full()) return;
+    examine(id);
   }
 }
 

@@ -19,8 +19,8 @@ const SCENARIOS: readonly (readonly [string, () => Scenario])[] = [
 
 const within = (counts: readonly number[]): number => Math.max(1, Math.floor(Math.max(...counts) * 0.05));
 
-describe('placement at a scale that a test allows', () => {
-  it.each(SCENARIOS)('comes to rest with few moves more than the fewest: %s', (_name, make) => {
+describe('the scheduler at test scale', () => {
+  it.each(SCENARIOS)('converges with few more moves than the minimum: %s', (_name, make) => {
     const scenario = make();
     const outcome = bringToRest(scenario);
     expect(outcome.moves).toBeGreaterThanOrEqual(outcome.leastMoves);

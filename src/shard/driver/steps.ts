@@ -1,12 +1,18 @@
-/** The steps of a copy that comes, goes or moves, and who could lead. Pure. */
+/**
+ * Builds the operator steps that add, remove or move a replica, and decides which replicas can become leader. All functions are
+ * pure.
+ */
 
 import { compareText } from '../../env/sorted.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
 
-/** Steps that make a copy on `to`, in place of the one on `from` ('': one more). It is a learner until it has caught up, then
- *  joins in one joint change. @param also.begun the learner is there already; also.leader: who takes over before `from`
- *  leaves */
+/**
+ * Returns the steps that add a replica on `to` and remove the one on `from`. The new replica is a learner until it has caught up,
+ * and then replaces the old one in a single joint configuration change.
+ * @param from '' to add a replica without removing one
+ * @param also `begun` is true if the learner already exists. `leader` is the node that takes over before `from` is removed.
+ */
 export function moveSteps(
   to: string,
   from: string,
@@ -19,9 +25,12 @@ export function moveSteps(
   return steps;
 }
 
-/** Steps that move a voter. If it leads, another node takes over first, where one can. If it should only lead and does not, it
- *  simply moves: with two copies to move, one may lead while the other is preferred. @returns undefined while it leads and
- *  nobody else could */
+/**
+ * Returns the steps that move a voter. If it is the actual or preferred leader, leadership is transferred first where possible. A
+ * preferred leader that does not actually lead may move without a transfer. Otherwise two replicas that both have to move, the
+ * actual and the preferred leader, would block each other.
+ * @returns undefined while the voter is the leader and no other replica can take over
+ */
 export function relocation(
   picture: ClusterPicture,
   group: PictureGroup,
@@ -35,7 +44,10 @@ export function relocation(
   return ledElsewhere(group, from) ? moveSteps(to, from) : undefined;
 }
 
-/** Steps that remove a voter without a replacement. @returns undefined while it leads and nobody else could */
+/**
+ * Returns the steps that remove a voter without a replacement, or undefined while it is the leader and no other replica can take
+ * over.
+ */
 export function leavingSteps(
   picture: ClusterPicture,
   group: PictureGroup,
@@ -48,7 +60,7 @@ export function leavingSteps(
   return ledElsewhere(group, node) ? [leave] : undefined;
 }
 
-/** Whether the node leads the group or should. */
+/** Whether the node is the group's actual or preferred leader. */
 export const leads = (group: PictureGroup, node: string): boolean =>
   group.leader === node || group.preferred === node;
 
@@ -56,7 +68,7 @@ export const leads = (group: PictureGroup, node: string): boolean =>
 export const ledElsewhere = (group: PictureGroup, node: string): boolean =>
   group.leader !== '' && group.leader !== node;
 
-/** The voter elsewhere that should lead instead: able to, and leading least. */
+/** Chooses the node to take over leadership from `leaving`: the eligible voter that leads the fewest groups. */
 export function successor(picture: ClusterPicture, group: PictureGroup, leaving: string): string | undefined {
   const weight = (node: string): number => picture.node(node)?.leads.size ?? 0;
   const [best] = group.members
@@ -74,7 +86,7 @@ export function couldLead(picture: ClusterPicture, group: PictureGroup, node: st
   return member.caughtUp && !member.damaged && state === 'active' && health === 'up' && !lowOnDisk;
 }
 
-/** Whether so many voters answer that a leader could be elected. An ack quorum below the majority makes an election need more. */
+/** Whether enough voters are reachable to elect a leader. With an ack quorum below the majority, that takes more than a majority. */
 export function couldElect(picture: ClusterPicture, group: PictureGroup): boolean {
   const voters = group.members.filter(({ learner }) => !learner);
   const answering = voters.filter(

@@ -1,6 +1,8 @@
-/** Chooses the node for a new copy of a group, in two stages as PD does. First come the places that keep copies furthest apart,
- *  among all nodes that could ever take one; then those of them that can take it now. If none can, waiting is better than a
- *  worse place. Pure. */
+/**
+ * Chooses the node for a new replica in two stages, as TiKV's Placement Driver does. The first stage finds the nodes with the
+ * best isolation among all that are eligible, even if they are busy. The second picks one of those that can take the replica now.
+ * If none can, the scheduler waits instead of accepting worse isolation.
+ */
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -9,13 +11,15 @@ import { crowding, type Place } from './isolation.js';
 
 export type Target =
   | { readonly kind: 'node'; readonly node: string; readonly crowding: number }
-  /** @param passes whether waiting helps */
+  /** `passes` is true if the obstacle is temporary, so that waiting helps. */
   | { readonly kind: 'none'; readonly why: string; readonly passes: boolean };
 
 type Limits = Pick<PlacementSettings, 'arrivingMax'>;
 
-/** @param taken nodes that have a copy, or had one that cannot be replaced in place
- *  @param staying nodes whose copies stay: the new one keeps away from them */
+/**
+ * @param taken nodes to exclude, because they have a replica or had one that cannot be replaced in place
+ * @param staying the nodes of the replicas that remain, from which the new one should be isolated
+ */
 export function chooseTarget(
   picture: ClusterPicture,
   taken: ReadonlySet<string>,
@@ -50,11 +54,11 @@ const lighter = (a: NodeEntry, b: NodeEntry): boolean =>
   a.copies.size < b.copies.size ||
   (a.copies.size === b.copies.size && compareText(a.node.node, b.node.node) < 0);
 
-/** Not only for now. */
+/** Whether the node is eligible for a replica in principle, ignoring temporary obstacles. */
 export const couldTake = ({ node }: NodeEntry): boolean =>
   node.state === 'active' && node.health !== 'down' && !node.lost;
 
-/** '' when it can take a copy now. */
+/** Returns the reason why the node cannot take a replica now, or '' if it can. */
 export function whyNotNow({ node, arriving }: NodeEntry, { arrivingMax }: Limits): string {
   if (node.state === 'removed') return 'it was removed from the cluster';
   if (node.state !== 'active') return `it is ${node.state}: nothing new goes there`;

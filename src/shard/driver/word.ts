@@ -1,4 +1,8 @@
-/** What a checker or scheduler says of a group: all is well, a plan, or why there is none, in words for people. */
+/**
+ * The verdict of a checker or balancer about a group: nothing to do, a proposed operator, or the reason why there is none.
+ *
+ * Each verdict has a text for administrators. That text can end up in an operator's row, as its `reason` or `waitsFor`.
+ */
 
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { OperatorKind } from '../../proto/placement-names.js';
@@ -15,9 +19,9 @@ export interface Proposal {
 export type Word =
   | { readonly verdict: 'fine'; readonly text: string }
   | { readonly verdict: 'wants'; readonly text: string; readonly proposal: Proposal }
-  /** Nothing to do: it passes by itself. */
+  /** The obstacle is temporary and needs no action. */
   | { readonly verdict: 'waits'; readonly text: string }
-  /** Until somebody does what the text says. */
+  /** The obstacle remains until an administrator does what the text says. */
   | { readonly verdict: 'blocked'; readonly text: string };
 
 export const fine = (text: string): Word => ({ verdict: 'fine', text });
@@ -35,7 +39,7 @@ export const wants = (
   proposal: { group: group.group, confVersion: group.confVersion, kind, steps, reason: text },
 });
 
-/** In words: 'a', 'a and b', 'a, b and c'. */
+/** Formats a list as 'a', 'a and b' or 'a, b and c'. */
 export function listed(names: readonly string[]): string {
   const last = names.at(-1) ?? '';
   return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;

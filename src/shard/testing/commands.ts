@@ -1,4 +1,4 @@
-/** For tests: commands of group 0 about nodes, settings and operators, sensible and senseless ones. */
+/** Generates valid and invalid commands about nodes, settings and operators, for property tests of group 0. */
 import fc from 'fast-check';
 import type { pb } from '../../proto/index.js';
 import { ENVELOPE } from './machine.js';

@@ -1,5 +1,7 @@
-/** For tests: group 0's real state machine with a driver at it, and nodes that do as they are told, a step a second. Leaders
- *  speak through the same reports and figures as real ones. */
+/**
+ * A test cluster with group 0's real state machine and scheduler, and fake nodes that carry out one ordered step per second. The
+ * fake leaders send the same reports and statistics as real ones.
+ */
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedGroup } from '../descriptor.js';
@@ -19,16 +21,16 @@ export class DrivenCluster implements Hearing {
   nowMs = 0;
   readonly wallStartMs = 1_700_000_000_000;
   driver: PlacementDriver;
-  /** Nodes that say nothing. */
+  /** Nodes that send no reports. */
   readonly silent = new Set<string>();
   readonly damaged = new Map<string, number[]>();
-  /** Copies of which placement's map says nothing, by node. */
+  /** The groups with a replica that the routing table does not show, by node. */
   readonly hidden = new Map<string, number[]>();
   /** Groups whose leader has a newer configuration than it reported. */
   readonly ahead = new Set<GroupId>();
   readonly load = new Map<GroupId, { rate: number; key: Uint8Array }>();
   readonly cancelledOrders: pb.StepOrder.$Properties[] = [];
-  /** Groups whose leader refuses what it is ordered, and why. */
+  /** Groups whose leader refuses its orders, with the reason that it gives. */
   readonly refusing = new Map<GroupId, string>();
   /** Nodes whose learners never catch up. */
   readonly stuck = new Set<string>();
@@ -66,7 +68,7 @@ export class DrivenCluster implements Hearing {
     return applyBytes(this.machine, encodePlacementEntry(command, envelope))[0];
   }
 
-  /** Seconds pass: everybody speaks, the driver has its turn, orders are carried out. */
+  /** Simulates some seconds. In each, the nodes report, the scheduler takes a turn, and its orders are carried out. */
   run(seconds: number, until: () => boolean = () => false): void {
     for (let second = 0; second < seconds && !until(); second += 1) {
       this.nowMs += 1_000;

@@ -1,4 +1,4 @@
-/** For tests: group 0's state machine over rows in memory, and entries applied to it. */
+/** Test helpers that run group 0's state machine on in-memory rows and apply entries to it. */
 
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';

@@ -1,4 +1,4 @@
-/** Clusters drawn in a few words, for tests of what placement decides. */
+/** Short constructors for the nodes and groups in tests of scheduling decisions. */
 import type { PictureGroup, PictureNode } from '../driver/cluster-picture.js';
 import { SimCluster, simGroup } from './sim-cluster.js';
 
@@ -9,7 +9,7 @@ export function clusterOf(nodes: readonly PictureNode[], groups: readonly Pictur
   return sim;
 }
 
-/** Groups all on the same three. */
+/** Returns `count` groups that all have their replicas on the same nodes. */
 export const crowd = (count: number, nodes: readonly string[]): PictureGroup[] =>
   Array.from({ length: count }, (_, at) => simGroup(at + 1, nodes));
 

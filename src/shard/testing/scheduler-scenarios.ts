@@ -1,5 +1,7 @@
-/** For measurements and a short test of the same: clusters that placement has to bring to rest, and the fewest moves that could.
- *  Every group is sound; a round's decisions are done before the next round. */
+/**
+ * Scenarios for the scheduler's benchmark and its short test: unbalanced clusters, each with a lower bound on the moves needed to
+ * balance it. Every group is healthy, and the operators of a round complete before the next round.
+ */
 
 import { compareText } from '../../env/sorted.js';
 import { seededRandom, type TestRandom } from '../../env/testing/seeded-random.js';
@@ -11,7 +13,7 @@ import { SimCluster, simGroup, simNode } from './sim-cluster.js';
 export interface Scenario {
   readonly name: string;
   readonly sim: SimCluster;
-  /** No run of any scheduler does with fewer. */
+  /** A lower bound on the moves of any scheduler. */
   readonly leastMoves: number;
   readonly leastTransfers: number;
 }
@@ -24,7 +26,7 @@ export interface Outcome {
   readonly leastTransfers: number;
   readonly spread: number;
   readonly leaderSpread: number;
-  /** Copies that share a zone with another of their group. */
+  /** The number of replicas that share a zone with another replica of their group. */
   readonly crowded: number;
 }
 
@@ -32,8 +34,11 @@ const COPIES = 3;
 const ZONES = ['a', 'b', 'c', 'd'];
 const nameOf = (at: number): string => `n${String(at).padStart(4, '0')}`;
 
-/** Groups over the nodes of each zone, in another order each time round, so that any two nodes of different zones share some;
- *  of a group's nodes the one that leads fewest leads. Even, then: all that is lacking is what the scenario does to them. */
+/**
+ * Builds a balanced cluster, so that the scenario's own change is the only imbalance. Groups are spread over the nodes of each
+ * zone in a varying order, so that any two nodes in different zones share some groups. Each group is led by the node with the
+ * fewest leaders.
+ */
 function clusterOf(nodes: number, groups: number, zones: readonly string[]): SimCluster {
   const sim = new SimCluster();
   sim.settings = {
@@ -130,14 +135,14 @@ export function nodesAreEmptied(nodes: number, emptied: number, groups: number):
   };
 }
 
-/** Zones are left out of account, so it may be less than can be reached. */
+/** This bound ignores zones, so it may be lower than what is achievable. */
 const leastMoves = (sim: SimCluster): number =>
   fewest(
     sim.picture.nodes().map(({ copies }) => copies.size),
     sim.settings.balancePercent,
   );
 
-/** Whoever is emptied hands everything over; a leader that went down with its node is no transfer. */
+/** A node that is emptied must transfer all its leaders. Replacing the leader of a failed node does not count as a transfer. */
 function leastTransfers(sim: SimCluster): number {
   const able = sim.picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
   const emptied = sim.picture.nodes().filter(({ node }) => node.state === 'decommissioning');
@@ -148,8 +153,11 @@ function leastTransfers(sim: SimCluster): number {
   );
 }
 
-/** Whatever moves, those above what is tolerated must lose as many, and those below gain as many.
- *  @param homeless what has to go to some of them anyway */
+/**
+ * Returns a lower bound on the moves: nodes above the tolerance must lose their excess, and nodes below it must gain their
+ * deficit.
+ * @param homeless the number of items that have to move to these nodes in any case
+ */
 function fewest(counts: readonly number[], percent: number, homeless = 0): number {
   const highest = Math.max(...counts) + homeless;
   let least = Number.POSITIVE_INFINITY;
@@ -162,7 +170,7 @@ function fewest(counts: readonly number[], percent: number, homeless = 0): numbe
   return least;
 }
 
-/** @param timed is given each round's own time, where somebody measures */
+/** @param timed lets a benchmark measure the time of each round */
 export function bringToRest(
   { sim, leastMoves, leastTransfers }: Scenario,
   limits: RoundLimits = ROUND,

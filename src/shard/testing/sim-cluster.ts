@@ -1,4 +1,4 @@
-/** For tests and measurements: a cluster that does what placement decides, a step at a time, without nodes. */
+/** A model of a cluster for tests and benchmarks. It applies the scheduler's decisions step by step, without running any nodes. */
 
 import { fail } from '../../env/invariant.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
@@ -19,7 +19,7 @@ export const simNode = (node: string, rest: Partial<PictureNode> = {}): PictureN
   ...rest,
 });
 
-/** A sound group whose first node leads. */
+/** Returns a healthy group whose leader is on the first node. */
 export function simGroup(
   group: GroupId,
   nodes: readonly string[],
@@ -52,7 +52,7 @@ export function simGroup(
   };
 }
 
-/** The group after one step; placement's own words about it are not touched. */
+/** Returns the group after one step. It does not update the scheduler's own bookkeeping about the group. */
 function afterStep(group: PictureGroup, step: OperatorStep): PictureGroup {
   const confVersion = group.confVersion + 1;
   const without = (node: string): PictureGroup['members'] =>
@@ -103,7 +103,7 @@ export class SimCluster {
   settings: PlacementSettings = DEFAULT_SETTINGS;
   nowMs = 0;
   readonly running = new Map<GroupId, Proposal>();
-  /** Copies begun. */
+  /** The number of replica moves that were started. */
   moves = 0;
   transfers = 0;
 
@@ -132,7 +132,10 @@ export class SimCluster {
     return decided;
   }
 
-  /** Carries an operator out to its end. @param seen is told the group after each step */
+  /**
+   * Runs a group's operator to completion.
+   * @param seen called with the group after each step
+   */
   finish(group: GroupId, seen?: (after: PictureGroup, step: OperatorStep) => void): void {
     const proposal = this.running.get(group);
     const held = this.picture.group(group);
@@ -146,7 +149,10 @@ export class SimCluster {
     this.putGroup({ ...after, operator: undefined });
   }
 
-  /** Rounds until nothing is decided and nothing runs. @returns how many there were */
+  /**
+   * Runs rounds until nothing is decided and no operator is running.
+   * @returns the number of rounds
+   */
   settle(roundsMax: number, limits: RoundLimits = ROUND): number {
     for (let round = 1; round <= roundsMax; round += 1) {
       const decided = this.decide(limits);
