@@ -1,4 +1,4 @@
-/** host:port as cluster.yaml has it, and which hosts are this machine's own. */
+/** Parses and formats the `host:port` addresses of cluster.yaml, and recognises wildcard and loopback hosts. */
 
 export interface Address {
   readonly host: string;
@@ -19,12 +19,12 @@ export function formatAddress(address: Address): string {
   return address.host.includes(':') ? `[${address.host}]:${address.port}` : `${address.host}:${address.port}`;
 }
 
-/** Whether it stands for every address of a machine, 0.0.0.0 or ::, where one can listen and nobody can be sent. */
+/** Whether the host is a wildcard (0.0.0.0 or ::). A server can listen on a wildcard, but cannot advertise it to clients. */
 export function isEverywhere(host: string): boolean {
   return /^[0.:]+$/.test(host);
 }
 
-/** Whether only this machine can reach it: 127.0.0.0/8, ::1 and localhost. */
+/** Whether the host is reachable only from this machine: 127.0.0.0/8, ::1 or localhost. */
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }

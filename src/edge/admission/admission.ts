@@ -1,5 +1,8 @@
-/** What a node lets in: a rate per caller for queries, then the node's own limit, which callers share. The bounded,
- *  deadline-aware queue per group is the host's. */
+/**
+ * Admission control for a server. A query must first pass its caller's rate limit. Every request must then fit into the node's
+ * concurrency limit, which all callers share. The bounded, deadline-aware queue of each Raft group is separate and lives in
+ * server/host.
+ */
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import type { CallerRole } from '../../proto/principal.js';
 import { NodeLimit, type Work } from './node-limit.js';
@@ -11,15 +14,15 @@ export interface AdmissionLimits {
   readonly callers: number;
   readonly inFlightMin: number;
   readonly inFlightMax: number;
-  /** ms: what is in progress shall take no longer */
+  /** The latency target in milliseconds: the node admits only as many requests as it can finish in this time. */
   readonly eventLoopDelay: number;
 }
 
 export interface AdmissionParts {
   readonly limits: AdmissionLimits;
-  /** Monotonic. */
+  /** A monotonic clock. */
   readonly nowMs: () => number;
-  /** In [0, 1): spreads those who come back. */
+  /** Returns a number in [0, 1). It adds jitter to retry delays, so that rejected callers do not all retry together. */
   readonly random: () => number;
 }
 
@@ -43,21 +46,28 @@ export class Admission {
     this.#node = new NodeLimit(limits.inFlightMin, limits.inFlightMax, limits.eventLoopDelay, nowMs);
   }
 
-  /** One call begins; `release` it when it has ended. Services have no query rate, because all their processes call under one name
-   *  on behalf of all buyers, and apply the rate to their own callers. The node's limit holds for them too.
-   *  @throws RailkvError RATE_LIMITED or SERVER_BUSY, with when to come back */
+  /**
+   * Admits one call. Call `release` when it has finished.
+   *
+   * The role `service` is exempt from the query rate limit, because all service processes call under one name on behalf of all
+   * buyers, and they rate-limit their own callers. The node's concurrency limit still applies to them.
+   * @throws RailkvError RATE_LIMITED or SERVER_BUSY, with `retryAfterMs` set.
+   */
   admit(work: Work, caller: string, role?: CallerRole): void {
     if (work === 'query' && role !== 'service') this.#admitRate(caller);
     if (this.#node.room(work, caller) === 0) throw this.refuse(work === 'query' ? 'query' : 'sale', 1);
     this.#node.began(caller);
   }
 
-  /** @returns how many sales the caller may begin */
+  /** Returns how many more sales the caller may start now. */
   salesRoom(caller: string): number {
     return this.#node.room('sale', caller);
   }
 
-  /** So many commands begin for which there is room, or which are never refused; `release` each of them. */
+  /**
+   * Counts commands as in flight without checking the limit. They must fit into `salesRoom`, or be of a kind that is never
+   * rejected. Call `release` for each of them.
+   */
   begin(caller: string, count: number): void {
     this.#node.began(caller, count);
   }
@@ -66,11 +76,15 @@ export class Admission {
     this.#node.ended(caller, count);
   }
 
-  /** Counts what found no room. @returns what it is told */
+  /** Counts requests that were rejected at the concurrency limit, and returns the error to send to their caller. */
   refuse(work: 'query' | 'sale', count: number): RailkvError {
     this.#refused[work] += count;
     this.#node.refused();
-    return comeBack('SERVER_BUSY', 'this node is at its limit: wait, then try again', this.#retryAfterMs());
+    return retryLater(
+      'SERVER_BUSY',
+      'this node has too many requests in progress: wait, then retry',
+      this.#retryAfterMs(),
+    );
   }
 
   figures(): AdmissionFigures {
@@ -81,14 +95,14 @@ export class Admission {
     const waitMs = this.#buckets.take(caller);
     if (waitMs === 0) return;
     this.#refused.rate += 1;
-    throw comeBack(
+    throw retryLater(
       'RATE_LIMITED',
-      'this caller sends more queries than its rate allows: wait, then go on slower',
+      'this caller has exceeded its query rate limit: wait, then send queries at a lower rate',
       Math.max(waitMs, RETRY_MS_MIN),
     );
   }
 
-  /** By then much of what is in progress has ended. */
+  /** The retry delay is about the latency target, because most requests that are in flight now will have finished by then. */
   #retryAfterMs(): number {
     const { limits, random } = this.parts;
     const delayMs = Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, limits.eventLoopDelay));
@@ -96,8 +110,8 @@ export class Admission {
   }
 }
 
-/** Without a stack: it never leaves the node, and to take one costs more than a sale. */
-function comeBack(reason: Reason, message: string, retryAfterMs: number): RailkvError {
+/** Creates the error without a stack trace, because the trace never leaves the node and capturing it costs more CPU than a sale. */
+function retryLater(reason: Reason, message: string, retryAfterMs: number): RailkvError {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   const error = new RailkvError(reason, message, { retryAfterMs });

@@ -1,10 +1,14 @@
-/** Which kind of work an encoded Command asks for, from its tags alone: a refusal must cost far less than a sale, so
- *  nothing is decoded. Bytes that are no Command count as a sale; whoever decodes them refuses them. */
+/**
+ * Classifies an encoded Command for admission control. Only the protobuf field tags are read, because rejecting a command must
+ * cost far less than executing it. Malformed bytes count as a sale and are rejected later, when they are decoded.
+ */
 import { Fields } from '../../proto/fields.js';
 import type { Work } from './node-limit.js';
 
-/** Fields of Command.body that free resources or settle a doubt: confirm, cancel, refund, get_outcome, and what services say of
- *  an order's money and messages. */
+/**
+ * The field numbers in Command.body of commands that free resources or resolve an unknown outcome: confirm, cancel, refund,
+ * get_outcome, and the payment and notification commands of the services. Admission control never rejects these.
+ */
 const SETTLING = new Set([13, 14, 15, 16, 17, 18, 19, 20, 21]);
 const FIRST_BODY_FIELD = 10;
 

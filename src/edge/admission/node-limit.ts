@@ -1,34 +1,40 @@
-/** How much a node takes on at once, and of whom. Pure arithmetic over a monotonic clock.
+/**
+ * The adaptive limit on a node's in-flight requests, and each caller's share of it. It depends only on a monotonic clock.
  *
- *  - As much as it has finished of late in `delayMsMax`. By Little's law what is let in now is answered about that much later, however fast
- *    the node is: a bound on time, without a clock for each call. One that had to refuse nobody of late takes a burst, whoever sends it.
- *  - Of that, nobody has more in progress than is left free (dynamic thresholds, Choudhury and Hahne 1998). So who asks for much
- *    stops first, and those who ask for little find room, though nobody knows how many they are.
- *  - What the heaviest caller has more than another does not count against that one's sales: when the node pauses, the others have all the
- *    room that they would have without it. */
+ * - The limit is the number of requests that the node has recently completed per `delayMsMax`. By Little's law, a request that is
+ *   admitted now then completes in about `delayMsMax`, however fast the node is. This bounds latency without a timer for each
+ *   call. A node that has rejected nothing recently also accepts a burst from any caller.
+ * - A caller's in-flight requests may not exceed the capacity that is still free (dynamic thresholds, Choudhury and Hahne 1998).
+ *   Heavy callers are therefore rejected first and light callers still get in, without the node knowing how many callers there
+ *   are.
+ * - When a caller starts a sale, the requests that the heaviest caller has in excess of its own are not counted against it. If
+ *   the node pauses, the other callers thus keep the capacity that they would have without the heaviest one.
+ */
 
-/** What is asked for, from the first to be refused to the one that never is.
- *  - `query`: reads; may fill the limit to four fifths, so that sales go on when queries flood.
- *  - `sale`: whatever takes seats or adds work.
- *  - `settle`: what frees resources or answers what became of something. Counted, never refused. */
+/**
+ * The priority class of a request, from the first to be shed to the one that is never shed.
+ * - `query`: a read. Queries may fill only four fifths of the limit, so that sales continue during a flood of queries.
+ * - `sale`: a command that takes seats or adds work.
+ * - `settle`: a command that frees resources or resolves an unknown outcome. It is counted but never rejected.
+ */
 export type Work = 'query' | 'sale' | 'settle';
 
 const QUERY_SHARE = 0.8;
-/** Of the most, while nobody is refused. */
+/** While no request is being rejected, the limit is at least this fraction of the maximum. */
 const BURST_SHARE = 1 / 8;
-/** Several entries of the log end within it, and each ends a thousand calls at once. */
-const LOOK_MS = 400;
+/** How often the limit is recomputed. The interval must span several log entries, because one entry can complete a thousand calls. */
+const UPDATE_INTERVAL_MS = 400;
 
 export class NodeLimit {
   #limit: number;
   #running = 0;
-  readonly #ofCaller = new Map<string, number>();
-  /** Who had most in progress when anybody began last. */
+  readonly #inFlightByCaller = new Map<string, number>();
+  /** The caller with the most requests in flight, as of the last call of `began`. */
   #heaviest = '';
-  /** Since the last look. */
+  /** The number of requests that have completed since the limit was last recomputed. */
   #finished = 0;
   #hasRefused = false;
-  #lookedMs: number;
+  #updatedMs: number;
 
   constructor(
     private readonly min: number,
@@ -37,7 +43,7 @@ export class NodeLimit {
     private readonly nowMs: () => number,
   ) {
     this.#limit = this.#burst;
-    this.#lookedMs = nowMs();
+    this.#updatedMs = nowMs();
   }
 
   get inFlight(): number {
@@ -48,55 +54,60 @@ export class NodeLimit {
     return this.#limit;
   }
 
-  /** @returns how many more the caller may begin */
+  /** Returns how many more requests of this class the caller may start now. */
   room(work: Work, caller: string): number {
     if (work === 'settle') return Number.POSITIVE_INFINITY;
-    this.#look();
-    const own = this.#ofCaller.get(caller) ?? 0;
-    const limit = work === 'query' ? this.#limit * QUERY_SHARE : this.#limit + Math.max(0, this.#most - own);
+    this.#updateLimit();
+    const own = this.#inFlightByCaller.get(caller) ?? 0;
+    const limit =
+      work === 'query' ? this.#limit * QUERY_SHARE : this.#limit + Math.max(0, this.#heaviestInFlight - own);
     const free = Math.ceil(Math.min(this.max, limit)) - this.#running;
     return Math.max(0, Math.ceil((free - own) / 2));
   }
 
-  /** Somebody found less room than wanted. */
+  /** Records that a request was rejected, which suspends the burst allowance for the next interval. */
   refused(): void {
     this.#hasRefused = true;
   }
 
-  /** Each of them has to end. */
+  /** Counts requests as in flight. Each must later be reported to `ended`. */
   began(caller: string, count = 1): void {
     this.#running += count;
-    const own = (this.#ofCaller.get(caller) ?? 0) + count;
-    this.#ofCaller.set(caller, own);
-    if (own > this.#most) this.#heaviest = caller;
+    const own = (this.#inFlightByCaller.get(caller) ?? 0) + count;
+    this.#inFlightByCaller.set(caller, own);
+    if (own > this.#heaviestInFlight) this.#heaviest = caller;
   }
 
   ended(caller: string, count = 1): void {
-    const left = (this.#ofCaller.get(caller) ?? 0) - count;
-    if (left < 0) throw new Error(`${count} ended of ${left + count} that ${caller} has in progress`);
-    if (left === 0) this.#ofCaller.delete(caller);
-    else this.#ofCaller.set(caller, left);
+    const left = (this.#inFlightByCaller.get(caller) ?? 0) - count;
+    if (left < 0)
+      throw new Error(`caller ${caller} released ${count} requests, but has only ${left + count} in flight`);
+    if (left === 0) this.#inFlightByCaller.delete(caller);
+    else this.#inFlightByCaller.set(caller, left);
     this.#running -= count;
     this.#finished += count;
   }
 
-  /** What settles is not limited, and shall not lift the limit without end. */
-  get #most(): number {
-    return Math.min(this.#limit / 2, this.#ofCaller.get(this.#heaviest) ?? 0);
+  /**
+   * The in-flight requests of the heaviest caller. The value is capped because `settle` requests are unlimited, and would
+   * otherwise raise the other callers' limit without bound.
+   */
+  get #heaviestInFlight(): number {
+    return Math.min(this.#limit / 2, this.#inFlightByCaller.get(this.#heaviest) ?? 0);
   }
 
   get #burst(): number {
     return Math.max(this.min, Math.floor(this.max * BURST_SHARE));
   }
 
-  #look(): void {
+  #updateLimit(): void {
     const nowMs = this.nowMs();
-    const elapsedMs = nowMs - this.#lookedMs;
-    if (elapsedMs < LOOK_MS) return;
+    const elapsedMs = nowMs - this.#updatedMs;
+    if (elapsedMs < UPDATE_INTERVAL_MS) return;
     const inTime = Math.ceil((this.#finished * this.delayMsMax) / elapsedMs);
     this.#limit = Math.min(this.max, Math.max(this.#hasRefused ? this.min : this.#burst, inTime));
     this.#hasRefused = false;
     this.#finished = 0;
-    this.#lookedMs = nowMs;
+    this.#updatedMs = nowMs;
   }
 }

@@ -1,21 +1,23 @@
-/** A rate for each caller: tokens come in at a steady rate up to a burst, and each query takes one. Remembers a bounded
- *  number of callers; the one longest unseen is forgotten, and starts with a full burst when it comes back. */
+/**
+ * A token-bucket rate limiter for each caller. Tokens accrue at a steady rate up to the burst size, and each query takes one. The
+ * number of buckets is bounded: the least recently seen caller is evicted, and starts with a full bucket if it returns.
+ */
 
 interface Bucket {
   tokens: number;
   updatedMs: number;
 }
 
-/** Of sums of fractions of tokens. */
+/** The tolerance for floating-point error in sums of fractional tokens. */
 const ROUNDING = 1e-6;
 
 export class TokenBuckets {
-  /** In order of last use: a Map keeps insertion order, and a caller that comes is put last. */
+  /** Buckets in LRU order. A Map keeps insertion order, so a bucket is reinserted whenever it is used. */
   readonly #buckets = new Map<string, Bucket>();
-  /** It is last already: callers ask many times in a row. */
+  /** The most recently used bucket. Remembering it saves the reinsertion when one caller sends many queries in a row. */
   #last: { readonly caller: string; readonly bucket: Bucket } | undefined;
 
-  /** @param nowMs monotonic */
+  /** @param nowMs A monotonic clock. */
   constructor(
     private readonly perSecond: number,
     private readonly burst: number,
@@ -23,7 +25,7 @@ export class TokenBuckets {
     private readonly nowMs: () => number,
   ) {}
 
-  /** @returns 0 when the caller may go on, else the ms after which it may. */
+  /** Takes tokens from the caller's bucket. Returns 0 on success, or else the milliseconds until enough tokens have accrued. */
   take(caller: string, tokens = 1): number {
     const now = this.nowMs();
     const bucket = this.#bucketOf(caller, now);

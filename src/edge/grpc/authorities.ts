@@ -1,17 +1,25 @@
-/** Which authorities a bundle names, and whether a certificate that was taken once is still of one of them: TLS looks only
- *  when a connection begins, and connections live for weeks. */
+/**
+ * Parses CA bundles and checks whether a certificate still chains to a trusted CA. TLS verifies a certificate only during the
+ * handshake, but connections can stay open for weeks, and a CA may be removed in that time.
+ */
 import { X509Certificate } from 'node:crypto';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
-/** Longer chains are not followed. */
+/** The maximum number of certificates that are followed in a chain. */
 const CHAIN_MAX = 8;
 
-/** @param pem one certificate after another. @throws Error when one of them is none */
+/**
+ * Parses concatenated PEM certificates.
+ * @throws Error if one of them is malformed.
+ */
 export function certificatesOf(pem: string): X509Certificate[] {
   return (pem.match(CERTIFICATE) ?? []).map((each) => new X509Certificate(each));
 }
 
-/** @param certificate as it was shown, with the chain that was verified then */
+/**
+ * Whether the certificate, or one of its issuers, was signed by one of the given CAs.
+ * @param certificate The peer's certificate, with the chain that was verified during the handshake.
+ */
 export function isOf(authorities: readonly X509Certificate[], certificate: X509Certificate): boolean {
   let link: X509Certificate | undefined = certificate;
   for (let at = 0; link !== undefined && at < CHAIN_MAX; at += 1) {
@@ -23,7 +31,7 @@ export function isOf(authorities: readonly X509Certificate[], certificate: X509C
   return false;
 }
 
-/** @returns whether `after` lacks an authority of `before`; both PEM */
+/** Whether a CA in the PEM bundle `before` is missing from the PEM bundle `after`. */
 export function someTakenOut(before: string, after: string): boolean {
   const kept = new Set(certificatesOf(after).map(({ fingerprint256 }) => fingerprint256));
   return certificatesOf(before).some(({ fingerprint256 }) => !kept.has(fingerprint256));

@@ -1,6 +1,10 @@
-/** Streams of batches: requests in, answers out in any order. Bounded on both sides: while too much is unanswered or too many
- *  answers are untaken, a stream is read no further; a client that takes none of its answers for a while is cut. What a batch
- *  holds is for whoever takes it. */
+/**
+ * Bidirectional gRPC streams that carry batches of requests, and return the responses in any order.
+ *
+ * Both directions are bounded. The server stops reading a stream while it has too many unanswered requests or too many unsent
+ * responses, and it resets a stream whose client reads no responses for too long. The contents of a batch are left to a
+ * `TakeBatch` function.
+ */
 import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js';
 import { RailkvError } from '../../proto/errors.js';
 import { withNothingRead } from '../../proto/nothing-read.js';
@@ -13,28 +17,28 @@ import type { HandlerParts } from './method-handlers.js';
 import { Outbox } from './outbox.js';
 
 export interface StreamLimits {
-  /** Commands or queries in one message. */
+  /** The maximum number of commands or queries in one message. */
   readonly batchCommands: number;
-  /** Unanswered. */
+  /** The number of unanswered requests at which the server stops reading a stream. */
   readonly streamCommands: number;
-  /** Bytes of answers that are not taken. */
+  /** The bytes of unsent responses at which the server stops reading a stream. */
   readonly streamReplies: number;
-  /** ms */
+  /** A stream is reset if its client reads no responses for this many milliseconds. */
   readonly streamStall: number;
 }
 
-/** What one message of answers is gathered up to: well below the 4 MiB that gRPC clients accept by default. */
+/** Responses are merged into messages of about this size, well below the 4 MiB that gRPC clients accept by default. */
 export const REPLY_BYTES = 512 * 1_024;
 
-/** What a caller may have under way unread: some 2,000 purchases for each round trip, or turn of a busy node. */
+/** The HTTP/2 receive window. It holds about 2,000 purchases per round trip, or per event loop turn of a busy node. */
 const WINDOW_BYTES = 256 * 1_024;
 
 type Call = ServerDuplexStream<Buffer, Buffer>;
 
-/** Takes one message in, and answers each request in it once, through the stream. @throws what ends the stream */
+/** Handles one incoming message, and must reply exactly once to each request in it. If it throws, the stream ends with that error. */
 export type TakeBatch = (bytes: Buffer) => void;
 
-/** All streams of one method. */
+/** Accepts and tracks the open streams of one gRPC method. */
 export class BatchStreams {
   readonly #open = new Set<BatchStream>();
   #draining = false;
@@ -70,7 +74,7 @@ export class BatchStreams {
     }
   };
 
-  /** Called at a steady pace. */
+  /** Closes streams that have stalled or whose credentials have become invalid. It must be called periodically. */
   sweep(): void {
     for (const stream of this.#open) {
       stream.checkStall();
@@ -78,7 +82,7 @@ export class BatchStreams {
     }
   }
 
-  /** Reads no more; each stream ends once what it has is answered. */
+  /** Stops reading new requests. Each stream ends once its pending requests have been answered. */
   drain(): void {
     this.#draining = true;
     for (const stream of this.#open) stream.drain();
@@ -86,9 +90,9 @@ export class BatchStreams {
 }
 
 export class BatchStream {
-  /** Address and port of the other side. */
+  /** The client's address and port. */
   readonly from: string;
-  /** Called once, however it ends. */
+  /** Called exactly once when the stream ends, for any reason. */
   ended: () => void = () => {};
   readonly #outbox: Outbox;
   readonly #take: TakeBatch;
@@ -125,18 +129,24 @@ export class BatchStream {
     call.on('close', () => this.#finish('CANCELLED'));
   }
 
-  /** So many requests will be answered. @throws RailkvError INVALID_REQUEST when they are too many for one message */
+  /**
+   * Registers the requests of one message as awaiting replies.
+   * @throws RailkvError INVALID_REQUEST if the message has more requests than `batchCommands`.
+   */
   expect(requests: number): void {
     const { batchCommands } = this.limits;
     if (requests > batchCommands)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `a batch of ${requests}: at most ${batchCommands} go into one message`,
+        `the batch has ${requests} requests, but at most ${batchCommands} fit into one message: split it`,
       );
     this.#unanswered += requests;
   }
 
-  /** So many were answered: an encoded message for each part, in order. */
+  /**
+   * Queues encoded response messages, in order.
+   * @param answered The total number of requests that the messages answer.
+   */
   reply(answered: number, messages: readonly Buffer[]): void {
     this.#unanswered -= answered;
     if (this.#ended) return;
@@ -148,7 +158,7 @@ export class BatchStream {
     return this.#unanswered;
   }
 
-  /** The message that is being taken is the last for now. @returns how to read on */
+  /** Pauses the stream after the message that is being handled. Returns a function that resumes it. */
   hold(): () => void {
     this.#held = true;
     return () => {
@@ -161,18 +171,18 @@ export class BatchStream {
     if (this.#ended || this.#outbox.stalledMs < this.limits.streamStall) return;
     const error = new RailkvError(
       'SERVER_BUSY',
-      `the client took none of its answers for ${this.limits.streamStall} ms: the stream is cut; ask again with the same request ids`,
+      `the stream was closed because the client read no responses for ${this.limits.streamStall} ms: retry with the same request ids`,
     );
     this.parts.log.warn(
       { caller: this.caller.id, bytes: this.#outbox.queuedBytes },
-      'cut a stream that is not read',
+      'stream closed because the client stopped reading',
     );
     const { call } = this;
     this.#finish('SERVER_BUSY');
     cutStream(call, grpcStatus(failureFromError(error)));
   }
 
-  /** One on which nothing is said shall not stay open either. */
+  /** Ends the stream if its credentials have expired or were revoked. Checking on each message alone would miss idle streams. */
   checkCaller(): void {
     if (this.#ended) return;
     try {
@@ -210,7 +220,7 @@ export class BatchStream {
     );
   }
 
-  /** Reads on where there is room again, and ends when there is nothing left to do. */
+  /** Resumes reading if the stream is below its limits again, and ends a closing stream once all responses are sent. */
   #settle(): void {
     if (this.#ended) return;
     if (this.#paused && !this.#draining && !this.#isFull()) {
@@ -223,12 +233,15 @@ export class BatchStream {
       this.call.end();
     } else if (this.#draining) {
       this.fail(
-        new RailkvError('SHUTTING_DOWN', 'this server stops: everything sent was answered; go on elsewhere'),
+        new RailkvError(
+          'SHUTTING_DOWN',
+          'this server is shutting down and has answered every request that it read: use another server',
+        ),
       );
     }
   }
 
-  /** Answers already written still go out before the status. */
+  /** Ends the stream with an error status. Responses that were already written are sent before the status. */
   fail(error: unknown): void {
     if (this.#ended) return;
     const failure = failureOf(error, this.parts.log, { path: this.path });

@@ -1,5 +1,7 @@
-/** What is known of a call before its message is looked at: who calls, which cluster it believes to talk to, and until
- *  when. One interface decides who calls: here the one without TLS, `secure-identity.ts` is the other. */
+/**
+ * Checks a call before its message is decoded: the caller's identity and role, the cluster id that it expects, and its deadline.
+ * This file has the `CallerIdentity` for clusters without TLS, and `secure-identity.ts` has the one for clusters with TLS.
+ */
 import type { Metadata } from '@grpc/grpc-js';
 import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE, type Caller } from '../../proto/principal.js';
@@ -10,11 +12,11 @@ import { authoriseCall, rpcRow } from '../identity/permissions.js';
 export interface CallContext {
   readonly path: string;
   readonly caller: Caller;
-  /** Absolute, wall-clock ms; a little before the call's own, so that an answer still arrives. */
+  /** Wall-clock time in milliseconds. It is slightly earlier than the gRPC deadline, so that a response can still arrive in time. */
   readonly deadlineMs: number;
 }
 
-/** What grpc-js knows of any call. */
+/** The members that all kinds of grpc-js server calls have in common. */
 export interface IncomingCall {
   readonly metadata: Metadata;
   getDeadline(): Date | number;
@@ -27,33 +29,36 @@ export interface CallerIdentity {
   identify(call: IncomingCall): Caller;
 }
 
-/** Without TLS, hence on this machine only, a caller is who it says it is: a name that scopes request ids, no protection,
- *  and an operator who may do everything. */
+/**
+ * Identifies callers in a cluster without TLS, which listens only on loopback. The name in the metadata is trusted as it is: it
+ * scopes request ids, but gives no protection. Every caller gets the role `operator`, which may do everything.
+ */
 export const callerFromMetadata: CallerIdentity = {
   identify(call) {
     const values = call.metadata.get(CALLER_METADATA);
     const id = values[0];
     if (values.length === 1 && typeof id === 'string' && CALLER_SHAPE.test(id))
       return { id, role: 'operator' };
-    const what = values.length === 0 ? 'is missing' : 'is not one name of 1 to 64 visible ASCII characters';
+    const what =
+      values.length === 0 ? 'is missing' : 'must be a single name of 1 to 64 visible ASCII characters';
     throw new RailkvError(
       'UNAUTHENTICATED',
-      `the metadata ${CALLER_METADATA} ${what}: send the name of the application that calls, always the same, since request ids belong to it`,
+      `the metadata ${CALLER_METADATA} ${what}: send the name of your application, and always use the same name, because request ids are scoped to it`,
     );
   },
 };
 
 export interface ContextLimits {
-  /** ms */
+  /** The timeout of a call that sets no deadline. Both limits are in milliseconds. */
   readonly deadlineDefault: number;
   readonly deadlineMax: number;
 }
 
-/** Kept back from the caller's deadline, so that a typed answer is there before gRPC's own. */
+/** Subtracted from the caller's deadline, so that a railkv error with a reason arrives before gRPC's own timeout fires. */
 const ANSWER_MARGIN_MS = 50;
 
 export class CallContexts {
-  /** @param nowMs wall clock */
+  /** @param nowMs The wall clock. */
   constructor(
     private readonly clusterId: string,
     private readonly identity: CallerIdentity,
@@ -70,18 +75,20 @@ export class CallContexts {
     return { path: call.getPath(), caller, deadlineMs: this.#deadline(call) };
   }
 
-  /** A stream may outlive what its caller showed when it opened it, and the key or authority that it was believed by.
-   *  @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
+  /**
+   * Authenticates an open stream again, because a stream can outlive its token or certificate, or the key or CA that signed it.
+   * @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED
+   */
   checkCurrent(call: IncomingCall): void {
     this.identity.identify(call);
   }
 
-  /** The deadline of a batch that came on a stream, which has none of its own. */
+  /** The deadline for a request that has none of its own, such as a batch on a stream. */
   defaultDeadline(): number {
     return this.nowMs() + this.limits.deadlineDefault;
   }
 
-  /** An administrative call that is refused is worth a line of the audit log. */
+  /** Checks the caller's role. A denied administrative call is recorded in the audit log. */
   #authorise(caller: Caller, call: IncomingCall): void {
     const path = call.getPath();
     try {
@@ -94,11 +101,11 @@ export class CallContexts {
   }
 
   #checkCluster(metadata: Metadata): void {
-    const [believed] = metadata.get(CLUSTER_METADATA);
-    if (believed === undefined || believed === this.clusterId) return;
+    const [expected] = metadata.get(CLUSTER_METADATA);
+    if (expected === undefined || expected === this.clusterId) return;
     throw new RailkvError(
       'WRONG_CLUSTER',
-      `this server belongs to cluster ${this.clusterId}, not ${String(believed)}: check the addresses this client was given`,
+      `this server belongs to cluster ${this.clusterId}, not ${String(expected)}: check the addresses this client was given`,
       { metadata: { cluster: this.clusterId } },
     );
   }
@@ -108,7 +115,10 @@ export class CallContexts {
     return Number.isFinite(given) ? this.within(given - this.nowMs()) : this.defaultDeadline();
   }
 
-  /** @param leftMs until whoever asks gives up  @throws RailkvError DEADLINE_EXCEEDED */
+  /**
+   * Converts the caller's remaining time in milliseconds to an absolute deadline, capped by `deadlineMax`.
+   * @throws RailkvError DEADLINE_EXCEEDED if no time remains.
+   */
   within(leftMs: number): number {
     if (leftMs <= 0)
       throw new RailkvError(

@@ -1,5 +1,7 @@
-/** Where callers of services connect, whoever serves them: bounded, with TLS where there is any, and with health and reflection.
- *  Which methods there are is added by whoever owns it. */
+/**
+ * The client-facing gRPC listener that both nodes and service processes use. It provides connection and message limits, optional
+ * TLS, health checks and reflection. Its owner registers the methods with `add`.
+ */
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -16,11 +18,11 @@ import type { GatePolicy } from './tls-gate.js';
 
 export interface CallListenerLimits extends ContextLimits {
   readonly clientConnections: number;
-  /** Concurrent calls of one connection. */
+  /** The maximum number of concurrent calls on one connection. */
   readonly clientStreams: number;
-  /** Bytes of one request. */
+  /** The maximum size of one request in bytes. */
   readonly clientMessage: number;
-  /** ms, all of them */
+  /** An idle connection is closed after this time. This limit and the following ones are in milliseconds. */
   readonly clientIdle: number;
   readonly clientPing: number;
   readonly requestRead: number;
@@ -34,7 +36,7 @@ export interface CallListenerParts {
   readonly limits: CallListenerLimits;
   readonly ended?: CallEnded;
   readonly audit?: Audit;
-  /** Absent: plain text, and callers are who they say they are. */
+  /** If absent, the listener uses plain text and trusts the name that each caller claims. */
   readonly security?: ClientSecurity | undefined;
 }
 
@@ -43,13 +45,13 @@ export interface ClientSecurity {
   readonly identity: SecureIdentity;
 }
 
-/** How often waiting calls, untaken answers and who holds a stream open are looked at. */
+/** How often the listener checks for calls whose request has not arrived, stalled streams and expired credentials. */
 const SWEEP_MS = 500;
-/** Long enough for its streams to be told. */
+/** How long a connection stays open after its CA is removed. It spans several sweeps, so that its streams receive the error first. */
 const DISTRUSTED_MS = 3 * SWEEP_MS;
 
 export class CallListener {
-  /** For the handlers of its methods. */
+  /** The dependencies that method handlers need. */
   readonly handlers: HandlerParts;
   readonly #listener: GrpcListener;
   readonly #reading: ReadingLimit;
@@ -57,8 +59,10 @@ export class CallListener {
   #stopping = false;
   #stopped = false;
 
-  /** @param names of the services that it will serve, such as `railkv.v1.Tickets`
-   *  @param sweep called at a steady pace while it listens */
+  /**
+   * @param names The gRPC services that the listener will serve, such as `railkv.v1.Tickets`.
+   * @param sweep Called periodically while the listener is running.
+   */
   constructor(
     private readonly parts: CallListenerParts,
     names: readonly string[],
@@ -99,7 +103,10 @@ export class CallListener {
     addReflection(this.#listener.server, names);
   }
 
-  /** @param methods as in src/proto/services.ts */
+  /**
+   * Registers one gRPC service.
+   * @param methods A method table from src/proto/services.ts.
+   */
   add(
     methods: Readonly<Record<string, Parameters<typeof asBytes>[0]>>,
     handlers: UntypedServiceImplementation,
@@ -110,19 +117,22 @@ export class CallListener {
     this.#listener.addService(definition, handlers);
   }
 
-  /** @returns the address it listens on. @throws ListenError */
+  /**
+   * Starts listening and returns the bound address.
+   * @throws ListenError
+   */
   async start(address: string): Promise<string> {
     const bound = await this.#listener.listen(address, 'clients');
     this.#sweepAgain();
     return bound;
   }
 
-  /** What grpc.health.v1 says of the process and each of its services. */
+  /** Sets the status that grpc.health.v1 reports for the process and for each of its services. */
   setServing(serving: boolean): void {
     this.#health.setServing(serving);
   }
 
-  /** Refuses new calls, lets those in progress end within `limits.drain`, then closes. */
+  /** Rejects new calls, waits up to `limits.drain` for calls in progress, and then closes all connections. */
   async stop(): Promise<void> {
     this.#stopping = true;
     this.#health.end();
@@ -136,7 +146,10 @@ export class CallListener {
 
   #checkOpen(): void {
     if (this.#stopping)
-      throw new RailkvError('SHUTTING_DOWN', 'this server stops: nothing was done; go on elsewhere');
+      throw new RailkvError(
+        'SHUTTING_DOWN',
+        'this server is shutting down and did not process the request: use another server',
+      );
   }
 
   #sweepAgain(): void {

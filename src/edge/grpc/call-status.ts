@@ -1,4 +1,4 @@
-/** Failures on their way to a gRPC status. */
+/** Converts a railkv failure to a gRPC status, with the structured details in the trailing metadata. */
 import { Metadata, type StatusObject } from '@grpc/grpc-js';
 import type { pb } from '../../proto/index.js';
 import { STATUS_DETAILS_METADATA } from '../../proto/services.js';

@@ -22,11 +22,14 @@ export interface StreamedMethod {
   ): void;
 }
 
-/** Both streams have the same messages. */
+/** Tickets.QueryStream and Calls.Stream use the same message types, so one codec serves both. */
 const { requestDeserialize, responseSerialize } = TICKETS.queryStream;
 const NO_MESSAGE = Buffer.alloc(0);
 
-/** @param path of the stream, under which calls of unknown methods are counted */
+/**
+ * Creates the batch handler for a stream that carries calls of the given methods.
+ * @param path The path of the stream itself. Metrics count calls of unknown methods under this path.
+ */
 export function takeCalls(
   parts: HandlerParts,
   path: string,

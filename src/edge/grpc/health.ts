@@ -1,5 +1,7 @@
-/** grpc.health.v1 of a listener: what it says of the process and each service, told to those who watch when it changes,
- *  and ended with the process: a watch is open for as long as somebody wishes, and nobody shall wait for it. */
+/**
+ * The grpc.health.v1 service of a listener. It reports the status of the process and of each service, and notifies watchers of
+ * changes. It ends all watches at shutdown, because a watch never ends by itself and would delay the shutdown.
+ */
 import type { Server, ServerWritableStream, UntypedServiceImplementation } from '@grpc/grpc-js';
 import { HealthImplementation } from 'grpc-health-check';
 
@@ -27,7 +29,7 @@ export class Health {
       this.#statuses.setStatus(service, serving ? 'SERVING' : 'NOT_SERVING');
   }
 
-  /** Whoever watches hears that nothing is served any more, and that this was the last word. */
+  /** Sends NOT_SERVING to all watchers and ends their streams. */
   end(): void {
     this.setServing(false);
     for (const watch of this.#watches) watch.end();

@@ -1,8 +1,11 @@
-/** What a server of grpc-js does not offer, done on the HTTP/2 stream beneath a call (1.14: call.call.stream). Should that move, calls
- *  go on in the ordinary way, and tests notice. */
+/**
+ * Operations that the grpc-js server does not expose, performed on the HTTP/2 stream underneath a call. In grpc-js 1.14 that
+ * stream is the private field `call.call.stream`. If a later version moves it, calls fall back to the default behaviour and tests
+ * fail.
+ */
 import { constants, type Http2Stream } from 'node:http2';
 
-/** What a streaming handler is given. */
+/** The call object that grpc-js passes to a handler. */
 interface Call {
   emit(event: string, error: unknown): boolean;
 }
@@ -12,26 +15,31 @@ function streamOf(call: Call): Http2Stream | undefined {
   return typeof stream?.close === 'function' ? stream : undefined;
 }
 
-/** Ends a stream whose client takes nothing: a status would wait behind the messages that are not taken, for ever. */
+/** Resets a stream whose client has stopped reading. A normal gRPC status would wait forever behind the unread messages. */
 export function cutStream(call: Call, status: unknown): void {
   const stream = streamOf(call);
   if (stream === undefined) call.emit('error', status);
   else stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
 }
 
-/** Node's table of a connection's streams keeps closed ones until the next full collection, and through their listeners all that grpc-js
- *  made for the call, which young collections would copy meanwhile. */
+/**
+ * Removes a stream's listeners when it closes, to reduce garbage collection work. Node keeps closed streams reachable until the
+ * next full collection. Their listeners would keep all grpc-js objects of the call alive, and each young-generation collection
+ * would copy them.
+ */
 export function letGoWhenClosed(call: Call): void {
   streamOf(call)?.on('close', letGo);
 }
 
 function letGo(this: Http2Stream): void {
-  this.removeAllListeners('removeListener'); // or it is told of each of the others
+  this.removeAllListeners('removeListener'); // Remove these first, or they would fire for every other listener.
   this.removeAllListeners();
 }
 
-/** Lets the other side have so many bytes under way on the call's connection. HTTP/2 begins with 64 KiB for each round trip: 2 MB a
- *  second over a link of 30 ms, and a tenth of that between processes that are short of processor time. */
+/**
+ * Raises the HTTP/2 receive window of the call's connection to `bytes`. The default of 64 KiB per round trip allows only 2 MB/s
+ * over a 30 ms link, and a tenth of that between processes that are short of CPU time.
+ */
 export function widenWindow(call: Call, bytes: number): void {
   const session = streamOf(call)?.session;
   if (session === undefined || session.destroyed) return;

@@ -1,5 +1,7 @@
-/** A gRPC server behind a listening socket of ours: grpc-js counts no connections and waits for ever for a silent one, so
- *  the accept side is here. Both the clients' and the peers' server listen through it, each with limits of its own. */
+/**
+ * A gRPC server that accepts its own TCP connections and injects them into grpc-js, because grpc-js neither limits the number of
+ * connections nor times out a connection that sends nothing. The client and peer servers each use one, with their own limits.
+ */
 import { createServer, type Server as NetServer, type Socket } from 'node:net';
 import {
   type ConnectionInjector,
@@ -15,18 +17,18 @@ import { formatPeer, type GatePolicy, type Shown, TlsGate } from './tls-gate.js'
 
 export interface ListenerLimits {
   readonly connections: number;
-  /** Concurrent calls of one connection. */
+  /** The maximum number of concurrent calls on one connection. */
   readonly streams: number;
   readonly messageBytes: number;
-  /** A connection without calls is closed after this, ms. */
+  /** A connection without calls is closed after this time. */
   readonly idleMs: number;
-  /** A new connection has to say something within this, ms. */
+  /** A new connection is closed if it sends no bytes within this time. */
   readonly silentMs: number;
-  /** One whose certificate is trusted no more is closed after this, ms. */
+  /** A connection is closed this long after the CA of its certificate is removed. */
   readonly distrustedMs: number;
 }
 
-/** The address cannot be listened on; the message names it and the remedy. */
+/** The server cannot listen on an address. The message names the address and the next step. */
 export class ListenError extends Error {
   override readonly name = 'ListenError';
 
@@ -39,7 +41,7 @@ export class ListenError extends Error {
   }
 }
 
-/** Memory that Node lets the streams of one connection hold, MiB: grpc-js would lift Node's limit altogether. */
+/** The memory limit for the streams of one connection. Without this option, grpc-js disables Node's limit altogether. */
 const SESSION_MEMORY_MIB = 64;
 
 interface Tls {
@@ -53,10 +55,10 @@ export class GrpcListener {
   readonly #injector: ConnectionInjector;
   readonly #sockets = new Set<Socket>();
   readonly #tls: Tls | undefined;
-  /** Of connections with TLS, by address and port of the other side. */
+  /** The peer certificate of each TLS connection, keyed by remote address and port. */
   readonly #shown = new Map<string, { readonly socket: Socket; readonly shown: Shown }>();
   #onEmpty: (() => void) | undefined;
-  /** Connections closed at once, since there were as many as may be. */
+  /** The number of connections that were closed immediately because the connection limit was reached. */
   turnedAway = 0;
 
   constructor(
@@ -77,13 +79,16 @@ export class GrpcListener {
     this.#net = createServer({ noDelay: true }, (socket) => this.#accept(socket));
   }
 
-  /** With TLS also for those who are told only why they may not call it. */
+  /** Registers a service. With TLS it is also registered on the `RefusingServer`, so that rejected clients get the reason. */
   addService(definition: ServiceDefinition, implementation: UntypedServiceImplementation): void {
     this.server.addService(definition, implementation);
     this.#tls?.refusing.addService(definition);
   }
 
-  /** The certificate shown on the connection of a call. @param peer as `getPeer` of the call says */
+  /**
+   * Returns the certificate that was presented on a call's connection.
+   * @param peer The result of the call's `getPeer()`.
+   */
   shownBy(peer: string): Shown | undefined {
     return this.#shown.get(peer)?.shown;
   }
@@ -95,7 +100,8 @@ export class GrpcListener {
       {
         welcome: (socket, shown) => {
           const peer = formatPeer(socket);
-          // An earlier connection from the same port may not have been heard to close yet: its certificate is not this one's.
+          // The close event of an earlier connection from the same port may still be pending. Always replace the entry, so that
+          // this connection cannot inherit the earlier certificate.
           if (shown === undefined) this.#shown.delete(peer);
           else this.#shown.set(peer, { socket, shown });
           socket.once('close', () => {
@@ -111,7 +117,7 @@ export class GrpcListener {
     return { gate, refusing };
   }
 
-  /** Whoever calls on it learns why from now on; then it is closed. */
+  /** Marks a connection whose CA was removed, so that its calls fail with that reason, and closes it after `distrustedMs`. */
   #distrust(socket: Socket): void {
     const peer = formatPeer(socket);
     const held = this.#shown.get(peer);
@@ -124,10 +130,12 @@ export class GrpcListener {
     return this.#sockets.size;
   }
 
-  /** @param address host:port; port 0 lets the system pick
-   *  @param what for the message, e.g. "clients"
-   *  @returns the address it listens on
-   *  @throws ListenError */
+  /**
+   * Starts listening and returns the bound address.
+   * @param address `host:port`. With port 0 the system picks a free port.
+   * @param what The name of the listener for error messages, such as "clients".
+   * @throws ListenError
+   */
   async listen(address: string, what: string): Promise<string> {
     const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
     await new Promise<void>((resolve, reject) => {
@@ -138,7 +146,7 @@ export class GrpcListener {
     return typeof bound === 'object' && bound !== null ? formatAddress({ host, port: bound.port }) : address;
   }
 
-  /** Accepts no more, lets running calls end, and after `graceMs` ends them. */
+  /** Stops accepting connections, waits up to `graceMs` for calls in progress, and then aborts the remaining ones. */
   async close(graceMs: number): Promise<void> {
     if (this.#net.listening) this.#net.close();
     this.#injector.drain(graceMs);
@@ -181,13 +189,16 @@ export class GrpcListener {
   }
 }
 
-/** @param what whose listener it is: "clients", "peers", "http" */
+/**
+ * Converts a socket error to a ListenError that suggests the next step.
+ * @param what The name of the listener: "clients", "peers" or "http".
+ */
 export function listenError(address: string, what: string, error: NodeJS.ErrnoException): ListenError {
   const remedy =
     error.code === 'EADDRINUSE'
-      ? 'the port is in use: stop what listens there (another railkv?), or give this node another port in cluster.yaml'
+      ? 'the port is in use: stop the process that listens on it (another railkv?), or choose another port in cluster.yaml'
       : error.code === 'EACCES'
-        ? 'this user may not listen there: use a port above 1023'
+        ? 'permission denied: use a port above 1023'
         : `${error.message}: correct the address in cluster.yaml`;
   const code = error.code === 'EADDRINUSE' ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN';
   return new ListenError(code, `cannot listen for ${what} on ${address}: ${remedy}`, error);

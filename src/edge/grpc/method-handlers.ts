@@ -1,5 +1,8 @@
-/** A method of src/proto/services.ts and a plain function, as grpc-js handlers. Messages cross grpc-js as bytes and are
- *  decoded and encoded here, so that a message that is none is INVALID_REQUEST, and not grpc-js' INTERNAL. */
+/**
+ * Builds grpc-js handlers from a method of src/proto/services.ts and a plain function. The handlers add authentication, admission
+ * control, auditing and metrics. Messages pass through grpc-js as bytes and are decoded here, so that a malformed request fails
+ * with INVALID_REQUEST instead of grpc-js's INTERNAL.
+ */
 import type {
   handleServerStreamingCall,
   handleUnaryCall,
@@ -22,7 +25,7 @@ import { grpcStatus } from './call-status.js';
 import { letGoWhenClosed } from './http2-stream.js';
 import type { ReadingLimit } from './reading-limit.js';
 
-/** What a call was and how it ended; a metric. @param reason OK, or the reason of the failure */
+/** Records a finished call in the metrics. `reason` is OK or the reason of the failure. */
 export type CallEnded = (path: string, reason: string, elapsedMs: number) => void;
 
 export interface HandlerParts {
@@ -33,11 +36,11 @@ export interface HandlerParts {
   readonly log: Logger;
   readonly ended: CallEnded;
   readonly audit: Audit;
-  /** @throws RailkvError SHUTTING_DOWN once the node stops */
+  /** @throws RailkvError SHUTTING_DOWN once shutdown has begun. */
   readonly checkOpen: () => void;
 }
 
-/** The same method, whose messages are bytes. */
+/** Returns a definition of the method whose requests and responses are raw bytes. */
 export function asBytes(method: {
   path: string;
   requestStream: boolean;
@@ -62,7 +65,7 @@ export function decodeRequest<Request>(decode: (bytes: Buffer) => Request, bytes
   } catch (error) {
     throw new RailkvError(
       'INVALID_REQUEST',
-      whyUndecodable(error, 'the message is not what the method takes'),
+      whyUndecodable(error, 'the message is not a valid request for this method'),
       {
         cause: error,
       },
@@ -145,7 +148,7 @@ export function serverStreamHandler<
         admitted = context.caller.id;
         const { contexts } = parts;
         const encode = (response: Response): Buffer => {
-          contexts.checkCurrent(call); // a scan may outlive what its caller showed when it began
+          contexts.checkCurrent(call); // A long scan can outlive the caller's token or certificate.
           return method.responseSerialize(response);
         };
         await writeAll(call, run(context, request, call.request), encode);
@@ -163,7 +166,7 @@ export function serverStreamHandler<
   };
 }
 
-/** What its role forbids has been noted before (call-context.ts). */
+/** Returns the audit record for a call, or undefined if it is not audited. Calls denied by role are audited in call-context.ts. */
 function auditOf(path: string, caller: Caller, from: string, request: unknown): AuditedAct | undefined {
   if (path === TICKETS.execute.path) {
     const { command, routed } = request as pb.ExecuteRequest;
@@ -172,7 +175,7 @@ function auditOf(path: string, caller: Caller, from: string, request: unknown): 
   return rpcRow(path)?.audited ? auditedCall(caller, from, path, request) : undefined;
 }
 
-/** Writes at the reader's pace. A call that was cancelled ends the iteration, and so frees what it holds. */
+/** Writes messages with backpressure. If the call is cancelled, the iteration ends early, which releases the iterator's resources. */
 export async function writeAll<Response>(
   call: ServerWritableStream<Buffer, Buffer>,
   messages: AsyncIterable<Response> | Iterable<Response>,

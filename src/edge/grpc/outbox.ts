@@ -1,6 +1,9 @@
-/** What waits to be written to one stream: encoded messages in order, bounded in bytes by whoever pushes. One write is
- *  under way at a time, so that whatever gathers meanwhile goes as one message: concatenated encodings of a message with
- *  repeated fields are the encoding of all of them. */
+/**
+ * The send buffer of one gRPC stream: a queue of encoded messages. The producer must bound it by watching `queuedBytes`.
+ *
+ * Only one write is in progress at a time, and messages that accumulate meanwhile are concatenated and sent as one. This is valid
+ * because protobuf decodes concatenated messages as one message with their repeated fields joined.
+ */
 
 export class Outbox {
   readonly #waiting: Buffer[] = [];
@@ -10,9 +13,11 @@ export class Outbox {
   #closed = false;
   #progressMs: number;
 
-  /** @param write hands one message down and calls `done` when the stream has taken it
-   *  @param mergeBytes messages are gathered up to about this
-   *  @param nowMs monotonic */
+  /**
+   * @param write Writes one message, and calls `done` when the stream has accepted it.
+   * @param mergeBytes Queued messages are merged up to this size.
+   * @param nowMs A monotonic clock.
+   */
   constructor(
     private readonly write: (message: Buffer, done: () => void) => void,
     private readonly mergeBytes: number,
@@ -22,12 +27,12 @@ export class Outbox {
     this.#progressMs = nowMs();
   }
 
-  /** Bytes pushed and not taken yet. */
+  /** The bytes that were pushed and that the stream has not accepted yet. */
   get queuedBytes(): number {
     return this.#bytes;
   }
 
-  /** How long the stream has taken nothing while something waited, ms. */
+  /** How long the current write has been waiting for the stream, or 0 if no write is in progress. */
   get stalledMs(): number {
     return this.#writing ? this.nowMs() - this.#progressMs : 0;
   }
@@ -39,7 +44,7 @@ export class Outbox {
     if (!this.#writing) this.#pump();
   }
 
-  /** Forgets what waits, and takes no more. */
+  /** Discards the queued messages and ignores later ones. */
   close(): void {
     this.#closed = true;
     this.#waiting.length = 0;
@@ -79,7 +84,7 @@ export class Outbox {
     return message;
   }
 
-  /** Shifting an array item by item would cost its length each time. */
+  /** Moves the head index and compacts the array only occasionally, because each `shift` would take linear time. */
   #advance(to: number): void {
     this.#head = to;
     if (this.#head < 1_024 && this.#head < this.#waiting.length) return;

@@ -1,5 +1,7 @@
-/** A call whose message does not come: grpc-js waits for it as long as the connection lives, and such calls are a cheap
- *  way to fill a server. Calls are noted when their headers are in and crossed off when their handler begins. */
+/**
+ * Times out calls whose request message never arrives. grpc-js would wait for as long as the connection is open, which makes such
+ * calls a cheap way to exhaust a server. A call is tracked from the arrival of its headers until its handler starts.
+ */
 import {
   ResponderBuilder,
   ServerInterceptingCall,
@@ -11,84 +13,90 @@ import {
 import { Places } from '../../env/places.js';
 import { CLIENT_SERVICES, ORDER_SERVICES } from '../../proto/services.js';
 
-/** Of methods whose handlers call `complete`. */
+/** The paths of railkv's own methods, whose handlers call `complete`. */
 const OWN: ReadonlySet<string> = new Set(
   Object.values({ ...CLIENT_SERVICES, ...ORDER_SERVICES }).flatMap((methods) =>
     Object.values(methods).map(({ path }) => path),
   ),
 );
 
-interface Note {
+interface Pending {
   readonly call: ServerInterceptingCallInterface;
   readonly sinceMs: number;
   place: number;
 }
 
-/** Where a call has its own note. */
-const NOTE = Symbol('note');
+/** The property under which a call stores its tracking record. */
+const PENDING = Symbol('pending');
 
-interface NotedCall {
-  [NOTE]?: Note;
+interface TrackedCall {
+  [PENDING]?: Pending;
 }
 
 export class ReadingLimit {
-  readonly #notes = new Places<Note>();
+  readonly #pending = new Places<Pending>();
 
-  /** @param nowMs monotonic */
+  /** @param nowMs A monotonic clock. */
   constructor(
     private readonly limitMs: number,
     private readonly nowMs: () => number,
   ) {}
 
-  /** For the server's options. Streams are left out: one may well be quiet. */
+  /** The interceptor to pass in the server options. It does not track calls with a request stream, because those may be idle. */
   readonly interceptor: ServerInterceptor = (method, call) => {
-    if (!method.requestStream) this.#note(call);
+    if (!method.requestStream) this.#track(call);
     if (!OWN.has(method.path)) return this.#listening(call);
-    // The type asks for a wrapper; the call itself serves, and saves an object and a listener for each call.
+    // The type demands a wrapper, but the call itself works too, and saves an object and a listener per call.
     return call as unknown as ServerInterceptingCall;
   };
 
-  #note(call: ServerInterceptingCallInterface & NotedCall): void {
-    const note = { call, sinceMs: this.nowMs(), place: 0 };
-    note.place = this.#notes.add(note);
-    call[NOTE] = note;
+  #track(call: ServerInterceptingCallInterface & TrackedCall): void {
+    const pending = { call, sinceMs: this.nowMs(), place: 0 };
+    pending.place = this.#pending.add(pending);
+    call[PENDING] = pending;
   }
 
-  #crossOff(call: object): void {
-    const { [NOTE]: note } = call as NotedCall;
-    if (note !== undefined) this.#notes.leave(note.place, note);
+  #untrack(call: object): void {
+    const { [PENDING]: pending } = call as TrackedCall;
+    if (pending !== undefined) this.#pending.leave(pending.place, pending);
   }
 
-  /** A handler that is not ours, health, crosses nothing off, and one who watches does so for weeks. */
+  /**
+   * Stops tracking a call when its request is complete. This is for library handlers such as the health service, which never call
+   * `complete` and whose watches can stay open for weeks.
+   */
   #listening(call: ServerInterceptingCallInterface): ServerInterceptingCall {
     const listener = new ServerListenerBuilder().withOnReceiveHalfClose((next) => {
-      this.#crossOff(call);
+      this.#untrack(call);
       next();
     });
     const start = new ResponderBuilder().withStart((next) => next(listener.build()));
     return new ServerInterceptingCall(call, start.build());
   }
 
-  /** @param surface what a handler was given. grpc-js keeps the call that interceptors see in its field `call`; were it to
-   *  move, calls would merely stay noted until the sweep, which does not harm one that has ended. */
+  /**
+   * Stops tracking a call because its handler has started.
+   * @param surface The object that the handler received. grpc-js keeps the call that interceptors see in its private field
+   *   `call`. If that field moved, calls would stay tracked until the sweep, which is harmless for a call that has finished.
+   */
   complete(surface: object): void {
     const base: unknown = (surface as { call?: unknown }).call;
-    if (typeof base === 'object' && base !== null) this.#crossOff(base);
+    if (typeof base === 'object' && base !== null) this.#untrack(base);
   }
 
   get waiting(): number {
-    return this.#notes.size;
+    return this.#pending.size;
   }
 
-  /** Called at a steady pace: ends what is too old. */
+  /** Fails the calls that have waited longer than `limitMs`. It must be called periodically. */
   sweep(): void {
     const oldestMs = this.nowMs() - this.limitMs;
-    for (const note of this.#notes) {
-      if (note.sinceMs > oldestMs) continue;
-      this.#notes.leave(note.place, note);
-      note.call.sendStatus({
+    for (const pending of this.#pending) {
+      if (pending.sinceMs > oldestMs) continue;
+      this.#pending.leave(pending.place, pending);
+      pending.call.sendStatus({
         code: status.DEADLINE_EXCEEDED,
-        details: 'the message of this call did not come in time',
+        details: 'timed out waiting for the request message of this call',
       });
     }
   }

@@ -1,4 +1,4 @@
-/** Server reflection, so that grpcurl and the like list and call every method without the protos at hand. */
+/** gRPC server reflection, so that tools such as grpcurl can list and call every method without the .proto files. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import descriptors, { type IDescriptorProto } from 'protobufjs/ext/descriptor.js
 
 const HEALTH = 'grpc.health.v1.Health';
 
-/** The protos stand beside package.json, for the sources and for dist/ alike. */
+/** Finds the proto directory beside package.json by searching upwards, which works from both src/ and dist/. */
 function protoDirectory(from: string = dirname(fileURLToPath(import.meta.url))): string {
   if (existsSync(join(from, 'proto/railkv/v1'))) return join(from, 'proto');
   const parent = dirname(from);
@@ -19,7 +19,7 @@ function protoDirectory(from: string = dirname(fileURLToPath(import.meta.url))):
   return protoDirectory(parent);
 }
 
-/** @param services that are served there */
+/** @param services The full names of the gRPC services that the server offers. */
 export function addReflection(server: Pick<Server, 'addService'>, services: readonly string[]): void {
   const directory = protoDirectory();
   const files = readdirSync(join(directory, 'railkv/v1'))
@@ -35,7 +35,10 @@ export function addReflection(server: Pick<Server, 'addService'>, services: read
   new ReflectionService(definitions, { services: [...services, HEALTH] }).addToServer(server);
 }
 
-/** One definition of them: each has the files of all, and the service decodes those of each that it is given. */
+/**
+ * Keeps only one definition, with its file descriptors corrected. One is enough because each definition carries the descriptors
+ * of all files, and the reflection service would decode them again for every definition.
+ */
 function withFiles(definitions: PackageDefinition): PackageDefinition {
   for (const [name, definition] of Object.entries(definitions)) {
     const files = definition.fileDescriptorProtos;
@@ -46,9 +49,11 @@ function withFiles(definitions: PackageDefinition): PackageDefinition {
   return {};
 }
 
-/** As google/protobuf/descriptor.proto has it, unlike protobufjs; clients that check descriptors refuse the whole file otherwise.
- *  The entries of a map field `seat_labels` are a message that has to be called SeatLabelsEntry, and not Seat_labels; and reserved
- *  numbers end before `end`. */
+/**
+ * Corrects two deviations of protobufjs from google/protobuf/descriptor.proto, because clients that validate descriptors would
+ * reject the whole file. The entry type of a map field `seat_labels` must be named SeatLabelsEntry, not Seat_labels. The `end` of
+ * a reserved range must be exclusive.
+ */
 function asSpecified(bytes: Buffer): Buffer {
   const file = descriptors.FileDescriptorProto.decode(bytes);
   for (const message of file.messageType) correct(message);

@@ -1,5 +1,8 @@
-/** A gRPC server that serves nothing: each call on a connection it is given ends with the error of that connection. A
- *  client that speaks plain text to a TLS port, or shows another cluster's certificate, so learns what to do. */
+/**
+ * A gRPC server for rejected connections: every call fails with the error for which its connection was rejected. A client that
+ * sends plain text to a TLS port, or presents another cluster's certificate, thus gets an explanation instead of a connection
+ * reset.
+ */
 import type { Socket } from 'node:net';
 import {
   type ConnectionInjector,
@@ -15,10 +18,10 @@ import { failureFromError } from '../../proto/status-details.js';
 import { grpcStatus } from './call-status.js';
 import { formatPeer } from './tls-gate.js';
 
-/** Long enough to be told, too short to sit there. */
+/** A rejected connection stays open long enough to receive the error, but too briefly to tie up the listener. */
 const AGE_MS_MAX = 2_000;
 const GRACE_MS = 500;
-/** Nothing that it is sent is of use. */
+/** The limit is small because requests are never used. */
 const MESSAGE_BYTES_MAX = 4_096;
 
 interface AnyCall {
@@ -69,4 +72,4 @@ export class RefusingServer {
   }
 }
 
-const UNKNOWN = new RailkvError('UNAUTHENTICATED', 'this connection was refused: connect again');
+const UNKNOWN = new RailkvError('UNAUTHENTICATED', 'this connection was rejected: reconnect');

@@ -1,5 +1,7 @@
-/** Who calls, with TLS: a token where one is sent, else the certificate of the connection. A header's claim is worth
- *  nothing here. */
+/**
+ * Identifies callers in a cluster with TLS: by the bearer token if the call has one, and otherwise by the client certificate. A
+ * name that the caller merely claims in the metadata is ignored.
+ */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { RailkvError } from '../../proto/errors.js';
 import { type Caller, describePrincipal } from '../../proto/principal.js';
@@ -12,15 +14,15 @@ import type { GatePolicy, Shown } from './tls-gate.js';
 export interface SecureIdentityParts {
   /** The name of this cluster. */
   readonly cluster: string;
-  /** Public keys of tokens as they are now; none: no token is taken. */
+  /** Returns the current public keys for verifying tokens. If there are none, every token is rejected. */
   readonly tokenKeys: () => readonly KeyObject[];
-  /** Wall clock. */
+  /** The wall clock. */
   readonly nowMs: () => number;
 }
 
-/** In any case (RFC 9110, section 11.1). */
+/** The scheme name is case-insensitive (RFC 9110, section 11.1). */
 const SCHEME = /^Bearer +/i;
-/** Verified tokens that are remembered: a signature costs a tenth of a millisecond, and calls come with the same ones. */
+/** The size of the cache of verified tokens. Verifying a signature takes 0.1 ms, and callers send the same token with every call. */
 const REMEMBERED_MAX = 10_000;
 
 export class SecureIdentity {
@@ -29,7 +31,7 @@ export class SecureIdentity {
 
   constructor(private readonly parts: SecureIdentityParts) {}
 
-  /** @param shownBy the certificate on the connection of a call */
+  /** @param shownBy Returns the certificate that was presented on the connection from a given address. */
   of(shownBy: (peer: string) => Shown | undefined): CallerIdentity {
     return { identify: (call) => this.#fromToken(call) ?? this.#fromCertificate(shownBy(call.getPeer())) };
   }
@@ -39,7 +41,10 @@ export class SecureIdentity {
     if (values.length === 0) return undefined;
     const [value] = values;
     if (values.length > 1 || typeof value !== 'string' || !SCHEME.test(value))
-      throw new RailkvError('UNAUTHENTICATED', `the metadata ${TOKEN_METADATA} is not "Bearer TOKEN", once`);
+      throw new RailkvError(
+        'UNAUTHENTICATED',
+        `the metadata ${TOKEN_METADATA} must occur once and have the form "Bearer TOKEN"`,
+      );
     const { caller, role } = this.#claims(value.replace(SCHEME, ''));
     return { id: caller, role };
   }
@@ -70,33 +75,34 @@ export class SecureIdentity {
     if (shown === undefined || principal?.kind !== 'caller')
       throw new RailkvError(
         'UNAUTHENTICATED',
-        'this cluster has to know who calls: send a token (--token FILE) or connect with a certificate (--cert FILE --key FILE)',
+        'this cluster requires authentication: send a token (--token FILE) or connect with a certificate (--cert FILE --key FILE)',
       );
     if (shown.distrusted)
       throw new RailkvError(
         'UNAUTHENTICATED',
-        `the certificate of ${principal.caller} was signed by an authority that was taken out of this cluster since it connected: make a new one with railkv cert client`,
+        `the certificate of ${principal.caller} was signed by a CA that has been removed from this cluster: create a new certificate with railkv cert client`,
       );
     if (shown.expiresMs <= this.parts.nowMs())
       throw new RailkvError(
         'UNAUTHENTICATED',
-        `the certificate of ${principal.caller} has expired since it connected: connect again with a new one`,
+        `the certificate of ${principal.caller} has expired since this connection was opened: reconnect with a new certificate`,
       );
     return { id: principal.caller, role: principal.role };
   }
 }
 
-/** At the client listener: any authority's certificate of a caller of this cluster, or none at all. */
+/** The TLS policy of the client listener. It accepts a caller certificate of this cluster from any trusted CA, or no certificate. */
 export function clientGate(source: TlsSource, cluster: string, failed: GatePolicy['failed']): GatePolicy {
   return {
     source,
     minVersion: 'TLSv1.2',
     failed,
     check(shown) {
-      if (shown === undefined) return undefined; // then a token has to say it
+      if (shown === undefined) return undefined; // Each call must then carry a token.
       const { principal } = shown;
       if (principal?.kind === 'caller' && principal.cluster === cluster) return undefined;
-      const whose = principal === undefined ? 'names nobody' : `is of ${describePrincipal(principal)}`;
+      const whose =
+        principal === undefined ? 'names no railkv principal' : `belongs to ${describePrincipal(principal)}`;
       return new RailkvError(
         'UNAUTHENTICATED',
         `the client's certificate ${whose}: use one that railkv cert client made for cluster ${cluster}`,
@@ -105,19 +111,24 @@ export function clientGate(source: TlsSource, cluster: string, failed: GatePolic
     unaccepted: (why) =>
       new RailkvError(
         'UNAUTHENTICATED',
-        `the client's certificate ${why}: make one with railkv cert client from the authority of cluster ${cluster}`,
+        `the client's certificate ${why}: create one with railkv cert client, using the CA of cluster ${cluster}`,
       ),
   };
 }
 
-/** @param pem one public key after another. @throws Error when one of them is no Ed25519 key */
+/**
+ * Parses concatenated PEM public keys.
+ * @throws Error if there is no key, or if one is not an Ed25519 key.
+ */
 export function tokenKeysOf(pem: string): readonly KeyObject[] {
   const parts = pem.match(/-----BEGIN PUBLIC KEY-----[\s\S]*?-----END PUBLIC KEY-----/g) ?? [];
-  if (parts.length === 0) throw new Error('holds no public key (BEGIN PUBLIC KEY)');
+  if (parts.length === 0) throw new Error('contains no public key (BEGIN PUBLIC KEY)');
   return parts.map((part) => {
     const key = createPublicKey(part);
     if (key.asymmetricKeyType !== 'ed25519')
-      throw new Error(`holds a key of type ${key.asymmetricKeyType ?? '?'}: tokens are signed with ed25519`);
+      throw new Error(
+        `contains a key of type ${key.asymmetricKeyType ?? '?'}, but tokens need an ed25519 key`,
+      );
     return key;
   });
 }

@@ -1,4 +1,4 @@
-/** For tests of whoever serves calls: this machine's clock without a log, and a plain client. */
+/** Helpers for tests of gRPC servers: an environment with the real clock and a silent logger, and a minimal unary client. */
 import { type Client, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { type Env, silentLogger } from '../../env/env.js';
 import type { RailkvError } from '../../proto/errors.js';
@@ -36,7 +36,7 @@ export function railkvError(error: ServiceError): RailkvError {
   return errorFromStatus(error.code, error.details, Buffer.isBuffer(details) ? details : undefined);
 }
 
-/** @throws RailkvError what the call failed with */
+/** Makes one unary call. If the call fails, the promise rejects with a RailkvError. */
 export function call<Req, DReq extends Req, Res, DRes extends Res>(
   client: Client,
   method: Method<Req, DReq, Res, DRes>,

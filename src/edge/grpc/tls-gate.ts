@@ -1,6 +1,8 @@
-/** The TLS side of a listener: handshakes, the certificate that was shown, and a typed refusal where a reset would leave
- *  people guessing. In front of grpc-js' server rather than inside it, because there it could neither count connections
- *  nor take up new certificates, nor tell a caller why. */
+/**
+ * Terminates TLS for a listener: it performs handshakes, checks peer certificates, and rejects a connection with an explanatory
+ * error instead of a bare reset. It runs in front of the grpc-js server, because with the TLS support of grpc-js the listener
+ * could not count connections, reload certificates or report why a client was rejected.
+ */
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
@@ -9,32 +11,38 @@ import { type Principal, principalOfNames } from '../../proto/principal.js';
 import type { TlsSource } from '../identity/tls-source.js';
 import { certificatesOf, isOf } from './authorities.js';
 
-/** The certificate of the other side, verified. */
+/** The verified certificate that the peer presented. */
 export interface Shown {
-  /** Undefined: its names are not railkv's. */
+  /** Undefined if the certificate has no railkv URI among its subject alternative names. */
   readonly principal: Principal | undefined;
-  /** Wall clock. */
+  /** The expiry time in milliseconds since the epoch. */
   readonly expiresMs: number;
-  /** Its authority was taken out since. */
+  /** Set if the certificate's CA was removed after the handshake. */
   readonly distrusted?: true;
 }
 
 export interface GatePolicy {
   readonly source: TlsSource;
   readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
-  /** @param shown undefined when no certificate was sent. @returns why it may not go on, or undefined */
+  /**
+   * Returns the error with which to reject a connection, or undefined to accept it. `shown` is undefined if no certificate was
+   * sent.
+   */
   check(shown: Shown | undefined): RailkvError | undefined;
-  /** A certificate that was not accepted. @param why as a clause: "has expired" */
+  /**
+   * Builds the error for a certificate that failed verification. `why` completes the sentence "the certificate ...", as in "has
+   * expired".
+   */
   unaccepted(why: string): RailkvError;
-  /** A handshake that came to nothing; for the log. */
+  /** Logs a failed handshake or a rejected connection. */
   failed(from: string, why: string): void;
 }
 
 export interface GateEvents {
   welcome(socket: TLSSocket, shown: Shown | undefined): void;
-  /** To be told the error at its first call. */
+  /** The connection is rejected. Its first call should fail with the given error. */
   refuse(socket: Socket, error: RailkvError): void;
-  /** Was welcome, and the authority of its certificate is trusted no more. */
+  /** The connection was accepted earlier, but the CA of its certificate has since been removed. */
   distrust(socket: TLSSocket): void;
 }
 
@@ -43,8 +51,8 @@ const HTTP2_PREFACE = 0x50; // the P of PRI * HTTP/2.0
 
 export class TlsGate {
   readonly #server: Server;
-  /** Open ones that showed a certificate. */
-  readonly #welcome = new Set<TLSSocket>();
+  /** The open, accepted connections that presented a certificate. */
+  readonly #accepted = new Set<TLSSocket>();
 
   constructor(
     private readonly policy: GatePolicy,
@@ -54,7 +62,7 @@ export class TlsGate {
     this.#server = createServer({
       ...this.#context(),
       requestCert: true,
-      rejectUnauthorized: false, // looked at below, where there is a way to say why
+      rejectUnauthorized: false, // `#secured` checks the certificate, because it can report the reason to the client.
       ALPNProtocols: ['h2'],
       handshakeTimeout: handshakeTimeoutMs,
     });
@@ -65,13 +73,13 @@ export class TlsGate {
     });
     policy.source.onChange(() => {
       this.#server.setSecureContext(this.#context());
-      this.#lookAgain();
+      this.#recheckConnections();
     });
   }
 
-  /** A connection that was just accepted: its first byte tells TLS from plain text. */
+  /** Takes a new TCP connection, and uses its first byte to distinguish TLS from plain text. */
   accept(socket: Socket): void {
-    socket.on('error', () => {}); // it closes, and that is heard
+    socket.on('error', () => {}); // A close event follows every error, and the listener handles that.
     socket.once('readable', () => {
       const first: unknown = socket.read();
       if (!Buffer.isBuffer(first)) return;
@@ -86,7 +94,7 @@ export class TlsGate {
   }
 
   #secured(socket: TLSSocket): void {
-    socket.on('error', () => {}); // it closes, and that is heard
+    socket.on('error', () => {}); // A close event follows every error, and the listener handles that.
     const certificate = socket.getPeerCertificate();
     const isShown = Object.keys(certificate).length > 0;
     const shown = isShown
@@ -98,13 +106,13 @@ export class TlsGate {
     const error =
       isShown && !socket.authorized
         ? this.policy.unaccepted(why(socket.authorizationError))
-        : isShown && !this.#isTrusted(socket) // it began before the authority was taken out
-          ? this.policy.unaccepted('is of an authority that was taken out')
+        : isShown && !this.#isTrusted(socket) // The CA was removed during the handshake.
+          ? this.policy.unaccepted('was signed by a CA that has been removed')
           : this.policy.check(shown);
     if (error === undefined) {
       if (shown !== undefined) {
-        this.#welcome.add(socket);
-        socket.once('close', () => this.#welcome.delete(socket));
+        this.#accepted.add(socket);
+        socket.once('close', () => this.#accepted.delete(socket));
       }
       this.events.welcome(socket, shown);
       return;
@@ -118,18 +126,21 @@ export class TlsGate {
     return certificate !== undefined && isOf(authorities, certificate);
   }
 
-  /** TLS itself looks at a certificate only once. */
-  #lookAgain(): void {
+  /** Checks all open connections against the current CAs, because TLS verifies a certificate only during the handshake. */
+  #recheckConnections(): void {
     const authorities = certificatesOf(this.policy.source.current.ca);
-    for (const socket of this.#welcome) {
+    for (const socket of this.#accepted) {
       if (this.#isTrusted(socket, authorities)) continue;
-      this.#welcome.delete(socket);
-      this.policy.failed(formatPeer(socket), 'the authority of its certificate was taken out: it is closed');
+      this.#accepted.delete(socket);
+      this.policy.failed(
+        formatPeer(socket),
+        'the CA of its certificate has been removed, so the connection is being closed',
+      );
       this.events.distrust(socket);
     }
   }
 
-  /** No session tickets: who resumes one would not be checked against authorities that have changed since. */
+  /** Session tickets are disabled, because a resumed session would not be checked against CAs that have changed in the meantime. */
   #context() {
     const { ca, cert, key } = this.policy.source.current;
     const { minVersion } = this.policy;
@@ -139,10 +150,10 @@ export class TlsGate {
 
 const PLAIN_TEXT = new RailkvError(
   'TLS_REQUIRED',
-  'this port speaks TLS and was sent plain text: give the client the CA of the cluster (--ca FILE), and make a new token if one was sent',
+  'this port requires TLS, but the client sent plain text: give the client the CA of the cluster (--ca FILE), and replace any token that was sent unencrypted',
 );
 
-/** As grpc-js names who calls. */
+/** Formats a socket's remote address in the same way as `getPeer()` of grpc-js. */
 export function formatPeer(socket: Pick<Socket, 'remoteAddress' | 'remotePort'>): string {
   return `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`;
 }
@@ -154,8 +165,8 @@ function why(code: unknown): string {
     case 'CERT_NOT_YET_VALID':
       return 'is not valid yet';
     case 'INVALID_PURPOSE':
-      return 'is not meant for those who connect';
+      return 'is not valid for client authentication';
     default:
-      return `was not signed by an authority that this port trusts (${String(code)})`;
+      return `was not signed by a CA that this port trusts (${String(code)})`;
   }
 }

@@ -1,6 +1,10 @@
-/** The HTTP listener of a process: /metrics, /healthz (the process answers), /readyz (it can serve clients) and, for services, the
- *  webhooks that providers post. Health checks answer under any load of webhooks: POSTs in progress have their own limit, and a new
- *  connection past the limit of connections replaces the least recently used one that has no POST in progress. */
+/**
+ * The HTTP listener of a process. It serves /metrics, /healthz (liveness), /readyz (readiness) and, in service processes, the
+ * webhooks of payment providers.
+ *
+ * Health checks respond under any load of webhooks, for two reasons. POSTs in progress have their own limit, and at the
+ * connection limit a new connection replaces the least recently used one that has no POST in progress.
+ */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -13,13 +17,13 @@ export interface HttpParts {
   metrics(): Promise<{ readonly contentType: string; readonly text: string }>;
   /** @returns why the process is not ready, or undefined when it is */
   notReady(): string | undefined;
-  /** Absent: nothing may be posted. @returns undefined where nothing takes what is posted to that path */
+  /** Handles a POST, or returns undefined for an unknown path. If this member is absent, the server rejects all POSTs. */
   posted?(post: Post): Promise<Said> | undefined;
 }
 
 export interface Post {
   readonly path: string;
-  /** Names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
 }
@@ -29,26 +33,29 @@ export interface Said {
   readonly text: string;
 }
 
-/** POSTs in progress. Further ones get 503 with Retry-After. */
+/** The maximum number of POSTs in progress. Further ones get status 503 with Retry-After. */
 export const POSTS_MAX = 256;
 const RETRY_AFTER_S = 1;
 const CONNECTIONS_MAX = 64;
-/** For a listener that accepts POSTs. It exceeds POSTS_MAX, so that some connection can always be replaced. */
+/** The connection limit of a listener that accepts POSTs. It exceeds POSTS_MAX, so that some connection can always be replaced. */
 const CONNECTIONS_WITH_POSTS_MAX = 2 * POSTS_MAX;
 const REQUEST_MS_MAX = 5_000;
-/** Of what is posted. */
+/** The maximum size of a POST body. */
 const BODY_BYTES_MAX = 2 ** 20;
 const TEXT = 'text/plain; charset=utf-8';
 
 export class HttpServer {
-  /** POSTs that were refused because POSTS_MAX were in progress. */
+  /** The number of POSTs that were rejected because POSTS_MAX were in progress. */
   postsRefused = 0;
   readonly #server: Server;
   /** Open connections, the least recently used first. */
   readonly #connections = new Set<Socket>();
   readonly #posts = new Set<IncomingMessage>();
 
-  /** @param silentMs a connection on which nothing moves for so long is closed, also one that takes none of its answers */
+  /**
+   * @param silentMs A connection without traffic for this long is closed. That includes a client that does not read its
+   *   responses.
+   */
   constructor(
     private readonly parts: HttpParts,
     silentMs = REQUEST_MS_MAX,
@@ -67,7 +74,10 @@ export class HttpServer {
     this.#server.setTimeout(silentMs);
   }
 
-  /** @returns the address it listens on. @throws ListenError */
+  /**
+   * Starts listening and returns the bound address.
+   * @throws ListenError
+   */
   async listen(address: string): Promise<string> {
     const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
     await new Promise<void>((resolve, reject) => {
@@ -106,7 +116,7 @@ export class HttpServer {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (this.#connections.delete(request.socket)) this.#connections.add(request.socket);
-    const say = (status: number, text: string, type = TEXT): void => {
+    const send = (status: number, text: string, type = TEXT): void => {
       const length = Buffer.byteLength(text);
       response
         .writeHead(status, { 'content-type': type, 'content-length': length, 'cache-control': 'no-store' })
@@ -115,32 +125,32 @@ export class HttpServer {
     const path = request.url?.split('?', 1)[0] ?? '';
     if (request.method === 'POST' && this.parts.posted !== undefined) {
       const { status, text } = await this.#post(path, request, response);
-      say(status, text);
+      send(status, text);
       return;
     }
     if (request.method !== 'GET' && request.method !== 'HEAD') {
-      say(405, 'only GET\n');
+      send(405, 'method not allowed: use GET\n');
       return;
     }
     switch (path) {
       case '/healthz':
-        say(200, 'ok\n');
+        send(200, 'ok\n');
         return;
       case '/readyz': {
         const why = this.parts.notReady();
-        say(why === undefined ? 200 : 503, `${why ?? 'ready'}\n`);
+        send(why === undefined ? 200 : 503, `${why ?? 'ready'}\n`);
         return;
       }
       case '/metrics':
         try {
           const { contentType, text } = await this.parts.metrics();
-          say(200, text, contentType);
+          send(200, text, contentType);
         } catch (error) {
-          say(500, `the metrics could not be collected: ${describe(error)}\n`);
+          send(500, `the metrics could not be collected: ${describe(error)}\n`);
         }
         return;
       default:
-        say(404, 'there are /metrics, /healthz and /readyz\n');
+        send(404, 'not found: use /metrics, /healthz or /readyz\n');
     }
   }
 
@@ -158,10 +168,10 @@ export class HttpServer {
       const body = await readBody(request, BODY_BYTES_MAX);
       if (body === undefined) {
         response.setHeader('connection', 'close');
-        return { status: 413, text: `at most ${BODY_BYTES_MAX} bytes\n` };
+        return { status: 413, text: `the request body exceeds the limit of ${BODY_BYTES_MAX} bytes\n` };
       }
-      const said = await this.parts.posted?.({ path, headers: headersOf(request), body });
-      return said ?? { status: 404, text: 'nothing takes what is posted here\n' };
+      const reply = await this.parts.posted?.({ path, headers: headersOf(request), body });
+      return reply ?? { status: 404, text: 'not found: this path accepts no POST requests\n' };
     } catch (error) {
       return { status: 500, text: `${describe(error)}\n` };
     } finally {

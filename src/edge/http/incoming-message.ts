@@ -1,9 +1,11 @@
 /** Reads the body and headers of an HTTP request or response into plain values. */
 import type { IncomingMessage } from 'node:http';
 
-/** Listens for events, because an async iterator costs several times as much for a short body.
- *  @returns undefined as soon as the body exceeds `bytesMax`; the rest is discarded
- *  @throws when the connection closes before the end of the body */
+/**
+ * Reads the whole body. It uses events because an async iterator costs several times as much for a short body.
+ * @returns undefined as soon as the body exceeds `bytesMax`. The rest is then discarded.
+ * @throws Error if the connection closes before the end of the body.
+ */
 export function readBody(message: IncomingMessage, bytesMax: number): Promise<Buffer | undefined> {
   return new Promise((resolve, reject) => {
     const parts: Buffer[] = [];

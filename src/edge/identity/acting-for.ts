@@ -1,20 +1,24 @@
-/** Whose order a sale is. A seller names the buyer it acts for; the order then belongs to that buyer, and what goes into the
- *  log and the audit log says beside it who sold. Pure. */
+/**
+ * Decides who owns an order when a caller acts on behalf of a buyer. The order belongs to the named buyer, and the Raft log entry
+ * and the audit log also record the seller.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE, type CallerRole } from '../../proto/principal.js';
 
-/** Sellers have customers, and so have the services that place and pay orders. An operator may do everything. */
+/** The roles that may act for a buyer: sellers, the services that place and pay orders, and operators, who may do everything. */
 const SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service'];
 
 export interface Principals {
-  /** Whom orders and request ids belong to. */
+  /** The owner of the orders and request ids. */
   readonly caller: string;
-  /** Who acted for the caller; empty: the caller itself. */
+  /** The caller that acted on the owner's behalf, or empty if the owner acted directly. */
   readonly seller: string;
 }
 
-/** @param buyer as the request names it; empty or the caller itself: nobody else
- *  @throws RailkvError PERMISSION_DENIED, INVALID_REQUEST */
+/**
+ * @param buyer The buyer named in the request. If it is empty or the caller's own id, the caller acts for itself.
+ * @throws RailkvError PERMISSION_DENIED if the role may not act for others, or INVALID_REQUEST if the name is malformed.
+ */
 export function actingFor(
   caller: { readonly id: string; readonly role: CallerRole },
   buyer: string | null | undefined,
@@ -31,7 +35,7 @@ export function actingFor(
   if (!CALLER_SHAPE.test(buyer))
     throw new RailkvError(
       'INVALID_REQUEST',
-      'the buyer has no name of a caller: 1 to 64 printable ASCII characters, without blanks',
+      'the buyer name is invalid: use 1 to 64 printable ASCII characters without spaces',
     );
   return { caller: buyer, seller: id };
 }

@@ -1,28 +1,30 @@
-/** What the audit log says of an administrative act: who, as what, from where, what it was and what it came to. Pure; the
- *  file is main/audit-log.ts. What the state machine did is in the group's own log as well, with the caller. */
+/**
+ * Builds audit log records: the caller, its role and address, the action and the result. main/audit-log.ts writes them to disk.
+ * Commands that reach the state machine are also recorded, with their caller, in the group's Raft log.
+ */
 import { pb } from '../../proto/index.js';
 import { reportOf } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import { bodyField } from '../admission/command-kind.js';
 import { COMMAND_KINDS, COMMAND_ROLES, type CommandKind } from './permissions.js';
 
-/** One line of the log, as JSON. Fields are added over time, never renamed: docs/security.md lists them. */
+/** One JSON line of the audit log. Fields may be added but never renamed. docs/security.md lists them. */
 export interface AuditLine {
   readonly caller: string;
   readonly role: string;
-  /** Address and port of the other side. */
+  /** The caller's address and port. */
   readonly from: string;
   /** A command, e.g. `publish`, or a method, e.g. `Admin/ChangeGroup`. */
   readonly act: string;
-  /** Whose order it is, where a seller acted for somebody. */
+  /** The owner of the order, if the caller acted on a buyer's behalf. */
   readonly buyer?: string;
-  /** What it was about: a run, an order, or the request itself. */
+  /** The subject of the action: a run, an order, a key, or the request as JSON. */
   readonly on: string;
-  /** Of a command. */
+  /** The request id, if the action is a command. */
   readonly requestId?: string;
-  /** DONE, or the reason of the refusal or failure; UNKNOWN: the group's log says. */
+  /** DONE, or the reason of the rejection or failure. For UNKNOWN, the group's Raft log shows whether the command was applied. */
   readonly result: string;
-  /** Refusals of this caller before this one that have no line. */
+  /** How many rejections of this caller were omitted from the log, by rate limiting, since its previous rejection record. */
   readonly leftOut?: number;
 }
 
@@ -45,8 +47,11 @@ const KINDS: ReadonlyMap<number, CommandKind> = new Map(
   COMMAND_KINDS.map((kind) => [COMMAND_ROLES[kind].field, kind]),
 );
 
-/** @param buyer for whom it is done; empty: for the caller itself
- *  @returns undefined for what everybody does for themselves all day, such as a purchase: nothing is decoded then */
+/**
+ * Builds the audit record of an encoded command.
+ * @param buyer The buyer on whose behalf the command is sent, or empty if the caller acts for itself.
+ * @returns undefined, without decoding, for routine commands that callers send for themselves, such as purchases.
+ */
 export function auditedCommand(
   caller: Caller,
   from: string,
@@ -86,13 +91,13 @@ const ORDER_ACTS: ReadonlySet<string> = new Set(
 /** Whether a line records an order command for a named buyer, as opposed to an administrative act. */
 export const isOrderLine = ({ act, buyer }: AuditLine): boolean => buyer !== undefined && ORDER_ACTS.has(act);
 
-/** @param path of an audited method @param request decoded */
+/** Builds the audit record of a call to an audited method, from its decoded request. */
 export function auditedCall(caller: Caller, from: string, path: string, request: unknown): AuditedAct {
   const on = cut(JSON.stringify(request) ?? '', ON_LENGTH_MAX);
   return { caller: caller.id, role: caller.role, from, act: path.split('.').at(-1) ?? path, on };
 }
 
-/** Whoever is refused may still send what it likes, and it shall not fill the log. */
+/** Truncates a field, because even a rejected caller controls the request and must not be able to fill the log with it. */
 const cut = (text: string, length: number): string =>
   text.length > length ? `${text.slice(0, length)}...` : text;
 

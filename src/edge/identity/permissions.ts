@@ -1,6 +1,8 @@
-/** Who may do what: one row for every RPC that clients can call, one for every kind of command. Pure;
- *  `edge/grpc/call-context.ts` asks before it runs a call, `host/commands/proposals.ts` before it proposes a command. A method or
- *  command without a row does not exist: the types and permissions.test.ts hold the tables complete. */
+/**
+ * The role-based access tables, with one row for each client RPC and one for each kind of command. `edge/grpc/call-context.ts`
+ * checks them before it runs a call, and `host/commands/proposals.ts` before it proposes a command. A method without a row is
+ * denied. The types and permissions.test.ts ensure that the tables are complete.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { isServiceKey, SERVICE_KEYS } from '../../proto/keys.js';
@@ -20,42 +22,43 @@ import { bodyField } from '../admission/command-kind.js';
 
 export interface RpcRow {
   readonly roles: readonly CallerRole[];
-  /** Goes to the audit log, with its result. */
+  /** Set if each use is recorded in the audit log, with its result. */
   readonly audited?: true;
 }
 
 export interface CommandRow extends RpcRow {
-  /** Of Command.body. */
+  /** The command's field number in Command.body. */
   readonly field: number;
-  /** About an order: a seller may do it for its customer. */
+  /** Set for order commands, which a seller may send on behalf of a buyer. */
   readonly forOthers?: true;
-  /** For messages: "only a ROLE may ..." */
+  /** The action as a verb phrase, which completes the error message "a ROLE may not ...". */
   readonly does: string;
 }
 
 const EVERYBODY: readonly CallerRole[] = ROLES;
 const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
-/** What sets other money or messages in motion. */
+/** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
 const PUBLISHERS: readonly CallerRole[] = ['railway', 'operator'];
-/** Plain keys belong to nobody: an application's own servers keep them, passengers have no business there. */
+/** Plain keys have no owner. They hold the data of an application's own servers, so buyers have no access to them. */
 const KEY_READERS: readonly CallerRole[] = ['railway', 'seller', 'operator', 'reader', 'service'];
 const KEY_WRITERS: readonly CallerRole[] = ['railway', 'operator', 'service'];
 const SENDERS: readonly CallerRole[] = ['railway', 'seller', 'buyer', 'operator', 'service'];
 const WATCHERS: readonly CallerRole[] = ['railway', 'operator', 'reader'];
 const OPERATORS: readonly CallerRole[] = ['operator'];
 
-/** By service and method, as src/proto/services.ts names them. */
+/** The access rules for RPCs, keyed by service and method as named in src/proto/services.ts. */
 const RPC_ROLES = {
-  // Which commands these may carry is COMMAND_ROLES; someone with no command at all may still not open them.
+  // COMMAND_ROLES decides which commands `execute` and `executeStream` may carry. A role without any command may not call them at
+  // all.
   tickets: {
     execute: { roles: SENDERS },
     executeStream: { roles: SENDERS },
     queryLine: { roles: EVERYBODY },
     getRun: { roles: EVERYBODY },
     listRuns: { roles: EVERYBODY },
-    getOrder: { roles: SALES }, // each sees only its own
-    queryStream: { roles: EVERYBODY }, // each query has a row of its own
+    getOrder: { roles: SALES }, // Each caller sees only its own orders.
+    queryStream: { roles: EVERYBODY }, // Each query on the stream is checked against its own row.
   },
   kv: {
     get: { roles: KEY_READERS },
@@ -85,7 +88,7 @@ const RPC_ROLES = {
   },
   admin: {
     nodeStatus: { roles: WATCHERS },
-    scanReplica: { roles: OPERATORS, audited: true }, // every row, those of passengers too
+    scanReplica: { roles: OPERATORS, audited: true }, // It returns every row, including passenger data.
     changeGroup: { roles: OPERATORS, audited: true },
     recover: { roles: OPERATORS, audited: true },
     nodeTraffic: { roles: WATCHERS },
@@ -93,9 +96,9 @@ const RPC_ROLES = {
   },
   owed: {
     follow: { roles: SERVICES },
-    listOwed: { roles: SERVICES }, // orders of all buyers
+    listOwed: { roles: SERVICES }, // It lists the orders of all buyers.
   },
-  // Of the services around the store. Whose order it is they look at themselves (acting-for.ts).
+  // The remaining methods belong to the service processes, which check order ownership themselves (acting-for.ts).
   orders: {
     fares: { roles: EVERYBODY },
     place: { roles: SALES },
@@ -118,7 +121,7 @@ const RPC_ROLES = {
     resend: { roles: SERVICES, audited: true },
   },
   calls: {
-    stream: { roles: SALES }, // each call has a row of its own
+    stream: { roles: SALES }, // Each call on the stream is checked against its own row.
   },
 } as const satisfies {
   readonly tickets: Readonly<Record<keyof typeof TICKETS, RpcRow>>;
@@ -137,7 +140,7 @@ export type CommandKind = Exclude<
   'requestId' | 'notAfterMs' | 'body' | '$unknowns'
 >;
 
-/** By field of Command.body. */
+/** The access rules for commands, keyed by field name in Command.body. */
 export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
   publish: { field: 10, roles: PUBLISHERS, audited: true, does: 'publish trains' },
   setSale: { field: 11, roles: PUBLISHERS, audited: true, does: 'open and close sales' },
@@ -152,10 +155,10 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
     does: 'settle request ids',
   },
   openPayment: { field: 17, roles: SERVICES, forOthers: true, does: 'open payments' },
-  paid: { field: 18, roles: SERVICES, forOthers: true, does: 'say that an order is paid' },
+  paid: { field: 18, roles: SERVICES, forOthers: true, does: 'record payments' },
   unpaid: { field: 19, roles: SERVICES, forOthers: true, does: 'close payments' },
-  moneyBack: { field: 20, roles: SERVICES, forOthers: true, does: 'say that money is back' },
-  told: { field: 21, roles: SERVICES, forOthers: true, does: 'say that a buyer was told' },
+  moneyBack: { field: 20, roles: SERVICES, forOthers: true, does: 'record refund results' },
+  told: { field: 21, roles: SERVICES, forOthers: true, does: 'record notifications' },
   kvPut: { field: 30, roles: KEY_WRITERS, does: 'write plain keys' },
   kvDelete: { field: 31, roles: KEY_WRITERS, does: 'write plain keys' },
   kvCompareAndSet: { field: 32, roles: KEY_WRITERS, does: 'write plain keys' },
@@ -169,15 +172,19 @@ const BY_FIELD: ReadonlyMap<number, CommandKind> = new Map(
   COMMAND_KINDS.map((kind) => [COMMAND_ROLES[kind].field, kind]),
 );
 
-/** The edge of a node knows a command by its first body, which it does not decode: what it audits and what it lets in has to be
- *  what runs. No encoder writes anything else. @param command decoded from `bytes`
- *  @throws RailkvError INVALID_REQUEST */
+/**
+ * Checks that the first body field in the encoded command is the body that will run. Admission control and auditing classify a
+ * command by that field without decoding it, so a crafted message could otherwise evade them. No regular encoder produces a
+ * mismatch.
+ * @param command The result of decoding `bytes`.
+ * @throws RailkvError INVALID_REQUEST
+ */
 export function checkFirstBody(bytes: Uint8Array, command: pb.Command.$Properties): void {
   const kind = BY_FIELD.get(bodyField(bytes));
   if (kind !== undefined && command[kind]) return;
   throw new RailkvError(
     'INVALID_REQUEST',
-    'a command with a field before its body that this version does not know, or with two bodies: encode it with the protos of this version',
+    'the command has two bodies, or an unknown field before its body: encode it with the .proto files of this version',
   );
 }
 
@@ -203,7 +210,7 @@ const BY_PATH: ReadonlyMap<string, RpcRow> = new Map(
   }),
 );
 
-/** @param path as in src/proto/services.ts */
+/** @param path A gRPC method path from src/proto/services.ts. */
 export function rpcRow(path: string): RpcRow | undefined {
   return BY_PATH.get(path);
 }
@@ -215,7 +222,7 @@ export function authoriseCall(role: CallerRole, path: string): void {
   throw denied(role, row?.roles ?? [], `call ${path.split('.').at(-1) ?? path}`);
 }
 
-/** Whether somebody may read and write the keys of the services around the store. */
+/** Whether the role may read and write the keys that are reserved for the order, payment and notification services. */
 export const mayUseServiceKeys = (role: CallerRole): boolean => SERVICES.includes(role);
 
 /** @throws RailkvError PERMISSION_DENIED */
@@ -224,9 +231,12 @@ export function authoriseKey(role: CallerRole, key: string): void {
     throw denied(role, SERVICES, `use keys that begin with ${SERVICE_KEYS.from}`);
 }
 
-/** Two bodies in one message, which no encoder makes, are no way around this or the audit log: they are refused.
- *  @param forOther it is done for somebody else, who is named
- *  @throws RailkvError PERMISSION_DENIED, INVALID_REQUEST */
+/**
+ * Checks that the role may send the command. A command with two bodies, which no regular encoder produces, is rejected so that it
+ * cannot evade this check or the audit log.
+ * @param forOther True if the command is sent on behalf of a named buyer.
+ * @throws RailkvError PERMISSION_DENIED or INVALID_REQUEST
+ */
 export function authoriseCommand(role: CallerRole, command: pb.Command.$Properties, forOther = false): void {
   let bodies = 0;
   for (const kind of Object.keys(command)) {
@@ -234,16 +244,22 @@ export function authoriseCommand(role: CallerRole, command: pb.Command.$Properti
     const { roles, does, forOthers } = COMMAND_ROLES[kind];
     if (!roles.includes(role)) throw denied(role, roles, does);
     if (forOther && !forOthers)
-      throw new RailkvError('INVALID_REQUEST', `nobody can ${does} for a buyer: leave the buyer out`);
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `it is not possible to ${does} on behalf of a buyer: omit the buyer`,
+      );
     bodies += 1;
   }
   const { kvPut, kvDelete, kvCompareAndSet, kvDecrement } = command;
-  // A refused change answers with the present value.
+  // Conditional writes must be checked too, because even a rejected one returns the key's current value.
   authoriseKey(role, (kvPut ?? kvDelete ?? kvCompareAndSet ?? kvDecrement)?.key ?? '');
   const namesPrice = (command.purchase?.fares ?? []).length > 0 || typeof command.refund?.owed === 'number';
-  if (namesPrice && !SERVICES.includes(role)) throw denied(role, SERVICES, 'say what tickets cost');
+  if (namesPrice && !SERVICES.includes(role)) throw denied(role, SERVICES, 'set fares or refund amounts');
   if (bodies > 1)
-    throw new RailkvError('INVALID_REQUEST', `a command with ${bodies} bodies: send each by itself`);
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      `the command has ${bodies} bodies: send each as a separate command`,
+    );
 }
 
 function denied(role: CallerRole, roles: readonly CallerRole[], what: string): RailkvError {

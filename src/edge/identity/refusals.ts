@@ -1,20 +1,23 @@
-/** Which refusals get a line of the audit log. Anybody with a certificate may be refused as often as it likes, and must not push
- *  the acts of others out of a log that keeps so many files. Whatever was done, or may have been, has its line. Pure. */
+/**
+ * Rate-limits the audit records of rejected requests. The audit log keeps a fixed number of files, so a caller that is rejected
+ * endlessly could otherwise rotate other callers' records away. Actions that succeeded, or may have succeeded, are always
+ * recorded.
+ */
 
 import type { Env } from '../../env/env.js';
 import { TokenBuckets } from '../admission/token-bucket.js';
 import type { Audit } from './audit.js';
 
-/** Of one caller: so many at once, then so many a second. */
-const LINES_AT_ONCE = 1_000;
+/** Each caller may cause a burst of this many rejection records, and then LINES_PER_SECOND. */
+const LINES_BURST = 1_000;
 const LINES_PER_SECOND = 1;
-/** Who is remembered. */
+/** The maximum number of callers that are tracked. */
 const CALLERS_MAX = 10_000;
 
-/** @returns an audit that passes on what gets a line */
+/** Wraps `audit` so that rejections beyond a caller's rate limit are counted instead of recorded. */
 export function sparingRefusals({ clock, log }: Pick<Env, 'clock' | 'log'>, audit: Audit): Audit {
-  const rates = new TokenBuckets(LINES_PER_SECOND, LINES_AT_ONCE, CALLERS_MAX, clock.monotonicMs);
-  /** Since the caller's last line. */
+  const rates = new TokenBuckets(LINES_PER_SECOND, LINES_BURST, CALLERS_MAX, clock.monotonicMs);
+  /** For each caller, the number of rejections that were omitted since its last recorded one. */
   const leftOut = new Map<string, number>();
   return (line) => {
     const { caller, result } = line;
@@ -26,7 +29,7 @@ export function sparingRefusals({ clock, log }: Pick<Env, 'clock' | 'log'>, audi
     }
     if (before === 0) {
       if (leftOut.size >= CALLERS_MAX) leftOut.clear();
-      log.warn({ caller }, 'a caller is refused over and over: the audit log only counts some of it');
+      log.warn({ caller }, 'caller is rejected repeatedly: its audit records are being rate-limited');
     }
     leftOut.set(caller, before + 1);
   };

@@ -1,16 +1,18 @@
-/** What TLS needs, as it is at present: files that are replaced are taken up by whoever listens here. Reading them is
- *  main/'s. */
+/**
+ * The interface through which listeners get the current TLS certificates and learn when the files are replaced. The code that
+ * reads the files is in main/.
+ */
 
 export interface TlsMaterial {
-  /** PEM, one or more authorities: who is on the other side has to be signed by one of them. */
+  /** One or more CA certificates in PEM. The peer's certificate must chain to one of them. */
   readonly ca: string;
-  /** PEM; a chain begins with the own certificate. */
+  /** This process's certificate in PEM, optionally followed by its chain. */
   readonly cert: string;
   readonly key: string;
 }
 
 export interface TlsSource {
   readonly current: TlsMaterial;
-  /** Called after `current` has changed. */
+  /** Registers a listener that is called after each change of `current`. */
   onChange(listener: () => void): void;
 }

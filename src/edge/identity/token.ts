@@ -1,6 +1,7 @@
-/** Tokens of callers: JSON Web Tokens (RFC 7519) signed with Ed25519, and nothing else of that standard, so that any
- *  language's library can make them and no header chooses how they are checked. Pure: the signature is checked by who
- *  is handed in. */
+/**
+ * Validates caller tokens, which are JSON Web Tokens (RFC 7519) that any JWT library can create. Only Ed25519 signatures are
+ * accepted, so a token's header cannot choose how it is verified. The function that verifies the signature is a parameter.
+ */
 import { Buffer } from 'node:buffer';
 import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE, type CallerRole, isRole } from '../../proto/principal.js';
@@ -9,36 +10,40 @@ export interface TokenClaims {
   readonly caller: string;
   readonly role: CallerRole;
   readonly cluster: string;
-  /** Wall clock. */
+  /** The expiry time in milliseconds since the epoch. */
   readonly expiresMs: number;
 }
 
-/** @returns whether some key of the cluster made `signature` over `signed` */
+/** Returns whether `signature` is a valid signature of `signed` by one of the cluster's token keys. */
 export type CheckSignature = (signed: string, signature: Uint8Array) => boolean;
 
-/** A header of metadata has to hold it. */
+/** A token must fit into a gRPC metadata header. */
 export const TOKEN_LENGTH_MAX = 2_048;
 
-/** A token that was just made on a machine whose clock is ahead of this one is taken. */
+/** The tolerance for clock skew in `nbf`, so that a new token from a machine with a fast clock is accepted. */
 const EARLY_MS_MAX = 60_000;
 
-const ASK = 'make a new one with railkv cert token';
+const NEXT_STEP = 'make a new one with railkv cert token';
 
-/** @param cluster the name of this one @param nowMs wall clock
- *  @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
+/**
+ * Verifies a token and returns its claims.
+ * @param cluster The name of this cluster, which must be in the token's audience.
+ * @param nowMs The wall-clock time.
+ * @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED
+ */
 export function readToken(token: string, cluster: string, nowMs: number, check: CheckSignature): TokenClaims {
   if (token.length > TOKEN_LENGTH_MAX)
     throw bad(`has ${token.length} characters, more than ${TOKEN_LENGTH_MAX}`);
   const [header, payload, signature, ...more] = token.split('.');
   if (header === undefined || payload === undefined || signature === undefined || more.length > 0)
-    throw bad('is not three parts with dots between them');
+    throw bad('does not consist of three parts separated by dots');
   const { alg } = fields(header);
-  if (alg !== 'EdDSA') throw bad(`is signed with ${String(alg)}: only EdDSA is taken`);
+  if (alg !== 'EdDSA') throw bad(`is signed with ${String(alg)}, but only EdDSA is accepted`);
   if (!check(`${header}.${payload}`, Buffer.from(signature, 'base64url')))
     throw bad('was not signed by a key of this cluster');
   const { sub, role, aud, exp, nbf } = fields(payload);
-  if (typeof sub !== 'string' || !CALLER_SHAPE.test(sub)) throw bad('names no caller in `sub`');
-  if (!isRole(role)) throw bad('names no role of railkv in `role`');
+  if (typeof sub !== 'string' || !CALLER_SHAPE.test(sub)) throw bad('has no valid caller name in `sub`');
+  if (!isRole(role)) throw bad('has no valid railkv role in `role`');
   const audience: readonly unknown[] = Array.isArray(aud) ? aud : [aud];
   if (!audience.includes(cluster)) throw bad(`is for cluster ${audience.join(', ')}, and this is ${cluster}`);
   if (typeof exp !== 'number' || !Number.isFinite(exp)) throw bad('never expires: give it an `exp`');
@@ -49,16 +54,16 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   return claims;
 }
 
-/** For calls, and for streams that outlive the token they were opened with. */
+/** The error for an expired token. It is used for new calls, and for streams that outlive their token. */
 export function expired({ caller, expiresMs }: Pick<TokenClaims, 'caller' | 'expiresMs'>): RailkvError {
   const at = new Date(expiresMs).toISOString();
-  return new RailkvError('TOKEN_EXPIRED', `the token of ${caller} expired at ${at}: ${ASK}`, {
+  return new RailkvError('TOKEN_EXPIRED', `the token of ${caller} expired at ${at}: ${NEXT_STEP}`, {
     metadata: { expired: at },
   });
 }
 
 function bad(what: string): RailkvError {
-  return new RailkvError('UNAUTHENTICATED', `the token ${what}; ${ASK}`);
+  return new RailkvError('UNAUTHENTICATED', `the token ${what}; ${NEXT_STEP}`);
 }
 
 function fields(part: string): Readonly<Record<string, unknown>> {
@@ -66,7 +71,7 @@ function fields(part: string): Readonly<Record<string, unknown>> {
     const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString('utf8'));
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   } catch {
-    // Said below, whatever it is.
+    // Malformed JSON gets the same error as a value that is not an object.
   }
-  throw bad('is no JSON Web Token');
+  throw bad('is not a valid JSON Web Token');
 }
