@@ -1,5 +1,8 @@
-/** Where buyers are told of their orders: a plain key each, `railkv/contact/BUYER`. It stands in no order, so that it can be changed and
- *  deleted. Buyers set it through Orders.SetContact; notifications read it. */
+/**
+ * Stores each buyer's contact details (e-mail address, webhook and language) in the plain key `railkv/contact/BUYER`. They are
+ * kept outside the orders so that they can be changed and deleted. Buyers set them through Orders.SetContact, and the
+ * notification service reads them.
+ */
 import { z } from 'zod';
 import type { KvApi } from '../client/api.js';
 import type { Random } from '../env/env.js';
@@ -10,51 +13,57 @@ import type { WebhookAddresses } from './webhook-addresses.js';
 export const LANGUAGES = ['zh', 'en'] as const;
 export type Language = (typeof LANGUAGES)[number];
 
-/** Bytes of a secret that is made here; Standard Webhooks takes 24 to 64. */
+/** The length of a generated signing secret. The Standard Webhooks specification allows 24 to 64 bytes. */
 const SECRET_BYTES = 32;
 const SECRET_BYTES_MIN = 24;
 const SECRET_BYTES_MAX = 64;
 const SECRET_PREFIX = 'whsec_';
 
-/** One address, of any script, without a name and without what would make two of it in a header. */
+/**
+ * Matches one e-mail address in any script. It excludes display names, and characters that could add a second recipient to a
+ * header.
+ */
 const EMAIL = /^[^\s@"'`,;:<>()[\]\\]{1,64}@(?:[\p{L}\p{N}-]+\.)+[\p{L}\p{N}-]{2,63}$/u;
 const email = z
   .string()
   .max(254, 'is too long for an e-mail address')
-  .regex(EMAIL, 'is no e-mail address: give one such as alice@example.com');
+  .regex(EMAIL, 'is not a valid e-mail address: use the form alice@example.com');
 const secret = z
   .string()
   .refine(
     isSecret,
-    `is no secret for signatures: ${SECRET_PREFIX} and base64 of ${SECRET_BYTES_MIN} to ${SECRET_BYTES_MAX} random bytes; leave it out to be given one`,
+    `is not a valid signing secret: use ${SECRET_PREFIX} followed by ${SECRET_BYTES_MIN} to ${SECRET_BYTES_MAX} random bytes in base64, or omit it to have one generated`,
   );
 
-const language = z.enum(LANGUAGES, `is none of ${LANGUAGES.join(', ')}`);
+const language = z.enum(LANGUAGES, `is not supported: use one of ${LANGUAGES.join(', ')}`);
 
 const contactSchema = z.object({
   email: email.optional(),
   webhook: z
     .string()
-    .refine((text) => URL.canParse(text), 'is no webhook address: give one such as https://example.com/hook')
+    .refine(
+      (text) => URL.canParse(text),
+      'is not a valid webhook address: use a URL such as https://example.com/hook',
+    )
     .optional(),
-  /** Signs what the webhook gets. */
+  /** The secret with which webhook requests are signed. */
   secret: secret.optional(),
   language: language.default('zh'),
-  /** The webhook answered 410 Gone then: it gets nothing until it is set again. */
+  /** The time at which the webhook responded with 410 Gone. It stays disabled until the buyer sets it again. */
   goneMs: z.number().optional(),
 });
 
 export type Contact = Readonly<z.output<typeof contactSchema>>;
 
-const wishSchema = contactSchema.extend({ language: language.optional() });
+const updateSchema = contactSchema.extend({ language: language.optional() });
 
-/** As a buyer asks for it. Empty is absent, as in protobuf. */
+/** The contact details that a buyer asks to set. An empty string counts as absent, as in protobuf. */
 export interface ContactWish {
   readonly email?: string;
   readonly webhook?: string;
-  /** Absent: the webhook keeps the one that it has, a new webhook gets a new one. */
+  /** If absent, an unchanged webhook keeps its secret and a new webhook gets a generated one. */
   readonly secret?: string;
-  /** Absent: it stays what it is. */
+  /** If absent, the language is unchanged. */
   readonly language?: string;
 }
 
@@ -65,8 +74,11 @@ export class Contacts {
     private readonly webhooks: WebhookAddresses,
   ) {}
 
-  /** As of now: who has just said where to write to is written to. @returns undefined: there is nobody to tell
-   *  @throws UnreadableContact */
+  /**
+   * Returns the buyer's contact, or undefined if there is none. The read is linearizable, so that a buyer who has just set an
+   * address is notified there.
+   * @throws UnreadableContact
+   */
   async get(buyer: string): Promise<Contact | undefined> {
     const kept = await this.kv.get(keyOf(buyer), { read: 'linearizable' });
     const contact = kept && read(kept.value);
@@ -74,33 +86,36 @@ export class Contacts {
     throw new UnreadableContact(buyer);
   }
 
-  /** Takes the place of what was set before; without e-mail and webhook there is nobody to tell any more.
-   *  @returns it, with the secret only where this call made or changed that: nobody is shown it again
-   *  @throws RailkvError INVALID_REQUEST */
-  async set(buyer: string, wish: ContactWish): Promise<Contact> {
-    const parsed = wishSchema.safeParse(
-      Object.fromEntries(Object.entries(wish).filter(([, value]) => value !== undefined && value !== '')),
+  /**
+   * Replaces the buyer's contact. If the request has neither an e-mail address nor a webhook, the contact is deleted.
+   * @returns The new contact. It includes the secret only if this call created or changed it, because a secret is shown only
+   *   once.
+   * @throws RailkvError INVALID_REQUEST
+   */
+  async set(buyer: string, update: ContactWish): Promise<Contact> {
+    const parsed = updateSchema.safeParse(
+      Object.fromEntries(Object.entries(update).filter(([, value]) => value !== undefined && value !== '')),
     );
-    if (!parsed.success) throw refused(parsed.error, wish);
+    if (!parsed.success) throw refused(parsed.error, update);
     const { webhook, ...named } = parsed.data;
     if (webhook !== undefined) this.webhooks.check(webhook);
     const before = await this.kv.get(keyOf(buyer), { read: 'linearizable' });
     const known = before && read(before.value);
-    const wished = { ...named, language: named.language ?? known?.language ?? 'zh' };
+    const updated = { ...named, language: named.language ?? known?.language ?? 'zh' };
     if (webhook === undefined) {
-      const contact = { language: wished.language, ...(wished.email && { email: wished.email }) };
+      const contact = { language: updated.language, ...(updated.email && { email: updated.email }) };
       if (contact.email === undefined) await this.kv.delete(keyOf(buyer));
       else await this.kv.put(keyOf(buyer), JSON.stringify(contact));
       return contact;
     }
     const kept = known?.webhook === webhook ? known.secret : undefined;
-    const contact = { ...wished, webhook, secret: wished.secret ?? kept ?? makeSecret(this.random) };
+    const contact = { ...updated, webhook, secret: updated.secret ?? kept ?? makeSecret(this.random) };
     await this.kv.put(keyOf(buyer), JSON.stringify(contact));
     const { secret: signing, ...shown } = contact;
     return signing === kept ? shown : contact;
   }
 
-  /** Switches a webhook off that wants to hear no more, unless the buyer has changed the contact meanwhile. */
+  /** Disables a webhook that responded with 410 Gone, unless the buyer has changed the contact in the meantime. */
   async webhookGone(buyer: string, webhook: string, goneMs: number): Promise<void> {
     const kept = await this.kv.get(keyOf(buyer), { read: 'linearizable' });
     const contact = kept && read(kept.value);
@@ -112,18 +127,22 @@ export class Contacts {
   }
 }
 
-/** The key holds something else. */
+/** The buyer's contact key holds a value that is not a valid contact. */
 export class UnreadableContact extends RailkvError {
   constructor(buyer: string) {
-    super('INTERNAL', `the key ${keyOf(buyer)} holds no contact: set it again, or delete it`, {
-      metadata: { field: 'contact' },
-    });
+    super(
+      'INTERNAL',
+      `the key ${keyOf(buyer)} does not hold a valid contact: set the contact again, or delete the key`,
+      {
+        metadata: { field: 'contact' },
+      },
+    );
   }
 }
 
 const keyOf = (buyer: string): string => `${SERVICE_KEYS.from}contact/${buyer}`;
 
-/** @returns undefined when it is no contact */
+/** Parses a stored contact, or returns undefined if the value is invalid. */
 function read(value: Uint8Array): Contact | undefined {
   try {
     const contact = contactSchema.parse(JSON.parse(new TextDecoder().decode(value)));
@@ -133,20 +152,20 @@ function read(value: Uint8Array): Contact | undefined {
   }
 }
 
-function refused({ issues }: z.ZodError, wish: ContactWish): RailkvError {
+function refused({ issues }: z.ZodError, update: ContactWish): RailkvError {
   const [issue] = issues;
   const field = String(issue?.path[0]);
-  const given = field === 'secret' ? 'what was given' : `'${wish[field as keyof ContactWish]}'`;
+  const given = field === 'secret' ? 'the value' : `'${update[field as keyof ContactWish]}'`;
   return new RailkvError('INVALID_REQUEST', `${field}: ${given} ${issue?.message}`, { metadata: { field } });
 }
 
-/** @returns `whsec_` and base64 */
+/** Generates a signing secret in the Standard Webhooks format: `whsec_` followed by base64. */
 function makeSecret(random: Random): string {
   const bytes = Uint8Array.from({ length: SECRET_BYTES }, () => Math.floor(random.next() * 256));
   return SECRET_PREFIX + Buffer.from(bytes).toString('base64');
 }
 
-/** What signatures are made with. */
+/** Decodes a `whsec_` secret to the HMAC key. */
 export const secretBytes = (text: string): Buffer => Buffer.from(text.slice(SECRET_PREFIX.length), 'base64');
 
 function isSecret(text: string): boolean {

@@ -1,10 +1,10 @@
-/** HTTP as plain values: what listens and what calls are functions between them, and only adapters have sockets. */
+/** HTTP requests and responses as plain values. Clients and servers are functions over them, so only adapters need sockets. */
 
 export interface HttpRequest {
   readonly method: string;
-  /** Of what listens: path and query. Of what is called: the whole address. */
+  /** The path and query of an incoming request, or the full URL of an outgoing one. */
   readonly url: string;
-  /** Names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
@@ -15,13 +15,16 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
-/** Calls another server. @throws where no answer came: it may have done what was asked */
+/**
+ * Sends a request to another server. It throws if no response arrives, in which case the server may still have processed the
+ * request.
+ */
 export type HttpSend = (request: HttpRequest) => Promise<HttpAnswer>;
 
-/** Longer pauses than this are not granted. */
+/** A longer Retry-After is reduced to this value. */
 const RETRY_AFTER_S_MAX = 24 * 3_600;
 
-/** @returns the pause that a response asks for in its Retry-After header, or undefined if that names no number of seconds */
+/** Returns the delay in the response's Retry-After header, or undefined if the header is missing or is not a number of seconds. */
 export function retryAfterMs({ headers }: HttpAnswer): number | undefined {
   const seconds = headers['retry-after'] ?? '';
   return /^\d{1,9}$/.test(seconds) ? 1_000 * Math.min(Number(seconds), RETRY_AFTER_S_MAX) : undefined;

@@ -1,4 +1,4 @@
-/** An order of the SDK as the message that a service answers with. `orderFrom` of the client turns it back. */
+/** Converts an SDK `Order` to the protobuf messages that the services return. The client's `orderFrom` is the inverse. */
 import type { OfferStop, Order } from '../client/index.js';
 import { pb } from '../proto/index.js';
 
@@ -38,11 +38,11 @@ function useOf({ onRequest }: OfferStop): pb.StopUse {
   return onRequest === 'phone' ? pb.StopUse.STOP_USE_PHONE : pb.StopUse.STOP_USE_DRIVER;
 }
 
-/** What all tickets of an order cost together. */
+/** The total price of an order's tickets, in the currency's smallest unit. */
 export const priceOf = ({ money }: Pick<Order, 'money'>): number =>
   (money?.fares ?? []).reduce((sum, fare) => sum + fare, 0);
 
-/** @param payment how it can be paid, where somebody knows */
+/** @param payment The payment link, if it is known. */
 export function placedOrder(order: Order, payment?: pb.PaymentWay.$Properties): pb.PlacedOrder.$Properties {
   const isPayable = order.money?.state === 'due' || order.money?.state === 'open';
   return {

@@ -1,10 +1,15 @@
-/** The services around the store as functions: what grpc/ and http/ adapt, and tests call. Free of transport, certificates and
- *  status codes. Calls fail with a `RailkvError`. */
+/**
+ * The interfaces of the order, payment and notification services. They are independent of transport, certificates and status
+ * codes: grpc/ and http/ adapt them, and tests call them directly. Calls fail with a `RailkvError`.
+ */
 import type { pb } from '../proto/index.js';
 import type { Caller } from '../proto/principal.js';
 import type { NOTIFICATIONS, ORDERS, PAYMENTS, ServedAll } from '../proto/services.js';
 
-/** Everywhere: whose order it is follows from the caller and the buyer that the request names (edge/identity/acting-for.ts). */
+/**
+ * In every service, the owner of an order is derived from the caller and the buyer named in the request
+ * (edge/identity/acting-for.ts).
+ */
 export type OrdersService = ServedAll<typeof ORDERS>;
 export type PaymentsService = ServedAll<Omit<typeof PAYMENTS, 'reconcile'>> & {
   reconcile(
@@ -14,30 +19,33 @@ export type PaymentsService = ServedAll<Omit<typeof PAYMENTS, 'reconcile'>> & {
 };
 export type NotificationsService = ServedAll<typeof NOTIFICATIONS>;
 
-/** What a provider posts to /webhooks/PROVIDER, byte for byte: signatures are over the body. */
+/** A request that a provider posted to /webhooks/PROVIDER. The body is kept as raw bytes, because the signature covers them. */
 export interface Webhook {
   readonly provider: string;
-  /** Names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
 }
 
 export interface TakesWebhooks {
-  /** Resolves once the store has answered: the provider is told 2xx then, and posts again otherwise.
-   *  @throws RailkvError UNAUTHENTICATED for one that is forged or old, INVALID_REQUEST for an unknown provider */
+  /**
+   * Processes a webhook, and resolves once the store has acknowledged any change. Only then does the provider receive a 2xx
+   * status and stop retrying.
+   * @throws RailkvError UNAUTHENTICATED if the webhook is forged or too old, or INVALID_REQUEST if the provider is unknown.
+   */
   takeWebhook(webhook: Webhook): Promise<void>;
 }
 
-/** What a service does by itself, such as following what is owed. */
+/** The background work of a service, such as consuming the outbox. */
 export interface Worker {
   start(): void;
-  /** Once what was taken is finished or given back. */
+  /** Resolves once every task in progress has been finished or handed back for redelivery. */
   stop(): Promise<void>;
 }
 
-/** A number for /metrics, read at a scrape. */
+/** One metric sample for /metrics, read at scrape time. */
 export interface Figure {
-  /** `railkv_messages_sent_total`: a name that ends so counts, others may fall. */
+  /** A name that ends in `_total`, such as `railkv_messages_sent_total`, is a counter. Any other is a gauge. */
   readonly name: string;
   readonly help: string;
   readonly value: number;

@@ -1,5 +1,8 @@
-/** The services that a process runs, on one address for buyers, sellers and operators: the same certificates, tokens, limits, health
- *  and reflection as at a node's client address. Adapts; decides nothing about orders. */
+/**
+ * The gRPC server of a service process. It serves the order, payment and notification services on one address, with the same
+ * certificates, tokens, limits, health checks and reflection as a node's client listener. It is an adapter without business
+ * logic.
+ */
 import type { UntypedHandleCall } from '@grpc/grpc-js';
 import type { Work } from '../../edge/admission/node-limit.js';
 import { BatchStreams, type StreamLimits } from '../../edge/grpc/batch-streams.js';
@@ -14,7 +17,7 @@ import type { Caller } from '../../proto/principal.js';
 import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } from '../../proto/services.js';
 import type { NotificationsService, OrdersService, PaymentsService } from '../services.js';
 
-/** Absent: not served here. */
+/** The services that this process runs. An absent service is not served. */
 export interface ServedHere {
   readonly orders?: OrdersService | undefined;
   readonly payments?: PaymentsService | undefined;
@@ -25,7 +28,7 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly limits: CallListenerLimits & StreamLimits;
 }
 
-/** One for each method. */
+/** A handler for each method of a service. */
 type Handlers<Methods> = Readonly<Record<keyof Methods, UntypedHandleCall>>;
 
 export class ServicesServer {
@@ -51,7 +54,10 @@ export class ServicesServer {
     listener.add(CALLS, { stream: this.#streams.handler });
   }
 
-  /** @returns the address it listens on. @throws ListenError */
+  /**
+   * Starts listening and returns the bound address.
+   * @throws ListenError
+   */
   start(address: string): Promise<string> {
     return this.#listener.start(address);
   }
@@ -61,7 +67,7 @@ export class ServicesServer {
     this.#listener.setServing(serving);
   }
 
-  /** Refuses new calls, lets those in progress end within `limits.drain`, then closes. */
+  /** Rejects new calls, waits up to `limits.drain` for calls in progress, and then closes all connections. */
   async stop(): Promise<void> {
     this.#streams.drain();
     await this.#listener.stop();

@@ -11,7 +11,7 @@ export const IDLE_MS_MAX = 4_000;
 export interface ConnectionPool {
   readonly plain: Agent;
   readonly secure: Agent;
-  /** From the call to the end of the response, including the wait for a free connection. */
+  /** The time limit from the call to the end of the response, including the wait for a free connection. */
   readonly timeoutMs: number;
   readonly responseBytesMax: number;
 }
@@ -23,7 +23,7 @@ export interface PooledResponse {
   readonly body: Buffer | undefined;
 }
 
-/** @throws when no complete response arrived; the server may have processed the request */
+/** @throws Error if no complete response arrives. The server may still have processed the request. */
 export function exchange(
   pool: ConnectionPool,
   url: URL,

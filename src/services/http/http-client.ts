@@ -6,8 +6,11 @@ import type { HttpSend } from '../http-exchange.js';
 import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 const TIMEOUT_MS = 10_000;
-/** For each server. Further requests wait for a free connection. More would not help, because a Node.js server accepts one connection
- *  in each turn of its event loop: on a busy one, a burst of new connections delays its own requests and the health checks behind it. */
+/**
+ * The maximum number of connections to each server. Further requests wait for a free connection. More would not help, because a
+ * Node.js server accepts one connection in each turn of its event loop: on a busy server, a burst of new connections delays its own
+ * requests and the health checks behind it.
+ */
 export const CONNECTIONS_MAX = 64;
 const RESPONSE_BYTES_MAX = 16 * 2 ** 20;
 
@@ -26,5 +29,5 @@ export function httpClient(timeoutMs = TIMEOUT_MS): HttpSend {
   };
 }
 
-/** The client that a process shares. */
+/** The client, and thus the connection pool, that the whole process shares. */
 export const httpSend: HttpSend = httpClient();

@@ -1,5 +1,7 @@
-/** What a process of services counts, in Prometheus' terms: its calls, and the figures of the services themselves, asked for when
- *  somebody scrapes. docs/metrics.md lists the names. */
+/**
+ * The Prometheus metrics of a service process: a latency histogram of its calls, and the services' own counters and gauges, which
+ * are read at each scrape. docs/metrics.md lists the names.
+ */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { Figure } from '../services.js';
 
@@ -9,12 +11,12 @@ export class ServicesMetrics {
   readonly #registry = new Registry();
   readonly #calls: Histogram<'method' | 'reason'>;
 
-  /** @param figures as they are now */
+  /** @param figures Returns the current values of the services' metrics. */
   constructor(private readonly figures: () => readonly Figure[]) {
     collectDefaultMetrics({ register: this.#registry });
     this.#calls = new Histogram({
       name: 'railkv_services_call_seconds',
-      help: 'Calls by method and how they ended: OK, or the reason of the failure',
+      help: 'Duration of calls, by method and by result (OK or the error reason)',
       labelNames: ['method', 'reason'],
       buckets: SECONDS,
       registers: [this.#registry],

@@ -1,6 +1,10 @@
-/** Posts to addresses that buyers have chosen. The name is looked up once, and the connection goes to what was checked then: a name that
- *  stands for another address a moment later leads nowhere. No redirect is followed, and nothing of the answer is kept but its status
- *  and a few headers: what a server inside the railway's network says is not for a buyer to read. */
+/**
+ * The HTTP client for webhook URLs that buyers choose, with protection against server-side request forgery (SSRF).
+ *
+ * The host name is resolved once, and the connection goes to the address that was checked, which defeats DNS rebinding. Redirects
+ * are not followed. Only the status and the Retry-After header of a response are kept, so that a buyer can never read the
+ * response of a server inside the railway's network.
+ */
 import type { LookupAddress } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import { Agent as HttpAgent } from 'node:http';
@@ -10,17 +14,17 @@ import type { HttpSend } from '../http-exchange.js';
 import { hostOf, type WebhookAddresses } from '../webhook-addresses.js';
 import { exchange, IDLE_MS_MAX } from './exchange.js';
 
-/** From looking up the name to the end of the answer. Standard Webhooks proposes 15 to 30 seconds. */
+/** The time limit from the DNS lookup to the end of the response. Standard Webhooks recommends 15 to 30 seconds. */
 export const WEBHOOK_MS_MAX = 15_000;
-/** Of one question to a name server. */
-const NAME_MS_MAX = 2_500;
+/** The time limit of one DNS query. */
+const DNS_MS_MAX = 2_500;
 const ANSWER_BYTES_MAX = 64 * 1_024;
 
-/** @param timeoutMs @param resolver only tests give others */
+/** Creates the client. Only tests override `timeoutMs` and `resolver`. */
 export function webhookSend(
   addresses: WebhookAddresses,
   timeoutMs = WEBHOOK_MS_MAX,
-  resolver = new Resolver({ timeout: NAME_MS_MAX, tries: 2 }),
+  resolver = new Resolver({ timeout: DNS_MS_MAX, tries: 2 }),
 ): HttpSend {
   const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxFreeSockets: 64 };
   const pool = {
@@ -39,24 +43,25 @@ export function webhookSend(
       const pause = headers['retry-after'];
       return { status, headers: pause === undefined ? {} : { 'retry-after': pause }, body: '' };
     } catch (error) {
-      throw unreached(error, host);
+      throw connectionError(error, host);
     }
   };
 }
 
-/** Without the address: what names stand for inside the railway's network is not for a buyer to read either. */
-const INSIDE = "it has no public address: the services' configuration can allow its network";
-const PLAIN = 'nothing is sent there without encryption: use https://';
+/** The message omits the IP address, because a buyer must not learn what internal host names resolve to. */
+const NOT_PUBLIC =
+  'the host has no public address: an operator can allow its network in services.webhookNetworks';
+const NOT_ENCRYPTED = 'webhooks are not sent to this host without encryption: use https://';
 
-/** Only what may be connected to is found. */
+/** Returns a DNS lookup function that yields only the addresses to which webhooks may be sent. */
 function checkedLookup(addresses: WebhookAddresses, protocol: string, resolver: Resolver): LookupFunction {
   return (host, options, found) => {
-    namedBy(host, resolver).then(
+    resolveHost(host, resolver).then(
       (all) => {
         const allowed = all.filter(({ address }) => addresses.refusal(address, protocol) === undefined);
         const [first] = allowed;
         const isPublic = all.some(({ address }) => addresses.refusal(address, 'https:') === undefined);
-        if (first === undefined) found(new Error(isPublic ? PLAIN : INSIDE), []);
+        if (first === undefined) found(new Error(isPublic ? NOT_ENCRYPTED : NOT_PUBLIC), []);
         else if (options.all === true) found(null, allowed);
         else found(null, first.address, first.family);
       },
@@ -70,9 +75,11 @@ const THIS_MACHINE: readonly LookupAddress[] = [
   { address: '::1', family: 6 },
 ];
 
-/** Asks name servers, and not the system: that has a few threads for it, and names for which nobody answers would keep them all.
- *  @returns one address at least */
-async function namedBy(host: string, resolver: Resolver): Promise<readonly LookupAddress[]> {
+/**
+ * Resolves a host name to at least one address, or throws. It queries DNS servers directly, because the system resolver runs on a
+ * small thread pool that a few unresponsive names would exhaust.
+ */
+async function resolveHost(host: string, resolver: Resolver): Promise<readonly LookupAddress[]> {
   if (/(^|\.)localhost$/.test(host)) return THIS_MACHINE;
   const [four, six] = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
   const found = [
@@ -82,25 +89,23 @@ async function namedBy(host: string, resolver: Resolver): Promise<readonly Looku
   if (found.length > 0) return found;
   const code = four.status === 'rejected' ? codeOf(four.reason) : '';
   throw new Error(
-    ['ENOTFOUND', 'ENODATA'].includes(code)
-      ? 'there is no such host'
-      : `its name cannot be looked up just now (${code})`,
+    ['ENOTFOUND', 'ENODATA'].includes(code) ? 'there is no such host' : `the DNS lookup failed (${code})`,
   );
 }
 
-const WORDS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'nobody listens there',
-  ECONNRESET: 'it closed the connection without an answer',
-  EHOSTUNREACH: 'there is no way to it',
-  ENETUNREACH: 'there is no way to it',
-  ETIMEDOUT: 'it cannot be reached',
+const SOCKET_ERRORS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'connection refused',
+  ECONNRESET: 'the server closed the connection without a response',
+  EHOSTUNREACH: 'the host is unreachable',
+  ENETUNREACH: 'the network is unreachable',
+  ETIMEDOUT: 'the connection timed out',
 };
 
 const codeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : '';
 
-function unreached(error: unknown, host: string): Error {
+function connectionError(error: unknown, host: string): Error {
   const code = codeOf(error);
-  const why = WORDS[code] ?? (error instanceof Error && error.message !== '' ? error.message : code);
+  const why = SOCKET_ERRORS[code] ?? (error instanceof Error && error.message !== '' ? error.message : code);
   return new Error(`${host}: ${why}`, { cause: error });
 }

@@ -1,11 +1,14 @@
-/** Finds the cluster that services are of. They may start before its nodes, and wait; and they serve the one cluster that they were
- *  told the id of: a copy restored from a snapshot has the same orders and another id, and must send neither mail nor money. */
+/**
+ * Connects a service process to its cluster, and waits if the nodes are not up yet. The cluster must have the configured id,
+ * because a cluster restored from a snapshot has the same orders under a different id, and must not send notifications or move
+ * money for them.
+ */
 import type { Cluster, RailkvClient } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 
-/** Why the services were not started, with what to do. */
+/** The services cannot start. `next` is the step that the operator should take. */
 export class ServicesStartError extends Error {
   override readonly name = 'ServicesStartError';
 
@@ -21,9 +24,9 @@ export class ServicesStartError extends Error {
 export interface EnterOptions {
   /** Resolves once a node has answered. */
   readonly connect: () => Promise<RailkvClient>;
-  /** Absent: nobody has named one yet. */
+  /** The expected cluster id, or undefined if none is configured. */
   readonly clusterId: string | undefined;
-  /** Told at each change why there is no cluster yet. */
+  /** Called with the reason why the cluster is unavailable, whenever that reason changes. */
   readonly waiting: (why: string) => void;
 }
 
@@ -33,14 +36,17 @@ export interface Entered {
   readonly nodes: Cluster['nodes'];
 }
 
-const AGAIN_MS = 500;
+const RETRY_MS = 500;
 
-/** @throws ServicesStartError; RailkvError where time alone mends nothing */
+/**
+ * Retries until the cluster responds.
+ * @throws ServicesStartError if the cluster id does not match, or a RailkvError that retrying cannot fix.
+ */
 export async function enterCluster(
   { connect, clusterId, waiting }: EnterOptions,
   env: Pick<Env, 'clock'>,
 ): Promise<Entered> {
-  let said = '';
+  let reported = '';
   for (;;) {
     try {
       const client = await connect();
@@ -53,17 +59,17 @@ export async function enterCluster(
         throw error;
       }
     } catch (error) {
-      if (!(error instanceof RailkvError) || !passes(error)) throw error;
+      if (!(error instanceof RailkvError) || !isTransient(error)) throw error;
       const why = describe(error);
-      if (why !== said) waiting(why);
-      said = why;
+      if (why !== reported) waiting(why);
+      reported = why;
     }
-    await new Promise<void>((resolve) => env.clock.after(AGAIN_MS, resolve));
+    await new Promise<void>((resolve) => env.clock.after(RETRY_MS, resolve));
   }
 }
 
-/** Nodes that start are unreachable at first, then without leaders. */
-const passes = ({ reason, retry }: RailkvError): boolean =>
+/** Whether an error is transient. Nodes that are starting are first unreachable, and then have no leaders yet. */
+const isTransient = ({ reason, retry }: RailkvError): boolean =>
   retry === 'later' || retry === 'elsewhere' || reason === 'DEADLINE_EXCEEDED';
 
 function checkCluster(found: string, named: string | undefined): void {
@@ -71,12 +77,12 @@ function checkCluster(found: string, named: string | undefined): void {
   if (named === undefined)
     throw new ServicesStartError(
       'CLUSTER_NOT_NAMED',
-      `nobody has said yet that the orders of cluster ${found} are these services' to charge and to tell of`,
-      `if it is the one that sells, and no copy of it: --cluster-id ${found}, or clusterId: ${found} under services in the cluster file`,
+      `no cluster id is configured, so these services will not charge or notify the buyers of cluster ${found}`,
+      `if this is the live cluster and not a restored copy, pass --cluster-id ${found}, or set clusterId: ${found} under services in the cluster file`,
     );
   throw new ServicesStartError(
     'WRONG_CLUSTER',
-    `cluster ${found} answers, and these services are of ${named}: nothing was sent, and no money was moved`,
-    `check the addresses; if ${found} is a restored copy that sells from now on in the place of ${named}, name it: --cluster-id ${found}`,
+    `these services are configured for cluster ${named}, but reached cluster ${found}: nothing was sent, and no money was moved`,
+    `check the addresses; if ${found} is a restored copy that replaces ${named}, pass --cluster-id ${found}`,
   );
 }

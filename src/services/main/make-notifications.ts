@@ -1,4 +1,4 @@
-/** Notifications with the ways that the configuration names. */
+/** Builds the notification service with the configured delivery channels and the optional event queue. */
 import type { RailkvClient } from '../../client/index.js';
 import type { Env } from '../../env/env.js';
 import { Contacts } from '../contacts.js';
@@ -14,16 +14,16 @@ import { WebhookAddresses } from '../webhook-addresses.js';
 import { ServicesStartError } from './enter-cluster.js';
 
 export interface NotificationsOptions {
-  /** Absent: buyers who ask for mail wait until there is one. */
+  /** If absent, e-mail notifications stay pending until a mail server is configured. */
   readonly mail?: MailServer;
-  /** Networks in which webhooks may be although they are not public: `10.1.0.0/16`. */
+  /** Non-public networks to which webhooks may be sent, such as `10.1.0.0/16`. */
   readonly webhookNetworks?: readonly string[];
-  /** The longest pause between two tries of a message. */
+  /** The maximum backoff between two delivery attempts of a message. */
   readonly pauseMsMax?: number | undefined;
   readonly templates: Templates;
-  /** Takes a line for each message, where they are to be shown. */
+  /** If set, each message is also passed to this function as one line for the console. */
   readonly show?: (line: string) => void;
-  /** A NATS server that order events go through: `nats://127.0.0.1:4222`. Absent: there is no queue. */
+  /** The NATS server through which order events pass, such as `nats://127.0.0.1:4222`. If absent, no queue is used. */
   readonly queue?: string | undefined;
 }
 
@@ -33,7 +33,7 @@ interface NotificationsSurroundings {
   readonly env: Env;
 }
 
-/** @throws ServicesStartError when the queue is another's */
+/** @throws ServicesStartError if the NATS server rejects the connection or has an incompatible stream. */
 export async function makeNotifications(
   surroundings: NotificationsSurroundings,
   { mail, webhookNetworks, pauseMsMax, templates, show, queue }: NotificationsOptions,
@@ -50,8 +50,10 @@ export async function makeNotifications(
   return new Notifications({ ...surroundings, contacts, ways, queued, pauseMsMax });
 }
 
-/** A queue that is away keeps nobody from ordering: it is waited for, once the services run. Its client is loaded only here, since
- *  every command of railkv would start later by that. */
+/**
+ * Sets up the event queue. An unreachable queue does not prevent start-up, so buyers can still order. The NATS client is imported
+ * lazily, because loading it would slow the start of every railkv command.
+ */
 async function queuedOrders(surroundings: NotificationsSurroundings, address: string): Promise<QueuedOrders> {
   const { clusterId, env } = surroundings;
   const [{ NatsQueue }, { QueueRefused }] = await Promise.all([

@@ -1,4 +1,4 @@
-/** The services as they are configured, each made with what it needs. */
+/** Wires the order, payment and notification services to their dependencies according to the configuration. */
 import { fail } from '../../env/invariant.js';
 import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
@@ -11,11 +11,11 @@ import { makeNotifications, type NotificationsOptions } from './make-notificatio
 import type { Makers } from './run-services.js';
 
 export interface ServicesSettings {
-  /** Clusters in whose place this one goes on, by their ids. */
+  /** The ids of the clusters that this one replaces, for example after a restore. Their payments count as its own. */
   readonly formerly: readonly string[];
-  /** Asked for each call; absent where orders are not served. */
+  /** Returns the current fares and rules. Undefined if this process does not serve orders. */
   readonly tariff: (() => Tariff) | undefined;
-  /** Absent where neither orders nor payments are served. */
+  /** Undefined if this process serves neither orders nor payments. */
   readonly bank: BankSettings | undefined;
   readonly notifications: NotificationsOptions;
 }
@@ -23,14 +23,14 @@ export interface ServicesSettings {
 export interface BankSettings {
   readonly address: string;
   readonly secret: string;
-  /** Where it posts; absent: to this process. */
+  /** The URLs to which the bank posts webhooks. By default it posts to this process. */
   readonly webhooks: readonly string[] | undefined;
 }
 
 export function makersOf({ formerly, tariff, bank, notifications }: ServicesSettings): Makers {
   return {
     payments: ({ railkv, clusterId, env, http }) => {
-      const { address, secret, webhooks } = bank ?? fail('payments are made with a bank');
+      const { address, secret, webhooks } = bank ?? fail('the payment service needs bank settings');
       const notify = webhooks ?? [`http://${http}/webhooks/sandbox`];
       return new ProviderPayments({
         store: railkv,
@@ -45,7 +45,7 @@ export function makersOf({ formerly, tariff, bank, notifications }: ServicesSett
         payments,
         contacts: new Contacts(railkv.kv, env.random, new WebhookAddresses(notifications.webhookNetworks)),
         sendsMail: notifications.mail !== undefined,
-        tariff: tariff ?? fail('orders are made with fares'),
+        tariff: tariff ?? fail('the order service needs fares'),
         clock: env.clock,
         log: env.log,
       }),

@@ -1,5 +1,8 @@
-/** A process of services: finds its cluster, serves buyers over gRPC and providers over HTTP, and works through what orders owe. It
- *  has no disk: any number of them share the work, and one that ends at any moment loses nothing. */
+/**
+ * Runs a service process: it connects to its cluster, serves buyers over gRPC and payment providers over HTTP, and consumes the
+ * orders' outbox. It stores nothing on disk, so any number of processes can share the work, and a crash at any moment loses
+ * nothing.
+ */
 import type { Following, RailkvClient } from '../../client/index.js';
 import { formatAddress, isEverywhere, isLoopback, parseAddress } from '../../edge/address.js';
 import { Admission, type AdmissionLimits } from '../../edge/admission/admission.js';
@@ -23,12 +26,12 @@ import { type EnterOptions, enterCluster } from './enter-cluster.js';
 export const SERVICE_NAMES = ['orders', 'payments', 'notifications'] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];
 
-/** What each service is made with. */
+/** The dependencies that every service is constructed with. */
 export interface Surroundings {
   readonly railkv: RailkvClient;
   readonly clusterId: string;
   readonly env: Env;
-  /** Where providers post. */
+  /** The HTTP address to which payment providers post webhooks. */
   readonly http: string;
 }
 
@@ -44,28 +47,30 @@ export interface Makers {
 
 export interface ServicesOptions extends Pick<EnterOptions, 'connect' | 'clusterId'> {
   readonly only: ReadonlySet<ServiceName>;
-  /** Where buyers reach it; absent: where it listens. */
+  /** The address at which buyers reach this process. It defaults to the listen address. */
   readonly advertise?: string | undefined;
-  /** host:port, each; port 0 lets the system pick. */
+  /** `client` and `http` are listen addresses of the form `host:port`. With port 0 the system picks a free port. */
   readonly client: string;
   readonly http: string;
   readonly limits: ServicesServerParts['limits'] & AdmissionLimits;
-  /** Absent: plain text, and callers are who they say they are. */
+  /** If absent, the process uses plain text and trusts the name that each caller claims. */
   readonly security?: ClientSecurity | undefined;
-  /** Of the software. */
+  /** The railkv version, for the log. */
   readonly version: string;
 }
 
 export interface RunningServices {
   readonly env: Env;
-  /** Where it listens. */
+  /** The bound addresses. */
   readonly addresses: { readonly client: string; readonly http: string };
-  /** Finishes or gives back what was taken; calling it again waits for the same end. */
+  /** Shuts down after finishing or handing back the tasks in progress. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
 
-/** Waits for the nodes of its cluster, for as long as it takes.
- *  @throws ServicesStartError, ListenError or RailkvError, with nothing left open */
+/**
+ * Starts the services, waiting indefinitely for the nodes of the cluster.
+ * @throws ServicesStartError, ListenError or RailkvError, after closing everything that was opened.
+ */
 export async function runServices(
   options: ServicesOptions,
   makers: Makers,
@@ -81,10 +86,10 @@ export async function runServices(
 }
 
 const hostOf = (address: string): string => parseAddress(address)?.host ?? '';
-/** Whether only this machine reaches it. */
+/** Whether the address is reachable only from this machine. */
 const isHere = (address: string): boolean => isLoopback(hostOf(address));
 
-/** Where others reach what listens on every address of this machine. @param reached another address of it */
+/** Makes a bound address usable by other machines: a wildcard host is replaced by the host of `reached`. */
 function reachable(bound: string, reached: string): string {
   const { host, port } = parseAddress(bound) ?? { host: '', port: 0 };
   return isEverywhere(host) ? formatAddress({ host: hostOf(reached), port }) : bound;
@@ -104,8 +109,8 @@ class ServicesRun {
   #made: Made = { orders: undefined, payments: undefined, notifications: undefined };
   #listener: ServicesServer | undefined;
   #working: readonly Worker[] = [];
-  /** Nodes know of this process as long as it lasts. */
-  #telling: Following | undefined;
+  /** A subscription that registers this process with the nodes, which direct buyers to it for as long as it is open. */
+  #registration: Following | undefined;
   #notReady: string | undefined = 'the cluster has not answered yet';
   #stopped: Promise<void> | undefined;
 
@@ -128,16 +133,19 @@ class ServicesRun {
     });
   }
 
-  /** Whoever looks is let in first, buyers next, and then the work begins: nodes tell buyers where it serves. */
+  /**
+   * Starts the health and metrics endpoints first, then the gRPC server, then the workers. The process registers last, because
+   * the nodes then start directing buyers to it.
+   */
   async start(): Promise<RunningServices> {
     const { options, env } = this;
     const http = await this.#http.listen(options.http);
-    env.log.info({ http, version: options.version }, 'looks for the cluster');
+    env.log.info({ http, version: options.version }, 'connecting to the cluster');
     const { railkv, clusterId, nodes } = await enterCluster(
       {
         connect: options.connect,
         clusterId: options.clusterId,
-        waiting: (why) => env.log.warn({ why }, 'waits for the nodes of the cluster'),
+        waiting: (why) => env.log.warn({ why }, 'waiting for the nodes of the cluster'),
       },
       env,
     );
@@ -151,7 +159,7 @@ class ServicesRun {
         admission: this.#admission,
         limits: options.limits,
         ended: (path, reason, elapsedMs) => this.#metrics.callEnded(path, reason, elapsedMs),
-        audit: (line) => env.log.info({ ...line }, 'an administrative act'),
+        audit: (line) => env.log.info({ ...line }, 'administrative action'),
         security: options.security,
       },
       this.#made,
@@ -163,17 +171,20 @@ class ServicesRun {
     if (isHere(address) && !nodes.some(({ clientAddress }) => isHere(clientAddress)))
       env.log.warn(
         { address },
-        'no buyer is sent here: name an address that other machines reach (--client)',
+        'not advertising a loopback address to buyers: set --client to an address that other machines can reach',
       );
-    else this.#telling = railkv.ledger.follow({ kinds: [], atOnce: 1, address }, async () => {});
+    else this.#registration = railkv.ledger.follow({ kinds: [], atOnce: 1, address }, async () => {});
     this.#notReady = undefined;
     this.#listener.setServing(true);
     const services = SERVICE_NAMES.filter((name) => options.only.has(name)).join(', ');
-    env.log.info({ cluster: clusterId, services, client, http }, 'the services listen');
+    env.log.info({ cluster: clusterId, services, client, http }, 'services listening');
     return { env, addresses: { client, http }, stop: () => this.stop() };
   }
 
-  /** Orders ask Payments where to pay, which keeps nothing either: so there is one wherever there are orders. */
+  /**
+   * The order service asks the payment service for payment links. That is stateless too, so a local instance is created even if
+   * this process does not serve payments.
+   */
   async #make(surroundings: Surroundings): Promise<Made> {
     const { only } = this.options;
     const { makers } = this;
@@ -190,10 +201,13 @@ class ServicesRun {
     return this.#stopped;
   }
 
-  /** Buyers are sent elsewhere while what was taken is finished; both need the cluster. */
+  /**
+   * Deregisters first, so that buyers go to other processes, and then finishes the work in progress. Both steps need the cluster
+   * client.
+   */
   async #close(): Promise<void> {
-    this.#notReady = 'the services stop';
-    await this.#telling?.stop();
+    this.#notReady = 'the services are shutting down';
+    await this.#registration?.stop();
     await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop())]);
     await this.#railkv?.close();
     await this.#http.close();
@@ -203,10 +217,10 @@ class ServicesRun {
     const { orders, payments, notifications } = this.#made;
     const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
     return [
-      { name: 'railkv_services_connections', help: 'Open connections of callers', value: connections },
+      { name: 'railkv_services_connections', help: 'Open client connections', value: connections },
       {
         name: 'railkv_services_connections_refused_total',
-        help: 'Connections closed at once, since there were as many as may be',
+        help: 'Connections closed immediately because the connection limit was reached',
         value: turnedAway,
       },
       {

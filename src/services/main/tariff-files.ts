@@ -1,5 +1,7 @@
-/** Fares and rules as their files have them: read at the start, looked at again every few seconds, and taken up when they have changed
- *  and are right. What is wrong then is said, and the old ones go on. */
+/**
+ * Loads the fare and rule files at start-up, and polls them for changes every two seconds. If changed files are invalid, the
+ * error is logged and the previous fares and rules stay in force.
+ */
 import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '../../env/describe.js';
@@ -10,43 +12,43 @@ import { readFares } from '../orders/fare-files.js';
 import { DEFAULT_RULES, readRules } from '../orders/rules.js';
 import type { Tariff } from '../orders/tariff.js';
 
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 
 export interface TariffPaths {
-  /** A file, or a folder with all of them. */
+  /** A CSV file, or a folder of CSV files. */
   readonly fares: string;
-  /** Absent: as 12306 has them. */
+  /** A YAML file. If undefined, the default rules apply. */
   readonly rules: string | undefined;
 }
 
 export class TariffFiles {
   #current: Tariff;
-  #seen: string;
+  #fingerprint: string;
   #timer: Timer | undefined;
 
   private constructor(
     private readonly paths: TariffPaths,
     private readonly env: Pick<Env, 'clock' | 'log'>,
     tariff: Tariff,
-    seen: string,
+    fingerprint: string,
   ) {
     this.#current = tariff;
-    this.#seen = seen;
+    this.#fingerprint = fingerprint;
   }
 
   /** @throws FileError, TextFileError */
   static async open(paths: TariffPaths, env: Pick<Env, 'clock' | 'log'>): Promise<TariffFiles> {
-    const seen = seenAt(paths);
-    return new TariffFiles(paths, env, await readTariff(paths), seen);
+    const fingerprint = fingerprintOf(paths);
+    return new TariffFiles(paths, env, await readTariff(paths), fingerprint);
   }
 
   get current(): Tariff {
     return this.#current;
   }
 
-  /** Looks at the files from now on. */
+  /** Starts polling the files. */
   start(): void {
-    this.#timer = this.env.clock.after(LOOK_MS, () => {
+    this.#timer = this.env.clock.after(POLL_MS, () => {
       void this.lookAgain().then(() => this.#timer && this.start());
     });
   }
@@ -56,18 +58,18 @@ export class TariffFiles {
     this.#timer = undefined;
   }
 
-  /** As the timer does. */
+  /** Reloads the files if they have changed. The timer calls this method. */
   async lookAgain(): Promise<void> {
-    const seen = seenAt(this.paths);
-    if (seen === this.#seen) return;
-    this.#seen = seen;
+    const fingerprint = fingerprintOf(this.paths);
+    if (fingerprint === this.#fingerprint) return;
+    this.#fingerprint = fingerprint;
     try {
       this.#current = await readTariff(this.paths);
-      this.env.log.info({ ...this.paths }, 'took up new fares and rules: orders from now on go by them');
+      this.env.log.info({ ...this.paths }, 'fares and rules reloaded');
     } catch (error) {
       this.env.log.error(
         { why: describe(error) },
-        'new fares or rules are wrong: going on with the old ones',
+        'new fares or rules are invalid: keeping the previous ones',
       );
     }
   }
@@ -96,11 +98,11 @@ function filesOf(path: string): string[] {
   } catch (error) {
     throw new FileError([`${path}: ${describe(error)}`]);
   }
-  throw new FileError([`${path}: holds no .csv file with fares; examples/sample-fares shows three`]);
+  throw new FileError([`${path}: contains no .csv file with fares: see examples/sample-fares for examples`]);
 }
 
-/** Differs whenever a file may: also one that is gone. */
-function seenAt({ fares, rules }: TariffPaths): string {
+/** Returns a fingerprint that changes whenever a file is modified, added or removed. */
+function fingerprintOf({ fares, rules }: TariffPaths): string {
   try {
     return [...filesOf(fares), ...(rules === undefined ? [] : [rules])]
       .map((path) => {

@@ -1,13 +1,15 @@
-/** Reads the texts of messages: those that come with railkv, and in their place those of a railway. */
+/** Reads the message templates: the built-in ones, and a railway's own templates that override them. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
 import { type TemplateFile, Templates } from '../notifications/templates.js';
 
-/** @param shipped `examples/messages` of the package
- *  @param own a folder with folders `en` and `zh`; what it does not have stays as it is shipped
- *  @throws FileError, TextFileError */
+/**
+ * @param shipped The package's `examples/messages` folder.
+ * @param own A folder with subfolders `en` and `zh`. A template that it lacks falls back to the built-in one.
+ * @throws FileError or TextFileError
+ */
 export function readTemplates(shipped: string, own?: string): Templates {
   return new Templates([...filesIn(shipped), ...(own === undefined ? [] : filesIn(own))]);
 }
@@ -15,7 +17,7 @@ export function readTemplates(shipped: string, own?: string): Templates {
 function filesIn(folder: string): readonly TemplateFile[] {
   return namesIn(folder).flatMap((name) => {
     const path = join(folder, name);
-    if (!statSync(path).isDirectory()) return [{ path, name, text: '' }]; // of no language, and refused as that
+    if (!statSync(path).isDirectory()) return [{ path, name, text: '' }]; // `Templates` rejects a file outside a language folder.
     return namesIn(path).map((file) => ({
       path: join(path, file),
       name: `${name}/${file}`,
@@ -24,7 +26,7 @@ function filesIn(folder: string): readonly TemplateFile[] {
   });
 }
 
-/** Without those that editors and systems leave behind. */
+/** Lists a folder, without hidden files and editor backups. */
 function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder)

@@ -1,5 +1,8 @@
-/** A connection to a NATS server, with the stream of a cluster's order events and the consumer of its notifications. Both are made
- *  where they are missing: a server may have lost them. Their limits are the operator's to change. */
+/**
+ * Connects to a NATS server and opens the cluster's JetStream stream of order events and its notification consumer. Both are
+ * created if they are missing, because a server may have lost them. An operator may change their limits, and those changes are
+ * left alone.
+ */
 import {
   AckPolicy,
   type Consumer,
@@ -18,11 +21,11 @@ import { type ConnectionOptions, connect, errors, type NatsConnection, nanos } f
 import { describe } from '../../env/describe.js';
 import { SAME_MS, TIMES_MAX } from '../notifications/event-queue.js';
 
-/** The durable consumer that all services of the cluster share. */
+/** The name of the durable consumer that all service processes of the cluster share. */
 const CONSUMER = 'notifications';
-/** What whoever took it says nothing of for so long goes to somebody else. */
+/** The ack wait: an event is redelivered if its consumer neither acknowledges it nor reports progress for this long. */
 export const SILENT_MS = 30_000;
-/** What waits for a buyer who cannot be reached must hold up no other. */
+/** Unacknowledged events are unlimited, so that events for unreachable buyers cannot block the others. */
 const NO_LIMIT = -1;
 
 const DAY_MS = 24 * 3_600_000;
@@ -32,7 +35,7 @@ const KEPT_BYTES = 2 ** 30;
 const ANSWER_MS = 5_000;
 const PING_MS = 10_000;
 
-/** Time alone does not mend it. */
+/** A permanent error from the NATS server, which retrying will not fix. `next` is the step that the operator should take. */
 export class QueueRefused extends Error {
   override readonly name = 'QueueRefused';
 
@@ -46,9 +49,9 @@ export class QueueRefused extends Error {
 }
 
 export interface NatsAddress {
-  /** `nats://NAME:PASSWORD@HOST:PORT`, or several with commas between them. */
+  /** `nats://NAME:PASSWORD@HOST:PORT`, or several such URLs separated by commas. */
   readonly address: string;
-  /** Each cluster has its own stream: a restored copy does not speak for the one it is of. */
+  /** Each cluster has its own stream, so that a cluster restored from a snapshot cannot publish events as the original. */
   readonly clusterId: string;
 }
 
@@ -58,13 +61,16 @@ export interface NatsLink {
   readonly consumer: Consumer;
 }
 
-/** A dot parts subjects, and nats-server 2.9 takes a percent sign in the name of a stream for a format. */
+/**
+ * Replaces dots, which separate subject tokens. Percent-encoding is no option, because nats-server 2.9 treats `%` in a stream
+ * name as a format directive.
+ */
 const plainId = (clusterId: string): string => clusterId.replaceAll('.', '_');
 
-/** What subjects of a cluster's events begin with; the line and the kind follow. */
+/** The subject prefix of a cluster's events. The line and the event kind follow it. */
 export const subjectOf = (clusterId: string): string => `railkv.${plainId(clusterId)}`;
 
-/** @throws QueueRefused; another error where the server may answer later */
+/** @throws QueueRefused for a permanent error. Any other error may be transient. */
 export async function openNatsLink({ address, clusterId }: NatsAddress): Promise<NatsLink> {
   const name = `railkv-${plainId(clusterId)}`;
   let connection: NatsConnection | undefined;
@@ -82,7 +88,7 @@ export async function openNatsLink({ address, clusterId }: NatsAddress): Promise
   }
 }
 
-/** A connection that breaks is followed by a new one, whose stream is looked at anew. */
+/** Automatic reconnection is off, because the caller opens a new link after a disconnect, which also checks the stream again. */
 function optionsOf(address: string): ConnectionOptions {
   const urls = address.split(',').map((each) => new URL(each));
   const { username = '', password = '', protocol } = urls[0] ?? {};
@@ -101,7 +107,7 @@ function optionsOf(address: string): ConnectionOptions {
 const streamConfig = (name: string, subject: string) =>
   ({
     name,
-    description: 'What happens to orders: CloudEvents in JSON',
+    description: 'Order events, as CloudEvents in JSON',
     subjects: [`${subject}.*.*`],
     retention: RetentionPolicy.Limits,
     storage: StorageType.File,
@@ -111,7 +117,10 @@ const streamConfig = (name: string, subject: string) =>
     duplicate_window: nanos(SAME_MS),
   }) satisfies Partial<StreamConfig>;
 
-/** A longer time in which the same id is left out would keep back what the stream has lost, or what has to be tried again. */
+/**
+ * Checks that an existing stream is compatible. A longer duplicate window is not, because it would suppress an event that is
+ * published again after the stream lost it, or because its delivery must be retried.
+ */
 function checkStream(
   found: StreamConfig,
   { name, subjects, duplicate_window }: ReturnType<typeof streamConfig>,
@@ -123,8 +132,8 @@ function checkStream(
   if (isOurs) return;
   const minutes = found.duplicate_window / nanos(60_000);
   throw new QueueRefused(
-    `the NATS server has a stream ${name} that is something else: subjects ${found.subjects.join(', ')}, retention ${found.retention}, duplicate window ${minutes} min`,
-    `remove it (nats stream rm ${name}), and it is made anew with subjects ${subjects.join()}, retention limits and at most ${SAME_MS / 60_000} min`,
+    `the NATS stream ${name} exists with an incompatible configuration: subjects ${found.subjects.join(', ')}, retention ${found.retention}, duplicate window ${minutes} min`,
+    `remove it (nats stream rm ${name}); it is then recreated with subjects ${subjects.join()}, retention limits and a duplicate window of ${SAME_MS / 60_000} min`,
   );
 }
 
@@ -162,8 +171,8 @@ function refusalOf(error: unknown, stream: string): QueueRefused | undefined {
   const why = describe(error);
   if (error instanceof errors.AuthorizationError)
     return new QueueRefused(
-      `the NATS server does not let these services in: ${why}`,
-      'give name and password: nats://NAME:PASSWORD@HOST:PORT',
+      `authentication with the NATS server failed: ${why}`,
+      'put the user name and password in the address: nats://NAME:PASSWORD@HOST:PORT',
       { cause: error },
     );
   const isWithout =
@@ -171,14 +180,14 @@ function refusalOf(error: unknown, stream: string): QueueRefused | undefined {
     (error instanceof JetStreamApiError && error.code === JetStreamApiCodes.JetStreamNotEnabledForAccount);
   if (isWithout)
     return new QueueRefused(
-      'the NATS server has no JetStream, which keeps events',
-      'switch it on: nats-server --jetstream --store_dir DIRECTORY',
+      'the NATS server does not have JetStream enabled, which is needed to store events',
+      'enable it: nats-server --jetstream --store_dir DIRECTORY',
       { cause: error },
     );
   if (error instanceof JetStreamApiError && error.status < 500)
     return new QueueRefused(
-      `the NATS server refuses the stream ${stream}: ${why}`,
-      'nats stream ls shows which streams it has',
+      `the NATS server rejected the stream ${stream}: ${why}`,
+      'check its existing streams with nats stream ls',
       { cause: error },
     );
   return undefined;

@@ -1,4 +1,4 @@
-/** The queue of order events in NATS JetStream. */
+/** Implements `EventQueue`, the optional queue of order events, on NATS JetStream. */
 import type { ConsumerMessages, JsMsg } from '@nats-io/jetstream';
 import { JetStreamApiError } from '@nats-io/jetstream';
 import { errors } from '@nats-io/transport-node';
@@ -21,25 +21,29 @@ import {
   subjectOf,
 } from './nats-link.js';
 
-/** Between tries to reach the server. */
+/** The delay between attempts to reach the server. */
 const RETRY_MS = 1_000;
-/** For a server that is silent while the services end. */
+/** How long shutdown waits for an unresponsive server. */
 const DRAIN_MS = 2_000;
-const FETCHED_AT_ONCE = 500;
+const FETCH_EVENTS_MAX = 500;
 const FETCH_MS = 30_000;
 
 export class NatsQueue implements EventQueue {
   #link: Promise<NatsLink> | undefined;
   #closed = false;
-  /** Why there was no connection last. */
-  #trouble: string | undefined;
+  /** Why the last connection attempt failed. It is kept so that a repeated error is logged only once. */
+  #lastError: string | undefined;
 
   constructor(
     private readonly address: NatsAddress,
     private readonly env: Pick<Env, 'clock' | 'log'>,
   ) {}
 
-  /** Makes the stream where it is missing. A server that does not answer may do so later. @throws QueueRefused */
+  /**
+   * Checks the server at start-up, and creates the stream if it is missing. An unreachable server is tolerated, because it may
+   * come up later.
+   * @throws QueueRefused
+   */
   async check(): Promise<void> {
     try {
       const { connection } = await openNatsLink(this.address);
@@ -56,7 +60,7 @@ export class NatsQueue implements EventQueue {
       return !(await stream.publish(subject, body, { msgID: id })).duplicate;
     } catch (error) {
       const isOfEvent = error instanceof JetStreamApiError || error instanceof errors.InvalidArgumentError;
-      if (!isOfEvent) await connection.close(); // the stream may be gone: the next connection makes it anew
+      if (!isOfEvent) await connection.close(); // The stream may have been deleted. Reconnecting recreates it.
       throw error;
     }
   }
@@ -73,11 +77,11 @@ export class NatsQueue implements EventQueue {
       await Promise.race([connection?.drain(), isLate]);
       await connection?.close();
     } catch {
-      // It is away: what it was not told, it gives to somebody else.
+      // The server is unreachable. It will redeliver the unacknowledged events to another process.
     }
   }
 
-  /** One connection for all, opened when it is needed. */
+  /** Returns the shared connection, and opens it if necessary. */
   linked(): Promise<NatsLink> {
     this.#link ??= this.#open();
     return this.#link;
@@ -91,30 +95,31 @@ export class NatsQueue implements EventQueue {
     };
     link.then(
       async ({ connection }) => {
-        this.#trouble = undefined;
-        log.info({ queue: connection.getServer() }, 'order events go through the queue');
+        this.#lastError = undefined;
+        log.info({ queue: connection.getServer() }, 'connected to the event queue');
         await connection.closed();
         forget();
-        if (!this.#closed) log.warn({}, 'the connection to the queue has ended');
+        if (!this.#closed) log.warn({}, 'connection to the event queue lost');
       },
       (error: unknown) => {
         clock.after(RETRY_MS, forget);
         const why = describe(error);
-        if (why !== this.#trouble) log.warn({ error: why }, 'the queue cannot be used: messages wait for it');
-        this.#trouble = why;
+        if (why !== this.#lastError)
+          log.warn({ error: why }, 'event queue unavailable: notifications are delayed until it returns');
+        this.#lastError = why;
       },
     );
     return link;
   }
 }
 
-/** Takes events as long as there is room, and says of each that it is at work until it is through. */
+/** Fetches events while fewer than `atOnce` are in progress, and sends heartbeats for each event until it has been processed. */
 class Consumption implements Following {
-  readonly #inHand = new Set<JsMsg>();
+  readonly #inProgress = new Set<JsMsg>();
   #batch: ConsumerMessages | undefined;
   #stopping = false;
   #freed: () => void = () => {};
-  #beat: Timer | undefined;
+  #heartbeat: Timer | undefined;
   readonly #ended: Promise<void>;
 
   constructor(
@@ -123,7 +128,7 @@ class Consumption implements Following {
     private readonly take: (event: TakenEvent) => Promise<void>,
     private readonly env: Pick<Env, 'clock' | 'log'>,
   ) {
-    this.#sayAtWork();
+    this.#scheduleHeartbeat();
     this.#ended = this.#run();
   }
 
@@ -139,56 +144,59 @@ class Consumption implements Following {
       try {
         await this.#fetch();
       } catch (error) {
-        this.env.log.debug({ error: describe(error) }, 'the queue gives no events');
+        this.env.log.debug({ error: describe(error) }, 'fetching events from the queue failed');
         await new Promise<void>((resolve) => this.env.clock.after(RETRY_MS, resolve));
       }
     }
-    while (this.#inHand.size > 0) await this.#oneIsThrough();
-    this.#beat?.cancel();
+    while (this.#inProgress.size > 0) await this.#nextCompletion();
+    this.#heartbeat?.cancel();
   }
 
   async #fetch(): Promise<void> {
     const { connection, consumer } = await this.queue.linked();
-    while (this.#inHand.size >= this.atOnce) await this.#oneIsThrough();
+    while (this.#inProgress.size >= this.atOnce) await this.#nextCompletion();
     if (this.#stopping) return;
     try {
-      const room = this.atOnce - this.#inHand.size;
+      const credit = this.atOnce - this.#inProgress.size;
       const batch = await consumer.fetch({
-        max_messages: Math.min(room, FETCHED_AT_ONCE),
+        max_messages: Math.min(credit, FETCH_EVENTS_MAX),
         expires: FETCH_MS,
       });
       this.#batch = batch;
       if (this.#stopping) await batch.close();
       for await (const message of batch) void this.#work(message);
     } catch (error) {
-      await connection.close(); // the consumer may be gone: the next connection makes it anew
+      await connection.close(); // The consumer may have been deleted. Reconnecting recreates it.
       throw error;
     }
   }
 
   async #work(message: JsMsg): Promise<void> {
-    this.#inHand.add(message);
+    this.#inProgress.add(message);
     let end = (): void => message.ack();
     try {
       await this.take({ body: message.string(), again: message.redelivered });
     } catch (error) {
-      this.env.log.debug({ subject: message.subject, error: describe(error) }, 'an event is taken again');
+      this.env.log.debug(
+        { subject: message.subject, error: describe(error) },
+        'event processing failed: the event will be redelivered',
+      );
       end = () => message.nak(AGAIN_MS);
     }
-    this.#inHand.delete(message);
-    this.#say(end);
+    this.#inProgress.delete(message);
+    this.#signal(end);
     this.#freed();
   }
 
-  #sayAtWork(): void {
-    this.#beat = this.env.clock.after(SILENT_MS / 3, () => {
-      for (const message of this.#inHand) this.#say(() => message.working());
-      this.#sayAtWork();
+  #scheduleHeartbeat(): void {
+    this.#heartbeat = this.env.clock.after(SILENT_MS / 3, () => {
+      for (const message of this.#inProgress) this.#signal(() => message.working());
+      this.#scheduleHeartbeat();
     });
   }
 
-  /** Whose connection has ended meanwhile, the queue gives to somebody else. */
-  #say(what: () => void): void {
+  /** Sends an acknowledgement or heartbeat. A closed connection is ignored, because the server then redelivers the event. */
+  #signal(what: () => void): void {
     try {
       what();
     } catch (error) {
@@ -196,7 +204,7 @@ class Consumption implements Following {
     }
   }
 
-  #oneIsThrough(): Promise<void> {
+  #nextCompletion(): Promise<void> {
     return new Promise((resolve) => {
       this.#freed = resolve;
     });

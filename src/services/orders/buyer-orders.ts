@@ -1,29 +1,33 @@
-/** Which orders a buyer has: plain keys `railkv/orders/BUYER/N`. Page 0 grows; its older half is put away as page 1, 2, ... when it is full, so
- *  that limits always see the newest orders. An order is written there right after its seats are held, so each that stands here was there. What an order is now only its row
- *  says; a reference without one is left out. */
+/**
+ * The index of each buyer's orders, stored as JSON pages in the plain keys `railkv/orders/BUYER/N`.
+ *
+ * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on, so the limit checks
+ * always find the newest orders on page 0. An order is added right after its seats are held, so every listed order did exist.
+ * Only the order's row has its current state, and listings omit a reference whose row has been deleted.
+ */
 import { z } from 'zod';
 import type { CallOptions, RailkvClient } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';
 
 export const PAGE_ORDERS = 50;
-/** A buyer who orders so much at once that this is not enough has to wait. */
+/** The number of compare-and-set attempts. A buyer whose concurrent orders exhaust them gets SERVER_BUSY. */
 const TRIES = 10;
-/** Longer than any day. */
+/** How long a free refund is remembered. It is longer than any calendar day. */
 const FREE_KEPT_MS = 48 * 3_600_000;
 
 const pageSchema = z.object({
-  /** How many full pages there are beside this one. */
+  /** The number of archived pages. It is used only on page 0. */
   full: z.int().min(0).default(0),
   orders: z.array(
     z.object({
       reference: z.string(),
       placedMs: z.number(),
-      /** As it was seen once it was not held any more. */
+      /** How the hold ended, cached once it was seen to have ended. `dropped` means cancelled or expired. */
       end: z.enum(['bought', 'dropped']).optional(),
     }),
   ),
-  /** Given back without a fee, lately. */
+  /** The buyer's recent refunds without a fee. */
   free: z.array(z.object({ reference: z.string(), atMs: z.number() })).default([]),
 });
 
@@ -31,14 +35,14 @@ type Content = z.output<typeof pageSchema>;
 export type ListedOrder = Content['orders'][number];
 
 export interface Page extends Readonly<Content> {
-  /** As it stands there; absent: there is none yet. */
+  /** The stored bytes, for compare-and-set. Absent if the key does not exist yet. */
   readonly value?: Uint8Array;
 }
 
-/** A part of the list, the newest first. */
+/** One page of a listing, with the newest order first. */
 export interface Stretch {
   readonly references: readonly string[];
-  /** Where the next part ends; 0: there is none. */
+  /** The `before` value for the next page, or 0 if this is the last page. */
   readonly next: number;
 }
 
@@ -49,9 +53,12 @@ export class BuyerOrders {
     return this.#page(buyer, 0, call);
   }
 
-  /** Adds an order unless it is there. @param page as it was read  @param again reads it anew where somebody else was first: what it
-   *  throws ends this
-   *  @throws RailkvError SERVER_BUSY */
+  /**
+   * Adds an order to the buyer's list, unless it is already listed.
+   * @param page Page 0 as the caller has read it.
+   * @param again Rereads page 0 after a lost compare-and-set. If it throws, the error is passed on.
+   * @throws RailkvError SERVER_BUSY
+   */
   async add(
     buyer: string,
     page: Page,
@@ -76,7 +83,7 @@ export class BuyerOrders {
     );
   }
 
-  /** Notes that an order is given back without a fee. @param page, @param again as of `add` */
+  /** Records that an order is being refunded without a fee. `page` and `again` are as in `add`. */
   async addFree(
     buyer: string,
     page: Page,
@@ -93,7 +100,11 @@ export class BuyerOrders {
     await this.#change(buyer, page, noted, again, call);
   }
 
-  /** @param before position behind the last one wanted, counted from 1, the oldest; 0: from the newest on */
+  /**
+   * Lists up to `limit` order references, newest first.
+   * @param before Only orders before this position are listed, where the oldest order has position 1. Pass 0 to start at the
+   *   newest.
+   */
   async stretch(buyer: string, before: number, limit: number, call: CallOptions): Promise<Stretch> {
     const newest = await this.newest(buyer, call);
     const count = newest.full * PAGE_ORDERS + newest.orders.length;
@@ -126,7 +137,7 @@ export class BuyerOrders {
       if ((await this.kv.compareAndSet(keyOf(buyer, 0), { expected, value }, call)).swapped) return;
       present = await again();
     }
-    throw new RailkvError('SERVER_BUSY', `${buyer} orders too much at once: try again`);
+    throw new RailkvError('SERVER_BUSY', `buyer ${buyer} has too many concurrent order requests: try again`);
   }
 
   async #page(buyer: string, page: number, call: CallOptions): Promise<Page> {
@@ -137,7 +148,7 @@ export class BuyerOrders {
     if (parsed.success) return { ...parsed.data, value: found.value };
     throw new RailkvError(
       'INTERNAL',
-      `the key ${key} holds no list of orders: somebody else has written there`,
+      `the key ${key} does not hold a valid order list: another program has overwritten it`,
     );
   }
 }

@@ -1,12 +1,14 @@
-/** Reads fares from CSV files as people save them. What a file holds is told by its columns:
+/**
+ * Reads fares from CSV files as spreadsheets save them. The columns of a file determine its kind:
  *
- *  | columns | a row is |
- *  |---|---|
- *  | from, to, class, fare, currency, perhaps line | a price between two stations, both ways unless the other way has its own |
- *  | class, per_km, currency, perhaps from_km, rounded_to | what a kilometre costs, from so many on |
- *  | station, km, perhaps line | where a station lies |
+ * | columns | each row gives |
+ * |---|---|
+ * | from, to, class, fare, currency, optionally line | the fare between two stations, in both directions unless the reverse has a row |
+ * | class, per_km, currency, optionally from_km and rounded_to | the price per kilometre, from a given distance on |
+ * | station, km, optionally line | the position of a station |
  *
- *  Whatever is wrong is refused with its line: a fare that was guessed would be charged. */
+ * Invalid or ambiguous input is rejected with its line number, because a wrongly guessed fare would be charged to buyers.
+ */
 import { currencyDigits } from '../../client/currency.js';
 import { foldName } from '../../proto/station-names.js';
 import { decimalNumber } from '../../text/decimal.js';
@@ -16,11 +18,11 @@ import { columnName } from '../../text/table-form.js';
 import { type Band, Fares, type PairFare, pairKey, type Rate } from './fares.js';
 
 export interface FareFile extends TableSource {
-  /** For messages. */
+  /** The path to show in error messages. */
   readonly path: string;
 }
 
-/** In the smallest unit: beyond any ticket, and five of them are still a safe integer. */
+/** In the currency's smallest unit. It exceeds any real fare, and the total of five such fares is still a safe integer. */
 const FARE_MAX = 1e12;
 
 type Table = 'pairs' | 'rates' | 'places';
@@ -30,10 +32,10 @@ const COLUMNS: Readonly<Record<Table, { required: readonly string[]; more: reado
   rates: { required: ['class', 'per_km', 'currency'], more: ['from_km', 'rounded_to'] },
   places: { required: ['station', 'km'], more: ['line'] },
 };
-/** The column that each kind alone has. */
+/** The column that identifies each kind of file. */
 const MARKS: Readonly<Record<Table, string>> = { pairs: 'fare', rates: 'per_km', places: 'km' };
 
-/** @throws FileError with the file, the line and the cause */
+/** @throws FileError that names the file, the line and the cause. */
 export async function readFares(files: readonly FareFile[]): Promise<Fares> {
   const reading = new Reading();
   for (const file of files) await reading.read(file);
@@ -57,10 +59,14 @@ class Reading {
         onHeader: (columns, line) => {
           const unknown = columns.find((name) => !names.includes(columnName(name)));
           if (unknown !== undefined)
-            throw wrong(file, line, `column ${unknown} is unknown: there are ${known.join(', ')}`);
+            throw wrong(
+              file,
+              line,
+              `column ${unknown} is unknown: the valid columns are ${known.join(', ')}`,
+            );
           const written = columns.map(columnName);
           const again = columns.find((_name, at) => written.indexOf(written[at] ?? '') < at);
-          if (again !== undefined) throw wrong(file, line, `column ${again} is there twice: keep one`);
+          if (again !== undefined) throw wrong(file, line, `column ${again} appears twice: remove one`);
         },
         onOverlong: (line, message) => {
           throw wrong(file, line, message);
@@ -71,8 +77,7 @@ class Reading {
         this.#take(table, new Cells(file, row));
         isEmpty = false;
       }
-      if (isEmpty)
-        throw wrong(file, 0, 'has a header and no row: take the file away if nothing belongs in it');
+      if (isEmpty) throw wrong(file, 0, 'has a header but no rows: add rows or delete the file');
     } catch (error) {
       if (!(error instanceof TableError)) throw error;
       const advice = error.code === 'NOT_UTF8' ? ': save it as UTF-8 ("CSV UTF-8" in a spreadsheet)' : '';
@@ -80,19 +85,19 @@ class Reading {
     }
   }
 
-  /** @throws FileError when nothing has a price */
+  /** @throws FileError if the files define no fares, or a rate does not start at 0 km. */
   fares(files: readonly FareFile[]): Fares {
     const byDistance = this.#rates.size > 0 && this.#kilometres.size > 0;
     if (this.#currency === undefined || (this.#pairs.size === 0 && !byDistance))
       throw new FileError([
-        `${files.map(({ path }) => path).join(', ') || 'fares'}: nothing has a price: give fares between stations (${COLUMNS.pairs.required.join(', ')}), or what a kilometre costs (${COLUMNS.rates.required.join(', ')}) and where stations lie (${COLUMNS.places.required.join(', ')})`,
+        `${files.map(({ path }) => path).join(', ') || 'fares'}: no fares are defined: give fares between stations (${COLUMNS.pairs.required.join(', ')}), or prices per kilometre (${COLUMNS.rates.required.join(', ')}) and station positions (${COLUMNS.places.required.join(', ')})`,
       ]);
     const rates = new Map<string, Rate>();
     for (const [name, { bands, step, stepAt }] of this.#rates) {
       bands.sort((a, b) => a.fromKm - b.fromKm);
       if (bands[0]?.fromKm !== 0)
         throw new FileError([
-          `${stepAt}: class ${name} has no price for the first kilometre: give a row from 0`,
+          `${stepAt}: class ${name} has no price for the first kilometre: add a row with from_km 0`,
         ]);
       rates.set(name, { bands, step });
     }
@@ -109,12 +114,12 @@ class Reading {
   #takePair(cells: Cells): void {
     const [from, to, className] = [cells.name('from'), cells.name('to'), cells.name('class')];
     const amount = this.#amount(cells, 'fare');
-    if (from === to) throw cells.wrong(`from ${cells.text('from')} to itself nobody travels`);
+    if (from === to) throw cells.wrong(`from and to are the same station, ${cells.text('from')}`);
     const key = pairKey(foldName(cells.text('line')), from, to, className);
     const before = this.#pairs.get(key);
     if (before !== undefined)
       throw cells.wrong(
-        `a second fare from ${cells.text('from')} to ${cells.text('to')} in ${cells.text('class')}: the first is at ${before.at}`,
+        `duplicate fare from ${cells.text('from')} to ${cells.text('to')} in ${cells.text('class')}: the first is at ${before.at}`,
       );
     this.#pairs.set(key, { amount, at: cells.at });
   }
@@ -123,16 +128,17 @@ class Reading {
     const className = cells.name('class');
     const { digits } = this.#currencyOf(cells);
     const perKm = cells.number('per_km') * 10 ** digits;
-    if (perKm === 0) throw cells.wrong('per_km is 0: a journey for nothing cannot be paid');
+    if (perKm === 0)
+      throw cells.wrong('per_km is 0: it must be positive, because a fare of 0 cannot be paid');
     const fromKm = cells.text('from_km') === '' ? 0 : cells.number('from_km');
     const step = cells.text('rounded_to') === '' ? 1 : this.#amount(cells, 'rounded_to');
     const rate = this.#rates.get(className) ?? { bands: [], step, stepAt: cells.at };
     if (rate.bands.some((band) => band.fromKm === fromKm))
       throw cells.wrong(
-        `class ${cells.text('class')} has a second price for a kilometre from ${fromKm} km on`,
+        `class ${cells.text('class')} already has a price per kilometre from ${fromKm} km on`,
       );
     if (rate.step !== step)
-      throw cells.wrong(`class ${cells.text('class')} is rounded otherwise at ${rate.stepAt}`);
+      throw cells.wrong(`class ${cells.text('class')} has a different rounded_to at ${rate.stepAt}`);
     rate.bands.push({ fromKm, perKm });
     this.#rates.set(className, rate);
   }
@@ -142,22 +148,23 @@ class Reading {
     const places = this.#kilometres.get(line) ?? new Map<string, number>();
     const station = cells.name('station');
     if (places.has(station))
-      throw cells.wrong(`${cells.text('station')} lies at ${places.get(station)} km already`);
+      throw cells.wrong(`${cells.text('station')} is already listed at ${places.get(station)} km`);
     places.set(station, cells.number('km'));
     this.#kilometres.set(line, places);
   }
 
-  /** More than nothing, in the smallest unit. */
+  /** Parses a positive amount, and returns it in the currency's smallest unit. */
   #amount(cells: Cells, column: string): number {
     const { code, digits } = this.#currencyOf(cells);
     const [whole = '', fraction = ''] = cells.decimal(column).split('.');
     if (/[1-9]/.test(fraction.slice(digits)))
-      throw cells.wrong(
-        `${column} ${cells.text(column)} is finer than ${code} has it: ${digits} digits behind the point`,
-      );
+      throw cells.wrong(`${column} ${cells.text(column)} has too many decimal places: ${code} has ${digits}`);
     const amount = Number(whole + fraction.slice(0, digits).padEnd(digits, '0'));
-    if (amount === 0) throw cells.wrong(`${column} is 0: nobody can pay nothing`);
-    if (amount > FARE_MAX) throw cells.wrong(`${column} ${cells.text(column)} is more than any ticket costs`);
+    if (amount === 0) throw cells.wrong(`${column} is 0: the amount must be positive`);
+    if (amount > FARE_MAX)
+      throw cells.wrong(
+        `${column} ${cells.text(column)} is too large: the maximum is ${FARE_MAX / 10 ** digits}`,
+      );
     return amount;
   }
 
@@ -166,17 +173,17 @@ class Reading {
     if (this.#currency?.code === code) return this.#currency;
     const digits = currencyDigits(code);
     if (digits === undefined)
-      throw cells.wrong(`there is no currency ${code}: ISO 4217 has CNY, EUR, JPY and so on`);
+      throw cells.wrong(`unknown currency ${code}: use an ISO 4217 code such as CNY, EUR or JPY`);
     if (this.#currency !== undefined)
       throw cells.wrong(
-        `${code}, and ${this.#currency.code} at ${this.#currency.at}: all fares have one currency`,
+        `currency ${code} differs from ${this.#currency.code} at ${this.#currency.at}: all fares must have the same currency`,
       );
     this.#currency = { code, digits, at: cells.at };
     return this.#currency;
   }
 }
 
-/** A row, with what to say when a cell is wrong. */
+/** Parses the cells of one row, and builds errors that name its file and line. */
 class Cells {
   constructor(
     private readonly file: FareFile,
@@ -201,13 +208,13 @@ class Cells {
     return foldName(this.required(column));
   }
 
-  /** Not below 0, with a decimal point. */
+  /** Returns a non-negative number as text, normalised to use a decimal point. */
   decimal(column: string): string {
     const text = this.required(column);
     const value = decimalNumber(text);
     if (value === undefined)
       throw this.wrong(
-        `${column} '${text}' is no number, or may be two: write it with a point and without separators, as 1748.00 or 1.3140`,
+        `${column} '${text}' is not a number, or is ambiguous: use a decimal point and no thousands separators, as in 1748.00 or 1.3140`,
       );
     if (value.startsWith('-')) throw this.wrong(`${column} ${text} is below 0`);
     return value;
@@ -225,7 +232,10 @@ class Cells {
 const wrong = ({ path }: FareFile, line: number, what: string): FileError =>
   new FileError([`${path}${line === 0 ? '' : `:${line}`}: ${what}`]);
 
-/** @throws TableError when it is none of them */
+/**
+ * Detects the kind of a file from its header.
+ * @throws TableError if the header matches no kind.
+ */
 async function tableOf(file: FareFile): Promise<Table> {
   let refusal: unknown;
   for (const table of ['pairs', 'rates', 'places'] as const)

@@ -1,8 +1,8 @@
-/** What a ticket costs: by the pair of stations where the railway names a price for it, else by class and distance. */
+/** Computes the fare of a ticket: the fixed fare for the pair of stations if there is one, and otherwise by class and distance. */
 import { RailkvError } from '../../proto/errors.js';
 import { foldName } from '../../proto/station-names.js';
 
-/** Where a journey begins or ends. Files name stations by either. */
+/** The origin or destination of a journey. Fare files may refer to a station by its code (`station`) or by its name. */
 export interface FareStop {
   readonly station: string;
   readonly name: string;
@@ -14,34 +14,34 @@ export interface FareTrip {
   readonly to: FareStop;
 }
 
-/** Where a row of a file stands, for messages: `fares.csv:3`. */
+/** The fixed fare between two stations. `at` is the location of its row, such as `fares.csv:3`, for error messages. */
 export interface PairFare {
   readonly amount: number;
   readonly at: string;
 }
 
-/** From so many kilometres on, each costs so much. */
+/** A distance band: the price of each kilometre from `fromKm` up to the next band. */
 export interface Band {
   readonly fromKm: number;
-  /** In the smallest unit, and fractions of it. */
+  /** In the currency's smallest unit. It may be fractional. */
   readonly perKm: number;
 }
 
 export interface Rate {
-  /** By `fromKm`, the first at 0. */
+  /** Sorted by `fromKm`. The first band starts at 0. */
   readonly bands: readonly Band[];
-  /** Fares are multiples of it. */
+  /** Fares are rounded to a multiple of this amount. */
   readonly step: number;
 }
 
-/** What the files say. Names are folded, a line that is not named is ''. */
+/** The parsed fare files. Names are normalised with `foldName`, and the line '' stands for any line. */
 export interface FareTables {
   readonly currency: string;
-  /** By `pairKey`. */
+  /** Fixed fares, keyed by `pairKey`. */
   readonly pairs: ReadonlyMap<string, PairFare>;
-  /** By class. */
+  /** Distance rates, keyed by class. */
   readonly rates: ReadonlyMap<string, Rate>;
-  /** By line, then station. */
+  /** Station positions, keyed by line and then by station. */
   readonly kilometres: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 
@@ -56,13 +56,15 @@ export class Fares {
     return this.tables.currency;
   }
 
-  /** A passenger's fare, in the currency's smallest unit. @returns undefined: it is not for sale at a price
-   *  @throws RailkvError NO_FARE where the files name two prices, one by the code of a station and one by its name */
+  /**
+   * Returns one passenger's fare in the currency's smallest unit, or undefined if the journey has no fare.
+   * @throws RailkvError NO_FARE if the files give two different fares, one under a station's code and one under its name.
+   */
   of(trip: FareTrip, className: string): number | undefined {
     return this.#byPair(trip, foldName(className)) ?? this.#byDistance(trip, foldName(className));
   }
 
-  /** A price for the line goes before one for any; one for this direction before one for the other. */
+  /** A fare for this line takes precedence over one for any line, and a fare for this direction over one for the reverse. */
   #byPair({ line, from, to }: FareTrip, className: string): number | undefined {
     const [froms, tos] = [namesOf(from), namesOf(to)];
     for (const where of new Set([foldName(line), '']))
@@ -78,7 +80,7 @@ export class Fares {
         if (other !== undefined)
           throw new RailkvError(
             'NO_FARE',
-            `two prices are named from ${from.name} to ${to.name}, at ${first?.at} and at ${other.at}: one names a station by its code, the other by its name`,
+            `conflicting fares from ${from.name} to ${to.name}, at ${first?.at} and at ${other.at}: one names a station by its code and the other by its name, so remove one`,
           );
         if (first !== undefined) return first.amount;
       }
@@ -103,12 +105,12 @@ const namesOf = ({ station, name }: FareStop): readonly string[] => [
   ...new Set([foldName(station), foldName(name)].filter((text) => text !== '')),
 ];
 
-/** Each kilometre costs what its band says, and no journey costs nothing. */
+/** Charges each kilometre at the price of its band, and rounds the sum. The minimum fare is one `step`. */
 function byRate({ bands, step }: Rate, km: number): number {
   const exact = bands.reduce((sum, { fromKm, perKm }, at) => {
     const end = Math.min(km, bands[at + 1]?.fromKm ?? km);
     return sum + Math.max(0, end - fromKm) * perKm;
   }, 0);
-  // What binary fractions lose must not decide about a half.
+  // The epsilon makes an exact half round up despite floating-point error.
   return Math.max(1, Math.round(exact / step + 1e-9)) * step;
 }

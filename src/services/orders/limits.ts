@@ -1,28 +1,31 @@
-/** Whether a buyer may order more: how many of his orders wait for money, and how many he let go of today. */
+/** Enforces the per-buyer order limits: the number of unpaid orders, and the number of orders cancelled or expired today. */
 import type { Order } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { dateIn } from '../../text/clocks.js';
 import type { ListedOrder, Page } from './buyer-orders.js';
 import type { Rules } from './rules.js';
 
-/** An order that is older waits for no money any more. */
+/** An older order cannot still be awaiting payment, because a hold lasts at most 24 hours. */
 const UNPAID_MS_MAX = 25 * 3_600_000;
 
-/** Looks at those orders of the page whose end is not known yet. One that cannot be read now counts for nothing: a line that is away
- *  must not keep its passengers from every other.
- *  @param look undefined: there is no such order any more
- *  @returns the page with what was seen  @throws RailkvError ORDER_LIMIT */
+/**
+ * Checks the limits, reading each order on the page whose outcome is not cached yet. An order that cannot be read now is not
+ * counted, because one unavailable line must not stop its buyers from ordering on all other lines.
+ * @param read Reads an order, or returns undefined if it no longer exists.
+ * @returns The page, updated with the outcomes that were read.
+ * @throws RailkvError ORDER_LIMIT
+ */
 export async function checkLimits(
   page: Page,
   rules: Rules,
   nowMs: number,
-  look: (reference: string) => Promise<Order | undefined>,
+  read: (reference: string) => Promise<Order | undefined>,
 ): Promise<Page> {
   const unpaid: ListedOrder[] = [];
   const seen = async (listed: ListedOrder): Promise<ListedOrder> => {
     if (listed.end !== undefined || nowMs - listed.placedMs > UNPAID_MS_MAX) return listed;
     try {
-      const state = (await look(listed.reference))?.state;
+      const state = (await read(listed.reference))?.state;
       if (state !== 'held')
         return { ...listed, end: state === 'expired' || state === 'cancelled' ? 'dropped' : 'bought' };
       unpaid.push(listed);
@@ -36,7 +39,7 @@ export async function checkLimits(
   if (first !== undefined && unpaid.length >= rules.unpaidOrders)
     throw new RailkvError(
       'ORDER_LIMIT',
-      `${unpaid.length === 1 ? 'an order is' : `${unpaid.length} orders are`} not paid yet, and more at once are not allowed: pay or cancel ${first.reference}`,
+      `${unpaid.length === 1 ? 'an order is' : `${unpaid.length} orders are`} not paid yet, which is the limit for one buyer: pay or cancel ${first.reference}`,
       { metadata: { reference: first.reference } },
     );
   const dropped = orders.filter(
@@ -46,7 +49,7 @@ export async function checkLimits(
   if (dropped.length >= rules.droppedADay)
     throw new RailkvError(
       'ORDER_LIMIT',
-      `${dropped.length} orders of today were cancelled or not paid in time, and more are not allowed: order again tomorrow`,
+      `${dropped.length} orders were cancelled or not paid in time today, which is the daily limit: order again tomorrow`,
     );
   return { ...page, orders };
 }

@@ -1,5 +1,7 @@
-/** The order service without a network: prices, orders that wait for money, and what comes back for tickets. It keeps nothing: an
- *  order is its row at the nodes, so any number of instances share the work. */
+/**
+ * The order service, independent of transport: it quotes fares, places orders that await payment, and refunds tickets. It is
+ * stateless, because each order is a row in the store, so any number of processes can share the work.
+ */
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
@@ -22,13 +24,13 @@ const LISTED = 20;
 const LISTED_MAX = 100;
 
 export interface OrdersOptions {
-  /** As a caller with the role `service`. */
+  /** A client that is authenticated with the role `service`. */
   readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
   readonly payments: Pick<PaymentsService, 'look'>;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
   /** Whether the services have a mail server. */
   readonly sendsMail: boolean;
-  /** Asked for each call. */
+  /** Returns the current fares and rules. It is called for each request, because the files can be reloaded. */
   readonly tariff: () => Tariff;
   readonly clock: Clock;
   readonly log: Logger;
@@ -58,7 +60,7 @@ export class Orders implements OrdersService {
     if (asked.length > JOURNEYS_MAX)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `${asked.length} journeys are too many: ask for ${JOURNEYS_MAX} at most`,
+        `the request has ${asked.length} journeys: ask for ${JOURNEYS_MAX} at most`,
       );
     const { fares } = this.options.tariff();
     const call = this.#call(deadlineMs);
@@ -92,10 +94,10 @@ export class Orders implements OrdersService {
     try {
       return await this.options.payments.look(caller, request, deadlineMs);
     } catch (error) {
-      // The order is as it stands in the store; the payment is looked at again, by whoever follows what is owed.
+      // Fall back to the stored order. The payment service checks the payment again when it processes the order's outbox.
       this.options.log.warn(
         { reference: order.reference, error: describe(error) },
-        'a payment could not be looked at',
+        'payment status check failed',
       );
       return placedOrder(order);
     }
@@ -213,7 +215,7 @@ export class Orders implements OrdersService {
     return await this.options.railkv.tickets.order(reference ?? '', { ...call, read: 'linearizable' });
   }
 
-  /** What has no price is left out; a journey of a run that is not there has none at all. */
+  /** Returns the fare of each class that has one. The list is empty if the run or a stop does not exist. */
   async #classes(
     { run, fromStop, toStop }: pb.Journey.$Properties,
     call: CallOptions,
@@ -231,7 +233,8 @@ export class Orders implements OrdersService {
       });
     } catch (error) {
       if (!(error instanceof RailkvError) || !WITHOUT_PRICE.has(error.reason)) throw error;
-      if (error.reason === 'NO_FARE') this.options.log.warn({ run, err: error }, 'a journey has two prices');
+      if (error.reason === 'NO_FARE')
+        this.options.log.warn({ run, err: error }, 'conflicting fares for a journey');
       return [];
     }
   }

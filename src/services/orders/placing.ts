@@ -1,7 +1,10 @@
-/** Places orders: seats at a price, held until they are paid. The buyer's key is the order's id, so the same key finds the same order
- *  again, whichever process is asked and whatever the fares are by then.
+/**
+ * Places orders: it prices the seats and holds them until they are paid. The buyer's idempotency key is the order id, so a retry
+ * with the same key returns the same order, whichever process handles it and even if the fares have changed.
  *
- *  Nearly every key is unused, so an order is placed as a new one, and its key is looked up only if that is refused. */
+ * Nearly every key is unused, so an order is optimistically placed as a new one, and its key is looked up only if that is
+ * rejected.
+ */
 import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
@@ -16,8 +19,8 @@ import { type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
 
-/** For the buyer's other orders, on lines that may be away. */
-const LOOK_MS = 2_000;
+/** The timeout for reading the buyer's other orders. It is short because their lines may be unavailable. */
+const OTHER_ORDERS_READ_MS = 2_000;
 
 const { KEY_USE_NEW, KEY_USE_OPEN, KEY_USE_SETTLED } = pb.KeyUse;
 
@@ -30,8 +33,8 @@ export interface PlacingParts {
   readonly log: Logger;
 }
 
-/** What a buyer wants, looked up in the run's plan. */
-interface Wish {
+/** A validated order request, with its stops resolved against the run's timetable. */
+interface OrderIntent {
   readonly key: string;
   readonly keyUse: pb.KeyUse;
   readonly reference: string;
@@ -40,45 +43,49 @@ interface Wish {
   readonly to: PlannedStop;
   readonly class: string;
   readonly passengers: readonly pb.Passenger.$Properties[];
-  /** What was shown for all together; 0: any price is right. */
+  /** The total price that the buyer was shown, or 0 to accept any price. */
   readonly price: number;
-  /** The seats shall wait no longer. */
+  /** The longest hold that the buyer wants. The rules may shorten it. */
   readonly holdMs: number;
 }
 
 export class Placing {
   constructor(private readonly parts: PlacingParts) {}
 
-  /** @throws RailkvError as `tickets.buy`; NO_FARE, PRICE_CHANGED, ORDER_LIMIT; REQUEST_ID_REUSED when the key is another order's */
+  /**
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, REQUEST_ID_REUSED if the key belongs to a different order, or any
+   *   error of `tickets.buy`.
+   */
   async place(
     buyer: string,
     request: pb.PlaceRequest.$Properties,
     tariff: Tariff,
     call: CallOptions,
   ): Promise<Order> {
-    const wish = await this.#wishOf(request, call);
+    const intent = await this.#intentOf(request, call);
     const newest = (): Promise<Page> => this.parts.listed.newest(buyer, call);
-    const checked = async (): Promise<Page> => this.#checkLimits(await newest(), wish, buyer, tariff, call);
+    const checked = async (): Promise<Page> => this.#checkLimits(await newest(), intent, buyer, tariff, call);
     let page: Page;
     let order: Order | undefined;
     try {
-      const fares = faresOf(wish, tariff);
-      const terms = { ...fares, holdMs: holdMs(wish, tariff, this.parts.clock.wallMs()) };
-      if (isSoleAttempt(wish) && (await this.parts.soldOut.isSoldOut(journeyOf(wish)))) throw soldOut(wish);
+      const fares = faresOf(intent, tariff);
+      const terms = { ...fares, holdMs: holdMs(intent, tariff, this.parts.clock.wallMs()) };
+      if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
+        throw soldOut(intent);
       page = await checked();
-      checkKey(wish, page);
-      order = await this.#hold(wish, buyer, terms, call);
+      checkKey(intent, page);
+      order = await this.#hold(intent, buyer, terms, call);
     } catch (error) {
-      const known = await this.#placedBefore(error, wish, buyer, call);
+      const known = await this.#placedBefore(error, intent, buyer, call);
       if (known.state === 'held') await this.#list(buyer, known, undefined, newest, call);
       return known;
     }
-    if (order === undefined) throw soldOut(wish);
+    if (order === undefined) throw soldOut(intent);
     await this.#list(buyer, order, page, checked, call);
     return order;
   }
 
-  /** As of now. @returns undefined: there is no such order */
+  /** Reads an order linearizably, or returns undefined if it does not exist. */
   async look(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
     try {
       return await this.parts.railkv.tickets.order(reference, { ...call, buyer, read: 'linearizable' });
@@ -88,17 +95,17 @@ export class Placing {
     }
   }
 
-  async #wishOf(request: pb.PlaceRequest.$Properties, call: CallOptions): Promise<Wish> {
+  async #intentOf(request: pb.PlaceRequest.$Properties, call: CallOptions): Promise<OrderIntent> {
     const { key, purchase, price } = request;
     if (!CALLER_SHAPE.test(key ?? ''))
       throw invalid(
         'key',
-        'the key must be 1 to 64 printable ASCII characters, without blanks: a new one for each order',
+        'the key must be 1 to 64 printable ASCII characters without spaces: use a new key for each order',
       );
     const run = purchase?.run;
     if (!purchase || !run) throw invalid('purchase', 'the order names no run');
     if (purchase.currency || (purchase.fares ?? []).length > 0)
-      throw invalid('purchase', 'the service names the price: leave fares and currency out');
+      throw invalid('purchase', 'the order service sets the price: omit fares and currency');
     const plan = await this.parts.plans.of(
       { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
       call,
@@ -111,7 +118,7 @@ export class Placing {
       if (station && station !== stop.station)
         throw new RailkvError(
           'STATION_MISMATCH',
-          `${plan.run.train} calls at ${stop.station} there, not at ${station}`,
+          `stop ${stop.stop} of ${plan.run.train} is ${stop.station}, not ${station}`,
         );
     return {
       key: key ?? '',
@@ -127,71 +134,91 @@ export class Placing {
     };
   }
 
-  /** A refusal does not hold for a key that has an order already: that order is the answer, at the price and time to pay of then.
-   *  @throws `refusal` if the key has no order; REQUEST_ID_REUSED if its order is another one */
-  async #placedBefore(refusal: unknown, wish: Wish, buyer: string, call: CallOptions): Promise<Order> {
+  /**
+   * Returns the order that an earlier attempt placed with this key. Such an order overrides the rejection of this attempt, and
+   * keeps its original price and payment deadline.
+   * @throws `refusal` if the key has no order, or REQUEST_ID_REUSED if its order differs from the request.
+   */
+  async #placedBefore(
+    refusal: unknown,
+    intent: OrderIntent,
+    buyer: string,
+    call: CallOptions,
+  ): Promise<Order> {
     if (!(refusal instanceof RailkvError) || refusal.retry !== 'never') throw refusal;
     // Even a new key can be in use: a retry may have overtaken this attempt, or the hold itself was sent twice.
     const isInUse = refusal.reason === 'REQUEST_ID_REUSED';
-    if (wish.keyUse === KEY_USE_NEW && !isInUse) throw refusal;
-    const order = await this.look(wish.reference, buyer, call).catch((error: unknown) => {
-      throw isInUse ? unknown(wish, error) : error;
+    if (intent.keyUse === KEY_USE_NEW && !isInUse) throw refusal;
+    const order = await this.look(intent.reference, buyer, call).catch((error: unknown) => {
+      throw isInUse ? unknown(intent, error) : error;
     });
     if (order === undefined) throw refusal;
-    if (!isOf(order, wish)) throw reused(order.reference);
+    if (!isOf(order, intent)) throw reused(order.reference);
     return order;
   }
 
-  /** An order that is listed already was counted when it was listed. @throws RailkvError ORDER_LIMIT */
+  /**
+   * Checks the buyer's limits. An order that is already listed is exempt, because it was checked when it was listed.
+   * @throws RailkvError ORDER_LIMIT
+   */
   async #checkLimits(
     page: Page,
-    wish: Wish,
+    intent: OrderIntent,
     buyer: string,
     { rules }: Tariff,
     call: CallOptions,
   ): Promise<Page> {
-    if (page.orders.some(({ reference }) => reference === wish.reference)) return page;
-    const soon = { ...call, timeoutMs: Math.min(call.timeoutMs ?? LOOK_MS, LOOK_MS) };
+    if (page.orders.some(({ reference }) => reference === intent.reference)) return page;
+    const soon = {
+      ...call,
+      timeoutMs: Math.min(call.timeoutMs ?? OTHER_ORDERS_READ_MS, OTHER_ORDERS_READ_MS),
+    };
     return await checkLimits(page, rules, this.parts.clock.wallMs(), (each) => this.look(each, buyer, soon));
   }
 
-  /** @returns undefined: sold out, which the nodes answer only for a key without an order
-   *  @throws RailkvError as `tickets.buy`; REQUEST_ID_REUSED if the key has an order, even the same one */
+  /**
+   * Holds the seats. Returns undefined if the journey is sold out, which the nodes report only for a key that has no order.
+   * @throws RailkvError REQUEST_ID_REUSED if the key already has an order, even an identical one, or any error of `tickets.buy`.
+   */
   async #hold(
-    wish: Wish,
+    intent: OrderIntent,
     buyer: string,
     terms: { readonly fares: readonly number[]; readonly currency: string; readonly holdMs: number },
     call: CallOptions,
   ): Promise<Order | undefined> {
-    const { plan, from, to, key, passengers } = wish;
+    const { plan, from, to, key, passengers } = intent;
     try {
       const order = await this.parts.railkv.ledger.hold({
         ...call,
         ...terms,
         offer: { run: plan.run, from, to },
-        class: wish.class,
+        class: intent.class,
         passengers: passengers.map(({ passengerId, preference }) => ({
           id: passengerId ?? '',
           ...((preference === 'window' || preference === 'aisle') && { preference }),
         })),
         requestId: key,
         buyer,
-        soleAttempt: isSoleAttempt(wish),
+        soleAttempt: isSoleAttempt(intent),
         failIfRepeated: true,
       });
-      // The answer is the one that is kept for the key, without what changes later.
+      // The node returns the result that it stores for the key. That omits the payment state, which changes later, so add it
+      // here.
       const { fares, currency } = terms;
       return { ...order, money: { fares, currency, state: 'due', paid: 0, debts: [] } };
     } catch (error) {
       if (!(error instanceof RailkvError) || error.reason !== 'SOLD_OUT') throw error;
-      this.parts.soldOut.remember(journeyOf(wish));
+      this.parts.soldOut.remember(journeyOf(intent));
       return undefined;
     }
   }
 
-  /** The order stands even if it cannot be listed. It is cancelled only if it turns out to exceed the buyer's limits.
-   *  @param page as it was read before the hold; undefined: it is read now
-   *  @throws RailkvError ORDER_LIMIT */
+  /**
+   * Adds the order to the buyer's list. The order remains valid even if that fails. It is cancelled only if a concurrent order
+   * turns out to have used up the buyer's limits.
+   * @param page The list as it was read before the hold, or undefined to read it now.
+   * @throws RailkvError ORDER_LIMIT
+   */
   async #list(
     buyer: string,
     order: Order,
@@ -206,7 +233,7 @@ export class Placing {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason !== 'ORDER_LIMIT') {
-        log.warn({ reference, err: error }, 'an order is missing in the list of its buyer');
+        log.warn({ reference, err: error }, "order could not be added to its buyer's list");
         return;
       }
       await railkv.tickets.cancel(reference, { ...call, buyer });
@@ -216,32 +243,33 @@ export class Placing {
 }
 
 /** Whether no other attempt with the key can still take a seat. Only then may SOLD_OUT go unrecorded. */
-const isSoleAttempt = ({ keyUse }: Wish): boolean => keyUse === KEY_USE_NEW || keyUse === KEY_USE_SETTLED;
+const isSoleAttempt = ({ keyUse }: OrderIntent): boolean =>
+  keyUse === KEY_USE_NEW || keyUse === KEY_USE_SETTLED;
 
-const journeyOf = (wish: Wish): Journey => ({
-  run: wish.plan.run,
-  class: wish.class,
-  fromStop: wish.from.stop,
-  toStop: wish.to.stop,
-  seats: wish.passengers.length,
+const journeyOf = (intent: OrderIntent): Journey => ({
+  run: intent.plan.run,
+  class: intent.class,
+  fromStop: intent.from.stop,
+  toStop: intent.to.stop,
+  seats: intent.passengers.length,
 });
 
-const soldOut = ({ key }: Wish): RailkvError =>
+const soldOut = ({ key }: OrderIntent): RailkvError =>
   new RailkvError('SOLD_OUT', 'too few seats are left on these segments: try another class, train or date', {
     metadata: { requestId: key },
   });
 
-const unknown = ({ key, reference }: Wish, cause: unknown): RailkvError =>
+const unknown = ({ key, reference }: OrderIntent, cause: unknown): RailkvError =>
   new RailkvError(
     'UNKNOWN',
-    `${reference} may have been placed, and cannot be read now: place it again with the same key`,
+    `order ${reference} may have been placed, but cannot be read now: place it again with the same key`,
     {
       metadata: { requestId: key, reference },
       cause,
     },
   );
 
-function isOf(order: Order, { from, to, passengers, class: asked }: Wish): boolean {
+function isOf(order: Order, { from, to, passengers, class: asked }: OrderIntent): boolean {
   const ids = new Set(passengers.map(({ passengerId }) => passengerId ?? ''));
   return (
     order.money !== undefined &&
@@ -253,44 +281,40 @@ function isOf(order: Order, { from, to, passengers, class: asked }: Wish): boole
   );
 }
 
-/** A key is an order's for good, whichever train it is on. */
-function checkKey({ key }: Wish, { orders }: Page): void {
+/** Rejects a key that one of the buyer's recent orders already uses, even on another train. */
+function checkKey({ key }: OrderIntent, { orders }: Page): void {
   const other = orders.find(({ reference }) => parseOrderReference(reference)?.orderId === key);
   if (other !== undefined) throw reused(other.reference);
 }
 
 const reused = (reference: string): RailkvError =>
-  new RailkvError(
-    'REQUEST_ID_REUSED',
-    `this key is that of ${reference}, which is another order: give a new one`,
-    {
-      metadata: { reference },
-    },
-  );
+  new RailkvError('REQUEST_ID_REUSED', `this key belongs to a different order, ${reference}: use a new key`, {
+    metadata: { reference },
+  });
 
 /** @throws RailkvError INVALID_REQUEST, NO_FARE, PRICE_CHANGED */
 function faresOf(
-  wish: Wish,
+  intent: OrderIntent,
   { fares, rules }: Tariff,
 ): { readonly fares: readonly number[]; readonly currency: string } {
-  const { plan, from, to, passengers, price } = wish;
+  const { plan, from, to, passengers, price } = intent;
   const count = passengers.length;
   if (count === 0 || count > rules.passengersAnOrder)
     throw invalid(
       'passengers',
       `an order has 1 to ${rules.passengersAnOrder} passengers, this one has ${count}`,
     );
-  const fare = fares.of({ line: plan.run.line, from, to }, wish.class);
+  const fare = fares.of({ line: plan.run.line, from, to }, intent.class);
   if (fare === undefined) {
-    const isThere = plan.classes.includes(wish.class);
+    const isThere = plan.classes.includes(intent.class);
     throw isThere
       ? new RailkvError(
           'NO_FARE',
-          `${plan.run.train} has no price from ${from.name} to ${to.name} in ${wish.class}`,
+          `${plan.run.train} has no price from ${from.name} to ${to.name} in ${intent.class}`,
         )
       : new RailkvError(
           'CLASS_NOT_FOUND',
-          `${plan.run.train} has no class ${wish.class}: it has ${plan.classes.join(', ')}`,
+          `${plan.run.train} has no class ${intent.class}: it has ${plan.classes.join(', ')}`,
         );
   }
   const { currency } = fares;
@@ -298,14 +322,14 @@ function faresOf(
   if (price !== 0 && price !== total)
     throw new RailkvError(
       'PRICE_CHANGED',
-      `it costs ${formatAmount(total, currency)} now, not ${formatAmount(price, currency)}: nothing was ordered`,
+      `the price is now ${formatAmount(total, currency)}, not ${formatAmount(price, currency)}: nothing was ordered`,
       { metadata: { price: String(total), currency } },
     );
   return { fares: passengers.map(() => fare), currency };
 }
 
 /** @throws RailkvError DEPARTED */
-function holdMs({ plan, from, holdMs: asked }: Wish, { rules }: Tariff, nowMs: number): number {
+function holdMs({ plan, from, holdMs: asked }: OrderIntent, { rules }: Tariff, nowMs: number): number {
   const leftMs = from.departureMs - nowMs;
   if (leftMs > 0) return Math.min(timeToPayMs(rules, leftMs), asked);
   throw new RailkvError('DEPARTED', `${plan.run.train} has left ${from.name}`);

@@ -1,4 +1,4 @@
-/** What comes back for tickets that are given back at a moment. Pure. */
+/** Computes the refund amount and the fee for returning tickets at a given time. Amounts are in the currency's smallest unit. */
 import { formatAmount } from '../../client/currency.js';
 import type { Order } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -6,22 +6,26 @@ import { formatDuration } from '../../text/quantities.js';
 import { type Rules, rowAt } from './rules.js';
 
 export interface Quote {
-  /** For these tickets. */
+  /** The amount that was paid for these tickets. */
   readonly paid: number;
   readonly fee: number;
+  /** The amount to refund: `paid` minus `fee`. */
   readonly back: number;
   readonly currency: string;
-  /** For people. */
+  /** A human-readable description of the rule that applies. */
   readonly rule: string;
-  /** Later it is less; 0: it will not change. */
+  /** The time at which the quote expires and the refund gets smaller, or 0 if it never changes. */
   readonly goodUntilMs: number;
-  /** Uses up a refund without a fee. */
+  /** True if the refund uses up one of the buyer's daily free refunds. */
   readonly free: boolean;
   readonly passengers: readonly string[];
 }
 
-/** The tickets that are sold. @param asked whose; empty: all
- *  @throws RailkvError ORDER_NOT_FOUND for a passenger who is not in it, NOT_SOLD, ALREADY_REFUNDED */
+/**
+ * Returns the ids of the passengers whose tickets can be refunded.
+ * @param asked The passengers to refund. If it is empty, all sold tickets are refunded.
+ * @throws RailkvError ORDER_NOT_FOUND if a passenger is not in the order, NOT_SOLD or ALREADY_REFUNDED.
+ */
 export function soldTickets({ tickets, state }: Order, asked: readonly string[]): readonly string[] {
   const stranger = asked.find((id) => !tickets.some(({ passengerId }) => passengerId === id));
   if (stranger !== undefined)
@@ -32,12 +36,14 @@ export function soldTickets({ tickets, state }: Order, asked: readonly string[])
   const sold = meant.filter((ticket) => ticket.state === 'sold').map(({ passengerId }) => passengerId);
   if (sold.length > 0 && (asked.length === 0 || sold.length === meant.length)) return sold;
   if (meant.some((ticket) => ticket.state === 'refunded'))
-    throw new RailkvError('ALREADY_REFUNDED', 'these tickets were given back already');
-  throw new RailkvError('NOT_SOLD', `the order is ${state}: there is nothing to give back`);
+    throw new RailkvError('ALREADY_REFUNDED', 'these tickets have already been refunded');
+  throw new RailkvError('NOT_SOLD', `the order is ${state}, so it has no sold tickets to refund`);
 }
 
-/** @param freeLeft whether the buyer may still give something back without a fee today
- *  @throws RailkvError as `soldTickets`; DEPARTED */
+/**
+ * @param freeLeft Whether the buyer still has a free refund left today.
+ * @throws RailkvError DEPARTED, or any error of `soldTickets`.
+ */
 export function quoteRefund(
   order: Order,
   asked: readonly string[],
@@ -53,14 +59,14 @@ export function quoteRefund(
       fee: 0,
       back: 0,
       currency: '',
-      rule: 'nobody paid for it here',
+      rule: 'the order has no price',
       goodUntilMs: 0,
       free: false,
       passengers,
     };
   const leftMs = departureMs - nowMs;
   if (leftMs <= 0)
-    throw new RailkvError('DEPARTED', 'the train has left: its tickets cannot be given back any more');
+    throw new RailkvError('DEPARTED', 'the train has departed, so its tickets can no longer be refunded');
   const { currency } = money;
   const fares = order.tickets.flatMap(({ passengerId }, at) =>
     passengers.includes(passengerId) ? [money.fares[at] ?? 0] : [],
@@ -90,7 +96,7 @@ export function quoteRefund(
   return { ...quoted, fee, back: paid - fee, rule: `${kept}${later}`, goodUntilMs: untilMs, free: false };
 }
 
-/** Until when whoever is sorry at once pays no fee. */
+/** The time until which the order qualifies for a free refund: shortly after payment, and not too close to departure. */
 export function freeUntil({ changes = [], createdMs, departureMs }: Order, { freeRefund }: Rules): number {
   const paidMs = changes.find(({ kind }) => kind === 'sold')?.atMs ?? createdMs;
   return Math.min(paidMs + freeRefund.afterPaying, departureMs - freeRefund.before);

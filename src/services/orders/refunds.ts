@@ -1,4 +1,4 @@
-/** Gives tickets back for what was quoted. The store gives each back once: of two refunds at once, one is refused. */
+/** Refunds tickets at the quoted amount. The store refunds each ticket only once, so one of two concurrent refunds is rejected. */
 import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
@@ -8,11 +8,11 @@ import type { BuyerOrders, Page } from './buyer-orders.js';
 import { freeUntil, type Quote, quoteRefund } from './refund-quote.js';
 import type { Rules } from './rules.js';
 
-/** What somebody wants to give back. */
+/** A request to refund tickets of an order. */
 export interface Returned {
   readonly order: Order;
   readonly buyer: string;
-  /** Whose tickets; empty: all. */
+  /** The passengers whose tickets are refunded. If it is empty, all sold tickets are refunded. */
   readonly asked: readonly string[];
   readonly rules: Rules;
   readonly call: CallOptions;
@@ -30,7 +30,11 @@ export class Refunds {
     return this.#quote(returned, await this.#freeOnes(returned));
   }
 
-  /** @param back as it was quoted  @throws RailkvError as `quote`; PRICE_CHANGED when it is another amount now */
+  /**
+   * Refunds the tickets.
+   * @param back The refund amount that the buyer was quoted.
+   * @throws RailkvError PRICE_CHANGED if the amount is different now, or any error of `quote`.
+   */
   async make(returned: Returned, back: number): Promise<Order> {
     const { order, buyer, call } = returned;
     const { reference } = order;
@@ -39,7 +43,7 @@ export class Refunds {
       if (quote.back === back) return quote;
       throw new RailkvError(
         'PRICE_CHANGED',
-        `${formatAmount(quote.back, quote.currency)} comes back now, not ${formatAmount(back, quote.currency)}: nothing was given back`,
+        `the refund is now ${formatAmount(quote.back, quote.currency)}, not ${formatAmount(back, quote.currency)}: nothing was refunded`,
         { metadata: { back: String(quote.back), currency: quote.currency } },
       );
     };
@@ -48,7 +52,7 @@ export class Refunds {
     if (order.money === undefined)
       return await this.railkv.tickets.refund(reference, { ...call, buyer, passengers });
     if (free && page !== undefined) {
-      // Written before the refund: two orders given back at once must not both be free.
+      // Record the free refund first, so that two concurrent refunds cannot both use the buyer's last free one.
       const again = async (): Promise<Page> => {
         const newest = await this.listed.newest(buyer, call);
         checked(newest);
@@ -69,7 +73,7 @@ export class Refunds {
     return quoteRefund(order, asked, rules, nowMs, freeLeft);
   }
 
-  /** The page that says what was free lately; undefined where this order is not any more. */
+  /** Reads the page that lists the buyer's recent free refunds. Returns undefined if this order does not qualify for one anyway. */
   async #freeOnes({ order, buyer, rules, call }: Returned): Promise<Page | undefined> {
     const isLate = order.money === undefined || this.clock.wallMs() >= freeUntil(order, rules);
     return isLate ? undefined : await this.listed.newest(buyer, call);

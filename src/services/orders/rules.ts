@@ -1,67 +1,75 @@
-/** What a railway decides about orders, read from a file; what it leaves out is as 12306 has it. */
+/**
+ * Parses the railway's order rules from YAML: payment deadlines, per-buyer limits and refund fees. The defaults are those of
+ * 12306, China Railway's booking system.
+ */
 import { z } from 'zod';
 import { isTimezone } from '../../text/clocks.js';
 import { FileError } from '../../text/file-error.js';
 import { formatDuration, parseDuration } from '../../text/quantities.js';
 import { parseYaml } from '../../text/yaml-file.js';
 
-/** The store's limits. */
+/** These two limits are imposed by the store. */
 const PASSENGERS_MAX = 5;
 const HOLD_MS_MAX = 24 * 3_600_000;
 
-const span = z
-  .string({ error: 'is a span of time, such as 30m, 48h or 8d' })
+const duration = z
+  .string({ error: 'must be a duration, such as 30m, 48h or 8d' })
   .transform((text) => parseDuration(text))
-  .refine((ms) => ms !== undefined, 'is no span of time: write one as 30m, 48h or 8d')
+  .refine((ms) => ms !== undefined, 'is not a valid duration: use a value such as 30m, 48h or 8d')
   .transform((ms) => ms ?? 0);
-const timeToPay = span.refine(
+const timeToPay = duration.refine(
   (ms) => ms >= 60_000 && ms <= HOLD_MS_MAX,
-  `is not from 1m to ${formatDuration(HOLD_MS_MAX)}: so long can seats wait for the money`,
+  `must be between 1m and ${formatDuration(HOLD_MS_MAX)}, the longest time that seats can be held`,
 );
 const count = (max: number) =>
-  z.int({ error: 'is a whole number' }).min(0, 'is below 0').max(max, `is more than ${max}`);
-const timezone = z.string().refine(isTimezone, 'is no time zone: name one as Asia/Shanghai or Europe/Berlin');
+  z.int({ error: 'must be a whole number' }).min(0, 'is below 0').max(max, `is more than ${max}`);
+const timezone = z
+  .string()
+  .refine(isTimezone, 'is not a valid time zone: use a name such as Asia/Shanghai or Europe/Berlin');
 
-/** By time before departure: the first row that is reached holds. */
+/** A table by time before departure. The first row whose `before` does not exceed the remaining time applies. */
 const byTimeLeft = <T extends z.ZodType<{ readonly before: number }>>(row: T) =>
   z
     .array(row)
-    .min(1, 'has no row')
+    .min(1, 'must have at least one row')
     .refine(
       (rows) => rows.every(({ before }, at) => before < (rows[at - 1]?.before ?? Number.POSITIVE_INFINITY)),
-      'is not in order: the longest time before departure comes first, and each once',
+      'is not in order: sort the rows by before, longest first and without duplicates',
     )
     .refine(
       (rows) => rows.at(-1)?.before === 0,
-      'says nothing of the time close to departure: end with before: 0m',
+      'does not cover the time just before departure: end with before: 0m',
     );
 
 const rulesSchema = z
   .strictObject({
-    /** How long seats wait for the money. */
-    timeToPay: byTimeLeft(z.strictObject({ before: span, time: timeToPay })).default([
+    /** How long seats are held for payment. */
+    timeToPay: byTimeLeft(z.strictObject({ before: duration, time: timeToPay })).default([
       { before: 2 * 3_600_000, time: 30 * 60_000 },
       { before: 0, time: 10 * 60_000 },
     ]),
     passengersAnOrder: count(PASSENGERS_MAX).min(1, 'is below 1').default(PASSENGERS_MAX),
-    /** That a buyer may have at once. */
+    /** How many unpaid orders a buyer may have at the same time. */
     unpaidOrders: count(1_000).min(1, 'is below 1').default(1),
-    /** Cancelled or not paid in time, from midnight to midnight: whoever let go of more places no order until the next day. */
+    /** A buyer with this many cancelled or expired orders in one calendar day cannot order again until the next day. */
     droppedADay: count(1_000).min(1, 'is below 1').default(3),
-    /** What the railway keeps of a ticket that is given back. */
+    /** The percentage of the fare that the railway keeps when a ticket is refunded. */
     refundFee: byTimeLeft(
-      z.strictObject({ before: span, percent: z.number().min(0, 'is below 0').max(100, 'is more than 100') }),
+      z.strictObject({
+        before: duration,
+        percent: z.number().min(0, 'is below 0').max(100, 'is more than 100'),
+      }),
     ).default([
       { before: 8 * 86_400_000, percent: 0 },
       { before: 48 * 3_600_000, percent: 5 },
       { before: 24 * 3_600_000, percent: 10 },
       { before: 0, percent: 20 },
     ]),
-    /** For whoever is sorry at once: no fee. */
+    /** A refund is free within `afterPaying` of the payment and at least `before` ahead of departure, up to `aDay` times a day. */
     freeRefund: z
-      .strictObject({ afterPaying: span, before: span, aDay: count(1_000) })
+      .strictObject({ afterPaying: duration, before: duration, aDay: count(1_000) })
       .default({ afterPaying: 30 * 60_000, before: 4 * 3_600_000, aDay: 1 }),
-    /** Where it is midnight. */
+    /** The time zone in which the daily limits reset at midnight. */
     timezone: timezone.default('Asia/Shanghai'),
   })
   .nullish()
@@ -71,20 +79,23 @@ export type Rules = Readonly<NonNullable<z.output<typeof rulesSchema>>>;
 
 export const DEFAULT_RULES: Rules = readRules('{}', 'defaults');
 
-/** @param path only for the complaints. @throws FileError */
+/**
+ * @param path Used only in error messages.
+ * @throws FileError
+ */
 export function readRules(text: string, path: string): Rules {
-  // An editor that is saving leaves a file empty for a moment; a railway that wants the defaults names no file.
+  // Reject an empty file, because an editor can leave it empty for a moment while saving. To get the defaults, configure no file.
   if (text.trim() === '')
-    throw new FileError([`${path}:1:1: the file is empty: examples/order-rules.yaml shows one`]);
+    throw new FileError([`${path}:1:1: the file is empty: see examples/order-rules.yaml for an example`]);
   return parseYaml(text, path, rulesSchema) ?? DEFAULT_RULES;
 }
 
-/** How long seats wait for the money: never beyond departure. */
+/** How long seats are held for payment when departure is `leftMs` away. A hold never lasts beyond departure. */
 export function timeToPayMs(rules: Rules, leftMs: number): number {
   return Math.min(leftMs, rowAt(rules.timeToPay, leftMs)?.time ?? 0);
 }
 
-/** The row that holds so long before departure. */
+/** Returns the row that applies when departure is `leftMs` away. */
 export function rowAt<T extends { readonly before: number }>(
   rows: readonly T[],
   leftMs: number,

@@ -1,4 +1,4 @@
-/** Where and when trains stop, kept for a while: a run's plan does not change once it is published. */
+/** Caches the stops, departure times and classes of runs. That is safe because a run's plan does not change once it is published. */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -14,7 +14,7 @@ export interface PlannedStop extends FareStop {
 }
 
 export interface Plan {
-  /** As published. */
+  /** The run's key as it was published. */
   readonly run: RunKey;
   readonly stops: readonly PlannedStop[];
   readonly classes: readonly string[];
@@ -28,9 +28,11 @@ export class RunPlans {
     private readonly clock: Clock,
   ) {}
 
-  /** Any replica can show a plan, but only a linearizable read shows that there is none: a replica may lag behind an acknowledged
-   *  publish, and a shared read may have begun before it.
-   *  @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND */
+  /**
+   * Returns a run's plan. Any replica can return a plan, but only a linearizable read proves that the run does not exist: a
+   * replica may lag behind an acknowledged publish, and a shared read may have begun before it.
+   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND
+   */
   async of(run: RunKey, call: CallOptions): Promise<Plan> {
     const key = JSON.stringify([run.line, run.train, run.date]);
     const kept = this.#kept.get(key);
@@ -73,6 +75,6 @@ export function stopOf({ run, stops }: Plan, stop: number): PlannedStop {
   if (found !== undefined) return found;
   throw new RailkvError(
     'STATION_MISMATCH',
-    `${run.train} has no stop ${stop}: it has ${stops.length}, from 0 on`,
+    `${run.train} has no stop ${stop}: its ${stops.length} stops are numbered from 0`,
   );
 }

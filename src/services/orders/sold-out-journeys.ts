@@ -1,14 +1,16 @@
-/** Refuses the crowd that asks for a sold-out journey with shared linearizable reads of its run, instead of a command and a read of
- *  the buyer's list for each order.
+/**
+ * Rejects orders for sold-out journeys cheaply. Concurrent orders share one linearizable read of the run, instead of each sending
+ * a command and reading its buyer's order list.
  *
- *  That a journey was sold out is remembered only as a hint. Every answer rests on a read that began after the order arrived, so a
- *  seat that was freed before is never missed. */
+ * The set of sold-out journeys is only a hint. Every rejection is based on a read that began after the order arrived, so a seat
+ * that was freed before then is never missed.
+ */
 import type { RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 
 /** Beyond this many journeys the oldest is forgotten, and its next order goes to the nodes. */
 const JOURNEYS_MAX = 10_000;
-/** A slower read is not worth waiting for: the order then takes the usual way. */
+/** The timeout of the shared read. If it expires, the order takes the normal path. */
 const READ_MS = 1_000;
 
 export interface Journey {
@@ -19,10 +21,10 @@ export interface Journey {
   readonly seats: number;
 }
 
-/** undefined: the read failed. */
+/** Resolves to undefined if the read failed. */
 type Read = Promise<RunDetail | undefined>;
 
-/** The reads of one run: one in progress, and the one that those who arrived meanwhile wait for. */
+/** The shared reads of one run: the read in progress, and the next one, for callers that arrived after the current one began. */
 interface Reads {
   readonly current: Read;
   next?: Read;
@@ -41,7 +43,7 @@ export class SoldOutJourneys {
     if (this.#journeys.size > JOURNEYS_MAX && oldest !== undefined) this.#journeys.delete(oldest);
   }
 
-  /** @returns true only if the journey was sold out at some moment during this call; false leaves the decision to the nodes */
+  /** Returns true only if the journey was sold out at some moment during this call. False leaves the decision to the nodes. */
   async isSoldOut(journey: Journey): Promise<boolean> {
     const key = journeyKey(journey);
     if (!this.#journeys.has(key)) return false;
@@ -51,7 +53,7 @@ export class SoldOutJourneys {
     return false;
   }
 
-  /** A read in progress may have looked before the caller arrived, so the caller shares the next one. */
+  /** A read in progress may have seen the state from before the caller arrived, so the caller shares the next read. */
   #freshRead(run: RunKey): Read {
     const reads = this.#reads.get(runKey(run));
     if (reads === undefined) return this.#beginRead(run);
@@ -80,8 +82,10 @@ export class SoldOutJourneys {
   }
 }
 
-/** One segment with too few free seats proves it. A journey can also be sold out because no single seat is free on all its segments;
- *  only the nodes see that. */
+/**
+ * Whether some segment has too few free seats, which proves that the journey is sold out. A journey can also be sold out because
+ * no single seat is free on all its segments, but only the nodes can detect that.
+ */
 function lacksSeats({ open, inventory }: RunDetail, journey: Journey): boolean {
   const free = inventory.find((each) => each.class === journey.class)?.free ?? [];
   return open && free.slice(journey.fromStop, journey.toStop).some((seats) => seats < journey.seats);

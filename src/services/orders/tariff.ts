@@ -1,4 +1,7 @@
-/** What the files say just now: fares and rules may change while orders are open, whose price and time stand in their rows. */
+/**
+ * The fares and rules currently in force. Reloading them does not affect existing orders, whose rows store their price and
+ * deadline.
+ */
 import type { Fares } from './fares.js';
 import type { Rules } from './rules.js';
 

@@ -1,4 +1,4 @@
-/** Hands mail to a server, over a few connections that stay open. */
+/** Sends e-mail through an SMTP server, over a small pool of persistent connections. */
 import { createTransport, type NodemailerError } from 'nodemailer';
 import { describe } from '../../env/describe.js';
 import type { Mail, Mailer } from '../notifications/mail-way.js';
@@ -6,18 +6,18 @@ import type { Failure } from '../notifications/way.js';
 
 const CONNECTIONS_MAX = 10;
 const ANSWER_MS_MAX = 15_000;
-/** Over all answers, and what waits for a connection before it. */
+/** The time limit for one e-mail, including the wait for a connection and all SMTP responses. */
 const MAIL_MS_MAX = 25_000;
 
 export interface MailServer {
-  /** `smtps://name:password@mail.example.com`, or `smtp://` with a port for one that begins without TLS. */
+  /** `smtps://name:password@mail.example.com`, or `smtp://` with a port for a server whose connections start without TLS. */
   readonly url: string;
-  /** Who sends: `Tickets <tickets@railway.example>`. */
+  /** The sender, such as `Tickets <tickets@railway.example>`. */
   readonly from: string;
 }
 
-/** Commands of SMTP that are about one mail: their refusal is final. Others may be the server's trouble. */
-const OF_ONE_MAIL: readonly string[] = ['RCPT TO', 'DATA'];
+/** A permanent rejection of these SMTP commands concerns one e-mail, so it is not retried. Other rejections may be server faults. */
+const PER_MAIL_COMMANDS: readonly string[] = ['RCPT TO', 'DATA'];
 
 export class MailClient implements Mailer {
   readonly #transport;
@@ -29,7 +29,7 @@ export class MailClient implements Mailer {
       url: server.url,
       pool: true,
       maxConnections: CONNECTIONS_MAX,
-      maxRequeues: 1, // where the server has closed a connection that was kept for the next mail
+      maxRequeues: 1, // Retry once, because the server may have closed an idle pooled connection.
       connectionTimeout: ANSWER_MS_MAX,
       greetingTimeout: ANSWER_MS_MAX,
       socketTimeout: ANSWER_MS_MAX,
@@ -62,6 +62,6 @@ export class MailClient implements Mailer {
 
 function mailFailureOf(error: unknown): Failure {
   const { permanent, command = '' } = error as NodemailerError;
-  const final = permanent === true && OF_ONE_MAIL.includes(command);
+  const final = permanent === true && PER_MAIL_COMMANDS.includes(command);
   return { why: describe(error), ...(final && { final }) };
 }
