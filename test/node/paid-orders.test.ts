@@ -2,12 +2,12 @@
  *  orders say, to the cent. All orders live at the same time, each with a service of its own. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
-import { CRASH_TABLE, type CrashName } from '../../src/services/payments/crash-table.js';
 import type { Payments } from '../../src/services/payments/payments.js';
 import type { ProviderPayment } from '../../src/services/payments/provider.js';
 import { Reconciliation } from '../../src/services/payments/reconciliation.js';
 import { BankInMemory } from '../../src/services/payments/testing/bank-in-memory.js';
 import { disagreements } from '../../src/services/payments/testing/books-agree.js';
+import { CRASH_TABLE, type CrashName } from '../../src/services/payments/testing/crash-table.js';
 import { MortalService } from '../../src/services/payments/testing/mortal-service.js';
 import type { Cluster } from '../sim/cluster.js';
 import { apply, planned } from '../sim/recover.js';

@@ -1,5 +1,5 @@
 /** Brings the money of orders to where it belongs, between the store and a provider. It keeps nothing: each step looks at both sides
- *  first, may be done again by anybody, and may be left at any point (crash-table.ts). */
+ *  first, may be done again by anybody, and may be left at any point (testing/crash-table.ts). */
 import {
   type LedgerApi,
   type Order,

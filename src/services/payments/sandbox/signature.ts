@@ -55,7 +55,11 @@ function paymentIn(body: Uint8Array): string | undefined {
   }
 }
 
-/** Takes as long wherever the texts differ, so that nobody finds a signature letter by letter. */
+/**
+ * Compares in constant time, so that response times do not reveal a signature character by character. `timingSafeEqual` is not
+ * available here, because code below the adapters may not import node:crypto (eslint.config.js). The library's own `verify` is not
+ * used either, because it reads the system clock.
+ */
 function sameText(given: string, right: string): boolean {
   let difference = given.length ^ right.length;
   for (let at = 0; at < right.length; at += 1) difference |= given.charCodeAt(at) ^ right.charCodeAt(at);
