@@ -132,7 +132,7 @@ export class UnreadableContact extends RailkvError {
   constructor(buyer: string) {
     super(
       'INTERNAL',
-      `the key ${keyOf(buyer)} does not hold a valid contact: set the contact again, or delete the key`,
+      `the key ${keyOf(buyer)} holds no contact: set it again, or delete it`,
       {
         metadata: { field: 'contact' },
       },

@@ -59,8 +59,8 @@ export class WebhookAddresses {
     if (isNamed) return undefined;
     const range = address.range();
     if (range !== 'unicast')
-      return `webhooks are not sent to ${ip}, because it is not a public address (${range}): an operator can allow its network in services.webhookNetworks`;
-    if (protocol !== 'https:') return `webhooks are not sent to ${ip} without encryption: use https://`;
+      return `no webhook is sent to ${ip}, which is no public address (${range}): the services' configuration can allow its network`;
+    if (protocol !== 'https:') return `no webhook is sent to ${ip} without encryption: use https://`;
     return undefined;
   }
 }

@@ -50,8 +50,8 @@ export function webhookSend(
 
 /** The message omits the IP address, because a buyer must not learn what internal host names resolve to. */
 const NOT_PUBLIC =
-  'the host has no public address: an operator can allow its network in services.webhookNetworks';
-const NOT_ENCRYPTED = 'webhooks are not sent to this host without encryption: use https://';
+  "it has no public address: the services' configuration can allow its network";
+const NOT_ENCRYPTED = 'nothing is sent there without encryption: use https://';
 
 /** Returns a DNS lookup function that yields only the addresses to which webhooks may be sent. */
 function checkedLookup(addresses: WebhookAddresses, protocol: string, resolver: Resolver): LookupFunction {
@@ -89,16 +89,16 @@ async function resolveHost(host: string, resolver: Resolver): Promise<readonly L
   if (found.length > 0) return found;
   const code = four.status === 'rejected' ? codeOf(four.reason) : '';
   throw new Error(
-    ['ENOTFOUND', 'ENODATA'].includes(code) ? 'there is no such host' : `the DNS lookup failed (${code})`,
+    ['ENOTFOUND', 'ENODATA'].includes(code) ? 'there is no such host' : `its name cannot be looked up just now (${code})`,
   );
 }
 
 const SOCKET_ERRORS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'the server closed the connection without a response',
-  EHOSTUNREACH: 'the host is unreachable',
-  ENETUNREACH: 'the network is unreachable',
-  ETIMEDOUT: 'the connection timed out',
+  ECONNREFUSED: 'nobody listens there',
+  ECONNRESET: 'it closed the connection without an answer',
+  EHOSTUNREACH: 'there is no way to it',
+  ENETUNREACH: 'there is no way to it',
+  ETIMEDOUT: 'it cannot be reached',
 };
 
 const codeOf = (error: unknown): string =>

@@ -1,20 +1,24 @@
-/** What this program remembers of messages that are not told yet: which ways they have gone, and when they are tried again. It may
- *  forget all of it: a message is then tried once more, under the same id. */
+/**
+ * The in-memory retry state of undelivered messages: for each message and channel, its outcome or the time of its next attempt.
+ * Losing this state is safe, because the message is then just sent again under the same id.
+ */
 import type { Clock, Random } from '../../env/env.js';
 import { pauseMs } from './schedule.js';
 import type { Failure } from './way.js';
 
-/** The longest known is forgotten first. */
+/** The maximum number of entries. The oldest is evicted first. */
 const KNOWN_MAX = 100_000;
-/** A message is not given up before it was tried here for so long, however old it is: the services may have been away, or this
- *  machine's clock ahead. */
+/**
+ * However old a message is, this process retries it for at least this long before giving up, because the services may have been
+ * down or this machine's clock may be ahead.
+ */
 const TRIED_MS_MIN = 10 * 60_000;
 
-/** What became of a message on one way: it arrived, or nobody tries any more. */
+/** The final result of a message on one channel: it was delivered, or it was given up for the stated reason. */
 export type Outcome = 'arrived' | { readonly givenUp: string };
 
 interface Attempt {
-  /** When the order changed, by the monotonic clock: later steps of the wall clock change no age. */
+  /** When the order changed, on the monotonic clock, so that later jumps of the wall clock do not alter the message's age. */
   readonly changedMs: number;
   readonly firstMs: number;
   dueMs: number;
@@ -24,7 +28,10 @@ interface Attempt {
 export class Attempts {
   readonly #known = new Map<string, Attempt>();
 
-  /** @param pauseMsMax shortens the schedule's pauses, not one that the receiver asks for */
+  /**
+   * @param pauseMsMax Caps the backoff of the retry schedule. It does not cap a delay that the receiver requests with
+   *   Retry-After.
+   */
   constructor(
     private readonly clock: Clock,
     private readonly random: Random,
@@ -35,14 +42,17 @@ export class Attempts {
     return this.#known.get(key)?.outcome;
   }
 
-  /** How long it has to wait for its next try. */
+  /** The time until the next attempt is due, or 0 if it is due now. */
   waitMs(key: string): number {
     const dueMs = this.#known.get(key)?.dueMs ?? 0;
     return Math.max(0, dueMs - this.clock.monotonicMs());
   }
 
-  /** @param changeMs when the order changed, ms since the epoch
-   *  @returns what has become of the message; undefined: it will be tried again */
+  /**
+   * Records the result of one attempt.
+   * @param changeMs When the order changed, in milliseconds since the epoch.
+   * @returns The final outcome, or undefined if the message will be retried.
+   */
   note(key: string, changeMs: number, failure: Failure | undefined): Outcome | undefined {
     const attempt = this.#attempt(key, changeMs);
     attempt.outcome = this.#judge(attempt, failure);

@@ -1,4 +1,4 @@
-/** Shows each message as a line, for clusters on one machine: buyers need no contact there. */
+/** The console channel, for local clusters. It prints one line for each message, even if the buyer has set no contact. */
 import type { Contact } from '../contacts.js';
 import type { Message } from './message.js';
 import type { Templates } from './templates.js';

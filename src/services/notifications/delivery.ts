@@ -1,4 +1,4 @@
-/** Sends messages by the ways that reach a buyer, and counts what became of it. */
+/** Sends a message over one channel, within the receiver's concurrency limit, and counts successes and failures. */
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Contact } from '../contacts.js';
@@ -8,7 +8,7 @@ import type { Message } from './message.js';
 import type { Failure, Way } from './way.js';
 
 export interface Tried {
-  /** Absent: it has arrived. */
+  /** Absent if the message was delivered. */
   readonly failure?: Failure;
 }
 
@@ -26,17 +26,17 @@ export class Delivery implements HasFigures {
     for (const { name } of ways) for (const counts of [this.#arrived, this.#failed]) counts.set(name, 0);
   }
 
-  /** @returns none: there is nobody to tell */
+  /** Returns the channels that reach a contact. The list is empty if the buyer cannot be notified. */
   waysTo(contact: Contact | undefined): readonly Way[] {
     return this.ways.filter((way) => way.receiver(contact) !== undefined);
   }
 
-  /** Why what this buyer is told waits for a person; undefined: it does not. */
+  /** Returns why messages to this contact are blocked until an operator acts, such as a missing mail server, or undefined. */
   obstacleTo(contact: Contact | undefined): string | undefined {
     return this.waysTo(contact).find(({ obstacle }) => obstacle !== undefined)?.obstacle;
   }
 
-  /** @returns undefined: too many wait for that receiver, and nothing was sent */
+  /** Makes one attempt. Returns undefined, without sending, if too many messages are queued for the same receiver. */
   async send(way: Way, message: Message, contact: Contact | undefined): Promise<Tried | undefined> {
     const tried = await this.#lanes.run(way.receiver(contact) ?? way.name, () =>
       this.#try(way, message, contact),
@@ -51,14 +51,14 @@ export class Delivery implements HasFigures {
     this.#lanes.close();
   }
 
-  /** An order of which no message can be made is its own trouble alone. */
+  /** Turns an exception into a failed attempt, so that an order whose message cannot be built does not affect other orders. */
   async #try(way: Way, message: Message, contact: Contact | undefined): Promise<Tried> {
     try {
       const failure = await way.send(message, contact);
       return failure === undefined ? {} : { failure };
     } catch (error) {
       const why = describe(error);
-      this.log.error({ message: message.id, way: way.name, error: why }, 'a message cannot be made');
+      this.log.error({ message: message.id, way: way.name, error: why }, 'message could not be built');
       return { failure: { why: `the message cannot be made: ${why}` } };
     }
   }
@@ -67,8 +67,8 @@ export class Delivery implements HasFigures {
     const each = (counts: ReadonlyMap<string, number>, name: string, help: string): Figure[] =>
       [...counts].map(([way, value]) => ({ name, help, value, labels: { way } }));
     return [
-      ...each(this.#arrived, 'railkv_messages_sent_total', 'Messages that arrived'),
-      ...each(this.#failed, 'railkv_message_failures_total', 'Tries to send a message that failed'),
+      ...each(this.#arrived, 'railkv_messages_sent_total', 'Messages delivered, by channel'),
+      ...each(this.#failed, 'railkv_message_failures_total', 'Failed delivery attempts, by channel'),
     ];
   }
 }

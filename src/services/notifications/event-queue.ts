@@ -1,34 +1,42 @@
-/** A queue of order events, as notifications use it. It may lose all that it holds: the store knows what was not told, and it is put
- *  in again. */
+/**
+ * The interface of the optional queue of order events. The queue need not be durable, because the store records which messages
+ * are undelivered, and their events are published again.
+ */
 import type { Following } from '../../client/ledger-api.js';
 
-/** What was put in so recently is not put in again: the queue takes it for the same. */
+/** The deduplication window: the queue ignores an event whose id was already published within this time. */
 export const SAME_MS = 10 * 60_000;
-/** What nobody was through with comes again after so long, until it is put in again. */
+/**
+ * The redelivery delay of an event whose processing failed. Redelivery stops after TIMES_MAX attempts, when the event can be
+ * republished.
+ */
 export const AGAIN_MS = 60_000;
 export const TIMES_MAX = SAME_MS / AGAIN_MS;
 
 export interface QueuedEvent {
   readonly id: string;
   readonly line: string;
-  /** `owed_back` */
+  /** The last part of the event type, such as `owed_back`. */
   readonly kind: string;
-  /** The event in JSON, as webhooks get it. */
+  /** The event in JSON, identical to the body of a webhook. */
   readonly body: string;
 }
 
 export interface TakenEvent {
   readonly body: string;
-  /** Somebody had it before who is gone, or was not through with it. */
+  /** True if this is a redelivery: an earlier consumer disconnected or did not finish the event. */
   readonly again: boolean;
 }
 
 export interface EventQueue {
-  /** Resolves once the queue has it. @returns false: it had it, and keeps one */
+  /** Resolves once the queue has stored the event. The result is false if the event was a duplicate. */
   publish(event: QueuedEvent): Promise<boolean>;
-  /** Calls `take` with each event, for all programs that consume together: one of them gets it. It comes again when `take`
-   *  throws or its program ends. @param atOnce how many are taken at a time */
+  /**
+   * Calls `take` for each event. Each event goes to one of the consuming processes, and is redelivered if `take` throws or that
+   * process exits.
+   * @param atOnce The maximum number of events that are processed concurrently.
+   */
   consume(atOnce: number, take: (event: TakenEvent) => Promise<void>): Following;
-  /** Once nobody publishes or consumes any more. */
+  /** Closes the connection. Call it only after publishing and consuming have stopped. */
   close(): Promise<void>;
 }

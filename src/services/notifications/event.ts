@@ -1,4 +1,4 @@
-/** A message for programs: a CloudEvent 1.0 in JSON. docs/order-event.schema.json says the same as the schema here. */
+/** The machine-readable form of a message: a CloudEvent 1.0 in JSON. docs/order-event.schema.json mirrors the schema in this file. */
 import { z } from 'zod';
 import type { OfferStop } from '../../client/index.js';
 import { isoIn } from '../../text/clocks.js';
@@ -13,8 +13,8 @@ const stop = (where: string) =>
   z
     .object({
       station: z.string().describe('station code'),
-      name: z.string().describe('for people'),
-      time: instant('when the train is there, with the offset of the clocks at the station'),
+      name: z.string().describe('station name'),
+      time: instant('departure or arrival time, with the UTC offset of the station'),
     })
     .describe(where);
 
@@ -28,40 +28,40 @@ export const eventSchema = z
     time: instant('when it happened'),
     datacontenttype: z.literal('application/json'),
     data: z.object({
-      buyer: z.string().describe('whose order it is'),
-      revision: z.int().min(1).describe('rises with each change of the order; some are not told'),
+      buyer: z.string().describe('the owner of the order'),
+      revision: z.int().min(1).describe('increases with each change of the order; not every change has an event'),
       state: z
         .enum(['held', 'sold', 'expired', 'cancelled', 'refunded'])
-        .describe('of the order when this was sent: sold while any ticket is'),
+        .describe('the state of the order when the event was sent; sold as long as any ticket is sold'),
       line: z.string(),
       train: z.string().describe('as published, such as G105 or C2909/C2912'),
-      date: z.string().meta({ description: 'the day on which the train sets out', format: 'date' }),
+      date: z.string().meta({ description: 'the date on which the train leaves its first station', format: 'date' }),
       from: stop('where the passengers board'),
-      to: stop('where they alight'),
-      class: z.string().describe('second, first, business, or what the layout of the train names'),
+      to: stop('where the passengers alight'),
+      class: z.string().describe("second, first, business, or another class of the train's layout"),
       tickets: z
         .array(
           z.object({
-            passenger: z.string().describe('as the purchase named the passenger'),
+            passenger: z.string().describe('the passenger id given in the purchase'),
             coach: z.int(),
             seat: z.string().describe('such as 23B'),
             state: z.enum(['held', 'sold', 'expired', 'cancelled', 'refunded']),
           }),
         )
-        .describe('those that this is about'),
+        .describe('the tickets that the event concerns'),
       amount: z
         .int()
         .min(1)
         .optional()
-        .describe("the money that this is about, in the currency's smallest unit; absent: none"),
-      currency: z.string().optional().describe('of the amount: ISO 4217, such as CNY'),
+        .describe("the amount paid or refunded, in the currency's smallest unit; absent if no money is involved"),
+      currency: z.string().optional().describe('the ISO 4217 currency of the amount, such as CNY'),
     }),
   })
-  .meta({ title: 'What railkv tells of an order: a CloudEvent 1.0' });
+  .meta({ title: 'A railkv order event (CloudEvents 1.0)' });
 
 export type OrderEvent = z.output<typeof eventSchema>;
 
-/** @param cluster its id */
+/** @param cluster The cluster id. */
 export function eventOf(message: Message, cluster: string): OrderEvent {
   const { id, buyer, kind, revision, change, order } = message;
   const { run, from, to } = order;
@@ -94,7 +94,7 @@ export function eventOf(message: Message, cluster: string): OrderEvent {
   };
 }
 
-/** Those that a message is about. */
+/** Returns the tickets that a message concerns. */
 export function ticketsOf({
   change: { passengers },
   order: { tickets },
@@ -104,7 +104,7 @@ export function ticketsOf({
     : tickets.filter(({ passengerId }) => passengers.includes(passengerId));
 }
 
-/** `owed_back`: the end of an event's type. */
+/** Converts a message kind to the last part of the event type: "owed back" becomes `owed_back`. */
 export function eventKind(kind: string): string {
   return kind.replaceAll(' ', '_');
 }

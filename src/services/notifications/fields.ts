@@ -1,4 +1,4 @@
-/** What the texts of messages can be filled with, in the language of the buyer: names, stations, times by the clocks there. */
+/** The fields that message templates can use, formatted in the buyer's language and with times local to the station. */
 import { formatAmount } from '../../client/currency.js';
 import type { OfferStop } from '../../client/index.js';
 import { dateIn, timeIn } from '../../text/clocks.js';
@@ -20,7 +20,7 @@ const BETWEEN: Readonly<Record<Language, string>> = { zh: '，', en: ', ' };
 
 type Field = (message: Message, language: Language) => string;
 
-/** An empty one has nothing to say: a line that has only such is left out. */
+/** A field is empty if it does not apply. A template line whose fields are all empty is omitted. */
 export const FIELDS = {
   amount: (message) =>
     message.change.amount === undefined ? '' : formatAmount(message.change.amount, currencyOf(message)),
@@ -46,7 +46,7 @@ export type FieldName = keyof typeof FIELDS;
 
 export const isField = (name: string): name is FieldName => Object.hasOwn(FIELDS, name);
 
-/** By the clocks at the station: `2026-12-22 09:00`. */
+/** Formats a time in the station's time zone, as in `2026-12-22 09:00`. */
 function timeAt({ timezone = 'UTC' }: OfferStop, ms: number): string {
   return `${dateIn(timezone, ms)} ${timeIn(timezone, ms)}`;
 }

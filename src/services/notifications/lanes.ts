@@ -1,9 +1,12 @@
-/** Tries side by side, in a lane for each receiver: one that is slow or away holds up no other. It gets so many tries at once, and what
- *  waits behind them may take up half of the room that is left; the rest has to come again. */
+/**
+ * Limits concurrent deliveries per receiver, so that a slow or unreachable receiver does not delay the others. Each receiver has
+ * a lane with a fixed concurrency and a queue. The queue may be only as long as the shared queue capacity that is still free.
+ * Deliveries that do not fit are skipped, and retried when their order is redelivered.
+ */
 import type { Clock } from '../../env/env.js';
 
-const TRIES_AT_ONCE = 32;
-/** Over all lanes. */
+const LANE_CONCURRENCY = 32;
+/** The total number of queued deliveries over all lanes. */
 const WAITING_MAX = 10_000;
 const WAIT_MS_MAX = 10_000;
 
@@ -11,7 +14,7 @@ type Waiter = (isItsTurn: boolean) => void;
 
 interface Lane {
   trying: number;
-  /** The first has waited longest. */
+  /** In order of arrival. */
   readonly waiting: Set<Waiter>;
 }
 
@@ -22,7 +25,10 @@ export class Lanes {
 
   constructor(private readonly clock: Clock) {}
 
-  /** @returns undefined: its turn did not come in time, and nothing was done */
+  /**
+   * Runs `work` when the receiver's lane has a free slot. Returns undefined, without running it, if the queue is full or the wait
+   * times out.
+   */
   async run<T>(receiver: string, work: () => Promise<T>): Promise<T | undefined> {
     const lane = this.#lanes.get(receiver) ?? { trying: 0, waiting: new Set() };
     this.#lanes.set(receiver, lane);
@@ -34,7 +40,7 @@ export class Lanes {
     }
   }
 
-  /** Nothing that waits gets its turn any more. */
+  /** Cancels all queued work and rejects new work. Work that is already running continues. */
   close(): void {
     this.#closed = true;
     for (const { waiting } of this.#lanes.values()) for (const waiter of [...waiting]) waiter(false);
@@ -42,7 +48,7 @@ export class Lanes {
 
   async #turn(lane: Lane): Promise<boolean> {
     if (this.#closed) return false;
-    if (lane.trying < TRIES_AT_ONCE) {
+    if (lane.trying < LANE_CONCURRENCY) {
       lane.trying += 1;
       return true;
     }
@@ -60,7 +66,7 @@ export class Lanes {
     });
   }
 
-  /** Hands its place to the next. */
+  /** Passes the slot to the next waiter, or frees it. */
   #leave(receiver: string, lane: Lane): void {
     const [next] = lane.waiting;
     if (next !== undefined) next(true);

@@ -1,4 +1,4 @@
-/** Tells people by e-mail, in their language. */
+/** The e-mail channel. It renders a message in the buyer's language and passes it to a mail server. */
 import type { Contact } from '../contacts.js';
 import type { Message } from './message.js';
 import type { Templates } from './templates.js';
@@ -8,12 +8,12 @@ export interface Mail {
   readonly to: string;
   readonly subject: string;
   readonly text: string;
-  /** Without the domain of the sender. */
+  /** The local part of the Message-ID header. The mailer appends the sender's domain. */
   readonly id: string;
 }
 
 export interface Mailer {
-  /** @returns undefined: the mail server has taken it */
+  /** Resolves to undefined if the mail server accepted the e-mail. */
   send(mail: Mail): Promise<Failure | undefined>;
   close?(): void;
 }
@@ -22,7 +22,7 @@ export class MailWay implements Way {
   readonly name = 'e-mail';
   readonly obstacle?: string;
 
-  /** @param mailer absent: buyers who ask for mail wait until there is one */
+  /** @param mailer If undefined, e-mail notifications stay pending until a mail server is configured. */
   constructor(
     private readonly mailer: Mailer | undefined,
     private readonly templates: Templates,
@@ -30,7 +30,7 @@ export class MailWay implements Way {
     if (mailer === undefined) this.obstacle = 'the services have no mail server';
   }
 
-  /** All mail goes to one server. */
+  /** All e-mail counts as one receiver, because it all goes through one server. */
   receiver(contact: Contact | undefined): string | undefined {
     return contact?.email === undefined ? undefined : this.name;
   }

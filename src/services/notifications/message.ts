@@ -1,24 +1,26 @@
-/** What a buyer is told of an order: a message for each change that concerns him. Its id is the same whenever and by whatever way it
- *  is sent, so that whoever gets it twice can tell, and is no other message's. */
+/**
+ * Derives notification messages from an order's change history, one for each change that concerns the buyer. A message's id is
+ * unique, and is the same for every attempt and channel, so that receivers can deduplicate.
+ */
 import { currencyOfChange } from '../../client/currency.js';
 import { type Order, type OrderChange, parseOrderReference } from '../../client/index.js';
 
-/** The changes of an order that its buyer is told of, by their words in the order. */
+/** The kinds of order change that produce a notification. */
 export const MESSAGE_KINDS = ['sold', 'refunded', 'owed back', 'money back', 'refund failed'] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
 export interface Message {
-  /** `REFERENCE#REVISION/BUYER/TIME`, in letters that headers take. */
+  /** `REFERENCE#REVISION/BUYER/TIME`, percent-encoded so that it is safe in HTTP and e-mail headers. */
   readonly id: string;
   readonly buyer: string;
   readonly kind: MessageKind;
   readonly revision: number;
   readonly change: OrderChange;
-  /** As of now. */
+  /** The order in its current state, which may be later than the change. */
   readonly order: Order;
 }
 
-/** All that were or will be sent of an order. */
+/** Returns the messages for all changes of an order so far, whether or not they have been delivered. */
 export function messagesOf(order: Order, buyer: string): readonly Message[] {
   return (order.changes ?? []).flatMap((change, at) => {
     const kind = MESSAGE_KINDS.find((each) => each === change.kind);
@@ -38,20 +40,26 @@ export function messagesOf(order: Order, buyer: string): readonly Message[] {
   });
 }
 
-/** Of its amount. */
+/** Returns the currency of the message's amount. */
 export const currencyOf = ({ change, order }: Message): string => currencyOfChange(change, order);
 
-/** Buyers choose the ids of their orders, so two of them may have the same reference. And where a recovery lost changes of an order,
- *  others take their numbers: the time of the change tells them apart, and stays what it was for those that survived.
+/**
+ * Builds the id of a message.
  *
- *  A reference has letters of every script, and its order id may have a dot, which parts what a webhook's signature is over.
- *  @param changedMs when the order changed, by its row */
+ * The id includes the buyer, because buyers choose their order ids, so two buyers can have the same reference. It includes the
+ * time of the change, because revision numbers are reused after a disaster recovery has lost changes. Changes that survive keep
+ * their ids.
+ *
+ * The reference is percent-encoded, because it may contain non-ASCII letters, and dots, which separate the signed parts of a
+ * webhook.
+ * @param changedMs The time of the change, as stored in the order.
+ */
 export function messageId(reference: string, revision: number, buyer: string, changedMs: number): string {
   const whose = inPlainLetters(encodeURIComponent(buyer));
   return `${inPlainLetters(reference)}#${revision}/${whose}/${changedMs.toString(36)}`;
 }
 
-/** Everything but letters, digits, `_`, `-`, `/` and `%` as in the path of a URL. */
+/** Percent-encodes everything except ASCII letters, digits, `_`, `-`, `/` and `%`. */
 export function inPlainLetters(text: string): string {
   return text.replace(/[^\w/%-]/gu, (character) =>
     [...new TextEncoder().encode(character)]
@@ -63,11 +71,11 @@ export function inPlainLetters(text: string): string {
 export interface NamedMessage {
   readonly reference: string;
   readonly revision: number;
-  /** Absent in a short id, `REFERENCE#REVISION`, as people type it. */
+  /** Absent if the id was given in the short form `REFERENCE#REVISION`. */
   readonly buyer?: string;
 }
 
-/** @returns undefined when it is no id of a message */
+/** Parses a full or short message id, or returns undefined if it is malformed. */
 export function parseMessageId(id: string): NamedMessage | undefined {
   const [, reference = '', revision = '', buyer] =
     /^(.*)#([1-9]\d{0,8})(?:\/([\w%-]+)\/[0-9a-z]+)?$/.exec(id) ?? [];
@@ -77,6 +85,6 @@ export function parseMessageId(id: string): NamedMessage | undefined {
   try {
     return { ...named, buyer: decodeURIComponent(buyer) };
   } catch {
-    return undefined; // a stray %
+    return undefined; // The percent-encoding is malformed.
   }
 }

@@ -1,5 +1,7 @@
-/** The service Notifications: sees to it that buyers are told; says which messages an order had or will have, and which were given up;
- *  and sends one again by hand. */
+/**
+ * The notification service. It runs the background notifier, lists an order's messages or the undeliverable messages of all
+ * orders, and resends a message at an operator's request.
+ */
 import { type Order, type RailkvClient, RailkvError } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import type { Env } from '../../env/env.js';
@@ -14,14 +16,14 @@ import type { QueuedOrders } from './queued-orders.js';
 import { Teller, type TellerParts } from './teller.js';
 import type { Way } from './way.js';
 
-const LIST_STANDARD = 100;
+const LIST_DEFAULT = 100;
 const LIST_MAX = 1_000;
 
 export interface NotificationsParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
   readonly contacts: Pick<Contacts, 'get'>;
   readonly ways: readonly Way[];
-  /** Absent: orders come from the nodes themselves. */
+  /** If absent, pending notifications come directly from the nodes instead of through a queue. */
   readonly queued?: QueuedOrders | undefined;
   readonly pauseMsMax?: TellerParts['pauseMsMax'];
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
@@ -62,7 +64,7 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     { reference, buyer, limit }: pb.ListMessagesRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ListMessagesResponse.$Properties> {
-    const most = limit || LIST_STANDARD;
+    const most = limit || LIST_DEFAULT;
     if (most > LIST_MAX)
       throw new RailkvError('INVALID_REQUEST', `limit is ${most}: ask for at most ${LIST_MAX}`);
     if (reference) {
@@ -72,25 +74,25 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     if (caller.role === 'buyer' || caller.role === 'seller')
       throw new RailkvError(
         'PERMISSION_DENIED',
-        `a ${caller.role} may not see the messages of all orders: name one of yours`,
+        `a ${caller.role} may not see the messages of all orders: give the reference of one of your orders`,
         { metadata: { role: caller.role } },
       );
     const asked = { kinds: ['messages'], limit: most, timeoutMs: this.#leftMs(deadlineMs) } as const;
     const { orders } = await this.parts.railkv.ledger.owed({ ...asked, givenUp: true });
     const messages = orders.flatMap(({ order, buyer: whose }) => messagesOf(order, whose).map(shown));
     const givenUp = messages.filter(({ state }) => state === 'given up');
-    return { messages: [...givenUp, ...(await this.#obstructed(asked))].slice(0, most) };
+    return { messages: [...givenUp, ...(await this.#blocked(asked))].slice(0, most) };
   }
 
-  /** Those that wait for a person, though nobody has given them up. */
-  async #obstructed(
+  /** Lists the messages that have not been given up, but whose channel is blocked until an operator acts. */
+  async #blocked(
     asked: Parameters<RailkvClient['ledger']['owed']>[0],
   ): Promise<readonly pb.Message.$Properties[]> {
     if (this.parts.ways.every(({ obstacle }) => obstacle === undefined)) return [];
     const { orders } = await this.parts.railkv.ledger.owed(asked);
     const found = await Promise.all(
       orders.map(async ({ order, buyer }) => {
-        const contact = await this.parts.contacts.get(buyer).catch(() => undefined); // who follows says so
+        const contact = await this.parts.contacts.get(buyer).catch(() => undefined); // The notifier reports unreadable contacts.
         const failure = this.#delivery.obstacleTo(contact);
         return failure === undefined
           ? []
@@ -109,7 +111,7 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     if (asked === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `'${id}' is no id of a message: copy it from railkv messages, or write REFERENCE#REVISION`,
+        `'${id}' is not a valid message id: copy it from railkv messages, or write REFERENCE#REVISION`,
       );
     const named = buyer || asked.buyer;
     const { order, buyer: whose } = await this.#order(caller, asked.reference, named, deadlineMs);
@@ -117,12 +119,12 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     if (message === undefined || (asked.buyer !== undefined && message.id !== id))
       throw new RailkvError(
         'INVALID_REQUEST',
-        `the order has no message #${asked.revision}: list them with its reference`,
+        `the order has no message #${asked.revision}: list its messages with railkv messages REFERENCE`,
       );
     const failure = await this.#sendNow(message);
     if (failure !== undefined)
       return { ...shown(message), state: failure === NOBODY_TO_TELL ? failure : 'given up', failure };
-    // Nothing before it may count as told.
+    // Do not record the delivery while earlier messages are pending, because that would mark them as delivered too.
     if (asked.revision > (order.told ?? 0) + 1) return { ...shown(message), state: 'told' };
     const now = await this.parts.railkv.ledger.told(
       order.reference,
@@ -132,7 +134,7 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     return shown({ ...message, order: now });
   }
 
-  /** @returns why it did not arrive on some way */
+  /** Sends a message on all its channels. Returns the reasons of any failures, or undefined if every channel delivered it. */
   async #sendNow(message: Message): Promise<string | undefined> {
     const contact = await this.parts.contacts.get(message.buyer);
     const ways = this.#delivery.waysTo(contact);
@@ -140,7 +142,7 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     const failures = await Promise.all(
       ways.map(async (way) => {
         const tried = await this.#delivery.send(way, message, contact);
-        if (tried === undefined) return `${way.name}: too many messages wait for it`;
+        if (tried === undefined) return `${way.name}: too many messages are queued for this receiver`;
         return tried.failure && `${way.name}: ${tried.failure.why}`;
       }),
     );

@@ -1,8 +1,11 @@
-/** Puts a queue between the nodes and whoever tells buyers, so that other programs can hear of orders too.
+/**
+ * Puts an event queue between the nodes' outbox and the notifier, so that other programs can consume order events too.
  *
- *  What nodes hand over goes into the queue; what comes out of it is looked up in the store, which alone knows what was told. Nodes hand
- *  over every minute or two what is still untold, and the queue takes it for the same for ten minutes. So nothing has to be remembered
- *  here, and a queue that loses all it holds delays messages, and loses none. */
+ * Pending messages from the nodes are published to the queue. Each consumed event is checked against the store, which is the only
+ * record of what has been delivered. The nodes redeliver undelivered messages every minute or two, and the queue deduplicates
+ * them for ten minutes. This class therefore needs no durable state, and if the queue loses its data, messages are delayed but
+ * not lost.
+ */
 import { z } from 'zod';
 import type { Order, RailkvClient } from '../../client/index.js';
 import type { Following, FollowOptions, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
@@ -12,15 +15,15 @@ import { eventKind, eventOf } from './event.js';
 import type { EventQueue, QueuedEvent, TakenEvent } from './event-queue.js';
 import { messagesOf } from './message.js';
 
-/** Orders on their way into the queue. */
-const PUT_AT_ONCE = 1_000;
-/** A queue that is away for longer gets the order when the nodes hand it over again. */
-const PUT_MS_MAX = 30_000;
-/** For earlier messages of an order, which somebody else may be sending. */
+/** The maximum number of orders whose events are being published concurrently. */
+const PUBLISH_CONCURRENCY = 1_000;
+/** How long publishing is retried. After a longer outage, the event is published when the nodes redeliver the order. */
+const PUBLISH_MS_MAX = 30_000;
+/** How long an event waits for earlier messages of its order, which another process may be sending. */
 const EARLIER_MS_MAX = 20_000;
 const PAUSE_MS = 1_000;
 
-/** What has to be known of an event: the rest is the store's to say. */
+/** The only fields that are read from an event. Everything else is read from the store. */
 const pointerSchema = z.object({
   subject: z.string(),
   data: z.object({ buyer: z.string(), revision: z.int().min(1) }),
@@ -40,19 +43,19 @@ export interface QueuedOrdersParts {
 }
 
 export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigures {
-  /** By order, the end of what is under way: an order's events are taken one after the other. */
+  /** For each order, a promise that resolves when its last queued event is done. It serialises the events of one order. */
   readonly #turns = new Map<string, Promise<void>>();
-  /** By order, how far those under way were told. */
+  /** For each order in progress, the last revision that was recorded as delivered or given up. */
   readonly #told = new Map<string, number>();
   #stopping = false;
-  #put = 0;
+  #published = 0;
 
   constructor(private readonly parts: QueuedOrdersParts) {}
 
-  /** Until its end; the queue is closed then. */
+  /** Starts publishing and consuming. Stopping the returned subscription also closes the queue. */
   follow(options: FollowOptions, take: Take): Following {
     const { queue, railkv } = this.parts;
-    const putting = railkv.ledger.follow({ ...options, atOnce: PUT_AT_ONCE }, (owed) => this.#putAll(owed));
+    const putting = railkv.ledger.follow({ ...options, atOnce: PUBLISH_CONCURRENCY }, (owed) => this.#publishAll(owed));
     const taking = queue.consume(options.atOnce, (event) => this.#take(event, take));
     return {
       stop: async () => {
@@ -74,10 +77,10 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
     return order;
   }
 
-  async #putAll({ order, buyer }: OwedOrder): Promise<void> {
+  async #publishAll({ order, buyer }: OwedOrder): Promise<void> {
     const { told = 0 } = order;
     for (const message of messagesOf(order, buyer).filter(({ revision }) => revision > told))
-      await this.#putIn({
+      await this.#publish({
         id: message.id,
         line: order.run.line,
         kind: eventKind(message.kind),
@@ -85,12 +88,12 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
       });
   }
 
-  async #putIn(event: QueuedEvent): Promise<void> {
+  async #publish(event: QueuedEvent): Promise<void> {
     const { queue, env } = this.parts;
-    const latestMs = env.clock.monotonicMs() + PUT_MS_MAX;
+    const latestMs = env.clock.monotonicMs() + PUBLISH_MS_MAX;
     for (;;) {
       try {
-        if (await queue.publish(event)) this.#put += 1;
+        if (await queue.publish(event)) this.#published += 1;
         return;
       } catch (error) {
         if (this.#stopping || env.clock.monotonicMs() >= latestMs) throw error;
@@ -104,7 +107,7 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
     if (pointer === undefined) {
       this.parts.env.log.warn(
         { body: body.slice(0, 200) },
-        'the queue holds something that is no order event',
+        'ignoring a queue message that is not an order event',
       );
       return;
     }
@@ -113,12 +116,13 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
     await this.#inTurn(name, async () => {
       const order = await this.#lookUp(pointer);
       if (isTold(order, revision)) return;
-      // What has changed since has an event of its own, which nobody may miss: it is told once that has come.
+      // Hide later changes from the notifier. Each has its own event, which other consumers must not miss, so it is delivered
+      // only once that event has passed through the queue.
       const changes = order.changes?.slice(0, revision) ?? [];
       const sinceMs = changes.at(-1)?.atMs ?? 0;
       this.#told.delete(name);
       await take({ kind: 'messages', buyer, order: { ...order, changes }, sinceMs, again });
-      if ((this.#told.get(name) ?? 0) < revision) throw new Error('the buyer is not told yet');
+      if ((this.#told.get(name) ?? 0) < revision) throw new Error('the buyer has not been notified yet');
     });
   }
 
@@ -136,7 +140,7 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
     }
   }
 
-  /** Gives another program that has an earlier message of the order the time to send it. */
+  /** Reads the order. If it has earlier undelivered messages, this first gives another process some time to send them. */
   async #lookUp({ subject: reference, data: { buyer, revision } }: Pointer): Promise<Order> {
     const { railkv, env } = this.parts;
     const latestMs = env.clock.monotonicMs() + EARLIER_MS_MAX;
@@ -159,14 +163,14 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
     return [
       {
         name: 'railkv_events_queued_total',
-        help: 'Order events that were put into the queue, those that it had lost or held for long once more',
-        value: this.#put,
+        help: 'Order events published to the queue, including those republished after a loss or a long delay',
+        value: this.#published,
       },
     ];
   }
 }
 
-/** Of an order: two buyers may have the same reference. */
+/** Identifies an order. The buyer is included because two buyers can have the same reference. */
 const nameOf = (reference: string, buyer = ''): string => `${buyer} ${reference}`;
 
 const isTold = ({ told = 0 }: Order, revision: number): boolean => told >= revision;

@@ -1,5 +1,7 @@
-/** When a message that did not arrive is tried again: by how long ago its order changed, as Standard Webhooks proposes. So a program
- *  that knows nothing of the tries before goes on at the right step. */
+/**
+ * The retry schedule for undelivered messages, with the backoff that Standard Webhooks recommends. The next attempt depends only
+ * on the age of the order change, so a process that knows nothing of earlier attempts continues at the right step.
+ */
 import type { Random } from '../../env/env.js';
 
 const SECOND_MS = 1_000;
@@ -18,16 +20,19 @@ const PAUSES_MS = [
   24 * HOUR_MS,
 ];
 
-/** Ages at which it is tried. */
+/** The message ages at which retries are due. */
 const STEPS_MS: readonly number[] = PAUSES_MS.map((_, at) =>
   PAUSES_MS.slice(0, at + 1).reduce((sum, pause) => sum + pause, 0),
 );
 
-/** A little later each time, by chance, so that many which failed together do not come together again. */
-const SPREAD = 0.1;
+/**
+ * Each delay is extended by up to this fraction at random (jitter), so that messages that failed together are not retried
+ * together.
+ */
+const JITTER = 0.1;
 
-/** @param ageMs of the change  @returns ms from now; undefined: the last try was made */
+/** Returns the delay until the next attempt for a change that is `ageMs` old, or undefined if the schedule is exhausted. */
 export function pauseMs(ageMs: number, random: Random): number | undefined {
   const step = STEPS_MS.find((each) => each > ageMs);
-  return step === undefined ? undefined : (step - ageMs) * (1 + SPREAD * random.next());
+  return step === undefined ? undefined : (step - ageMs) * (1 + JITTER * random.next());
 }

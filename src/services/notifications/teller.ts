@@ -1,7 +1,10 @@
-/** Sees to it that whoever buys is told. Nodes hand over each order with changes that its buyer does not know of, again and again until
- *  the order says that he does; so nothing is kept here but what saves a second try.
+/**
+ * The notifier: it consumes the nodes' outbox and delivers each message at least once. The nodes keep redelivering an order until
+ * its messages are recorded as delivered or given up, so the state kept here only avoids needless repeats.
  *
- *  The messages of an order go out in its order, on each way by itself: a dead webhook holds up no mail. */
+ * An order's messages are sent in order on each channel, and the channels are independent, so a dead webhook does not delay
+ * e-mail.
+ */
 import type { Following, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
 import type { Env } from '../../env/env.js';
 import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
@@ -13,61 +16,64 @@ import type { Delivery } from './delivery.js';
 import { type Message, messagesOf } from './message.js';
 import type { Way } from './way.js';
 
-/** Each is about two kilobytes. Nearly all of them wait, for a receiver or for an answer. */
-const ORDERS_AT_ONCE = 10_000;
-/** No try begins later, counted from when the order came: after a minute the node gives it to somebody else. */
+/** The number of orders in progress. It can be high because each takes about 2 KB, and nearly all are just waiting for a receiver. */
+const ORDER_CONCURRENCY = 10_000;
+/**
+ * No attempt starts later than this after an order was received, because after a minute the node redelivers it to another
+ * process.
+ */
 const TRIES_MS_MAX = 20_000;
 /** Under load, deliveries are recorded in one batch in each interval, because a log entry costs as much as dozens of commands and no
  *  buyer waits for the record. The price is that a crash repeats the messages of the last interval. */
-const TOLD_INTERVAL_MS = 500;
+const RECORD_INTERVAL_MS = 500;
 
 export interface TellerParts {
   readonly ledger: Pick<LedgerApi, 'follow' | 'told'>;
   readonly contacts: Pick<Contacts, 'get'>;
   readonly delivery: Delivery;
-  /** The longest pause between two tries of a message. Absent: as the schedule has it. */
+  /** Caps the backoff between two attempts of a message. If absent, the schedule applies unchanged. */
   readonly pauseMsMax?: number | undefined;
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
 export class Teller implements Worker, HasFigures {
   readonly #attempts: Attempts;
-  readonly #toldGate: BatchGate;
-  #following: Following | undefined;
+  readonly #recordGate: BatchGate;
+  #subscription: Following | undefined;
   #stopping = false;
   readonly #pausing = new Set<() => void>();
   #maybeRepeated = 0;
   #givenUp = 0;
-  #nobody = 0;
+  #withoutContact = 0;
 
   constructor(private readonly parts: TellerParts) {
     const { clock, random } = parts.env;
     this.#attempts = new Attempts(clock, random, parts.pauseMsMax);
-    this.#toldGate = new BatchGate(clock, TOLD_INTERVAL_MS);
+    this.#recordGate = new BatchGate(clock, RECORD_INTERVAL_MS);
   }
 
   start(): void {
     const { ledger, env } = this.parts;
-    this.#following = ledger.follow(
+    this.#subscription = ledger.follow(
       {
         kinds: ['messages'],
-        atOnce: ORDERS_AT_ONCE,
+        atOnce: ORDER_CONCURRENCY,
         trouble: (peer, { reason, message }) =>
-          env.log.warn({ peer, reason, error: message }, 'a node does not say whom to tell'),
+          env.log.warn({ peer, reason, error: message }, 'subscription to pending notifications failed'),
       },
-      (owed) => this.#tell(owed),
+      (owed) => this.#notify(owed),
     );
   }
 
   async stop(): Promise<void> {
     this.#stopping = true;
     this.parts.delivery.close();
-    this.#toldGate.open();
-    for (const goOn of [...this.#pausing]) goOn();
-    await this.#following?.stop();
+    this.#recordGate.open();
+    for (const resume of [...this.#pausing]) resume();
+    await this.#subscription?.stop();
   }
 
-  async #tell({ order, buyer, again }: OwedOrder): Promise<void> {
+  async #notify({ order, buyer, again }: OwedOrder): Promise<void> {
     const latestMs = this.parts.env.clock.monotonicMs() + TRIES_MS_MAX;
     const revision = (order.told ?? 0) + 1;
     const messages = messagesOf(order, buyer).filter((message) => message.revision >= revision);
@@ -86,17 +92,20 @@ export class Teller implements Worker, HasFigures {
     const ways = this.parts.delivery.waysTo(contact);
     if (ways.length === 0) {
       await this.#record(order.reference, buyer, { revision, failure: NOBODY_TO_TELL });
-      this.#nobody += 1;
+      this.#withoutContact += 1;
       return;
     }
     const arrived = new Set<string>();
-    await Promise.all(ways.map((way) => this.#along(way, messages, contact, latestMs, arrived)));
+    await Promise.all(ways.map((way) => this.#sendInOrder(way, messages, contact, latestMs, arrived)));
     if (again === true) this.#maybeRepeated += arrived.size;
-    await this.#say(messages, ways, contact);
+    await this.#recordOutcomes(messages, ways, contact);
   }
 
-  /** Sends messages in their order, until one has to wait. @param arrived adds the ids of those that did */
-  async #along(
+  /**
+   * Sends messages in order on one channel, and stops at the first one that has to be retried later.
+   * @param arrived Collects the ids of the messages that were delivered.
+   */
+  async #sendInOrder(
     way: Way,
     messages: readonly Message[],
     contact: Contact | undefined,
@@ -111,15 +120,16 @@ export class Teller implements Worker, HasFigures {
         const tried = await this.parts.delivery.send(way, message, contact);
         if (tried === undefined) return;
         if (tried.failure === undefined) arrived.add(message.id);
-        // It could not be tried before the one ahead of it had arrived: one failure after that is no reason to wait for hours.
+        // A message that was blocked behind an earlier one starts its retry schedule when that one is delivered. Otherwise its
+        // age would turn its first failure into a backoff of hours.
         this.#attempts.note(key, Math.max(message.change.atMs, sinceMs), tried.failure);
         if (tried.failure === undefined) sinceMs = this.parts.env.clock.wallMs();
       }
     }
   }
 
-  /** Tells the store what has become of messages on all their ways. */
-  async #say(
+  /** Records results in the store, in order, up to the first message that is still pending on some channel. */
+  async #recordOutcomes(
     messages: readonly Message[],
     ways: readonly Way[],
     contact: Contact | undefined,
@@ -139,54 +149,57 @@ export class Teller implements Worker, HasFigures {
   }
 
   async #record(reference: string, buyer: string, result: ToldResult): Promise<void> {
-    await this.#toldGate.pass();
+    await this.#recordGate.pass();
     await this.parts.ledger.told(reference, result, { buyer });
   }
 
   async #giveUp(reference: string, buyer: string, revision: number, failure: string): Promise<void> {
     await this.parts.ledger.told(reference, { revision, failure }, { buyer });
     this.#givenUp += 1;
-    this.parts.env.log.warn({ reference, revision, failure }, 'a buyer was not told');
+    this.parts.env.log.warn({ reference, revision, failure }, 'notification given up');
   }
 
   figures(): readonly Figure[] {
     return [
       {
         name: 'railkv_messages_maybe_repeated_total',
-        help: 'Messages that arrived, and that a service which is gone may have sent before under the same id',
+        help: 'Delivered messages that may be duplicates, because a failed process may have sent them under the same id',
         value: this.#maybeRepeated,
       },
       {
         name: 'railkv_messages_given_up_total',
-        help: 'Messages that nobody tries to send any more: railkv messages lists them',
+        help: 'Messages that are no longer retried: railkv messages lists them',
         value: this.#givenUp,
       },
       {
         name: 'railkv_messages_without_contact_total',
-        help: 'Messages to buyers who have not said where to tell them',
-        value: this.#nobody,
+        help: 'Messages not sent because the buyer has set no contact',
+        value: this.#withoutContact,
       },
     ];
   }
 
-  /** @returns false: it would be too late */
+  /** Waits for `ms`. Returns false if the wait would end after `latestMs`, or if the notifier is stopping. */
   async #pause(ms: number, latestMs: number): Promise<boolean> {
     const { clock } = this.parts.env;
     if (this.#stopping || clock.monotonicMs() + ms > latestMs) return false;
     if (ms === 0) return true;
     await new Promise<void>((resolve) => {
-      const timer = clock.after(ms, () => goOn());
-      const goOn = (): void => {
+      const timer = clock.after(ms, () => resume());
+      const resume = (): void => {
         timer.cancel();
-        this.#pausing.delete(goOn);
+        this.#pausing.delete(resume);
         resolve();
       };
-      this.#pausing.add(goOn);
+      this.#pausing.add(resume);
     });
     return !this.#stopping;
   }
 }
 
-/** A buyer who has named another receiver does not wait for the pauses of the one before. */
+/**
+ * The key of the retry state. It includes the receiver, so that a buyer's new webhook does not inherit the backoff of the old
+ * one.
+ */
 const keyOf = (way: Way, contact: Contact | undefined, { id }: Message): string =>
   `${way.receiver(contact)} ${id}`;

@@ -1,24 +1,28 @@
-/** A way to reach buyers. */
+/** The interface of a notification channel: webhook, e-mail or console. */
 import type { Contact } from '../contacts.js';
 import type { Message } from './message.js';
 
 export interface Failure {
-  /** For people, as the end of a sentence. */
+  /** A human-readable reason, shown after the channel's name. If the message is given up, the reason is stored in the order. */
   readonly why: string;
-  /** To try again would be of no use. */
+  /** True for a permanent failure, which is not retried. */
   readonly final?: boolean;
-  /** Whoever receives asks for so long a pause. */
+  /** The delay that the receiver requested before the next attempt. */
   readonly pauseMs?: number;
 }
 
 export interface Way {
   readonly name: 'webhook' | 'e-mail' | 'console';
-  /** Why nothing can go this way before a person does something; absent: it can. */
+  /** Why the channel cannot deliver anything until an operator acts. Absent if the channel is usable. */
   readonly obstacle?: string;
-  /** What would be slow or away as a whole. @returns undefined: this buyer is not reached so */
+  /**
+   * Names the destination that would be slow or down as a whole, such as a webhook's origin. Concurrency is limited per
+   * destination.
+   * @returns undefined if this channel does not reach the contact.
+   */
   receiver(contact: Contact | undefined): string | undefined;
-  /** @returns undefined: it has arrived */
+  /** Makes one delivery attempt, and resolves to undefined on success. */
   send(message: Message, contact: Contact | undefined): Promise<Failure | undefined>;
-  /** Ends connections that are kept for the next message. */
+  /** Closes pooled connections. */
   close?(): void;
 }

@@ -1,4 +1,4 @@
-/** Tells programs: an event for each message, signed by the rules of Standard Webhooks. */
+/** The webhook channel. It posts each message as a CloudEvent, signed according to the Standard Webhooks specification. */
 import { Webhook } from 'standardwebhooks';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
@@ -13,8 +13,10 @@ const GONE = 410;
 export class WebhookWay implements Way {
   readonly name = 'webhook';
 
-  /** @param post follows no redirect, gives up in time, and connects to no address that is not allowed
-   *  @param cluster its id */
+  /**
+   * @param post An HTTP client that follows no redirects, has a timeout, and connects only to allowed addresses.
+   * @param cluster The cluster id.
+   */
   constructor(
     private readonly post: HttpSend,
     private readonly contacts: Pick<Contacts, 'webhookGone'>,

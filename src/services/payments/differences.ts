@@ -1,20 +1,24 @@
-/** What an order's row does not know yet of a payment, and what of the two cannot be brought together. Pure: the provider says what
- *  happened to the money, the row what it was for. */
+/**
+ * Compares a provider's payment with its order, without side effects. It finds the updates that the order lacks, and the
+ * discrepancies that no update can fix. The provider is the authority on what happened to the money, and the order on what it was
+ * for.
+ */
 import type { MoneyBack, Order, PaidMoney } from '../../client/index.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from './provider.js';
 
-/** What the store has to hear. Each may be said again. */
+/** An update to send to the store. Each is idempotent. */
 export type News =
   | { readonly kind: 'paid'; readonly money: PaidMoney }
   | { readonly kind: 'unpaid'; readonly payment: string }
   | { readonly kind: 'money back'; readonly result: MoneyBack };
 
-/** @returns the money that came in, or undefined if none did */
+/** Returns the money that the provider received, or undefined if it received none. */
 export const paidMoney = ({ id, paid }: ProviderPayment): PaidMoney | undefined =>
   paid !== undefined && paid.amount > 0
     ? { payment: id, amount: paid.amount, currency: paid.currency }
     : undefined;
 
+/** Returns the updates that bring an order in line with the provider's record of a payment. */
 export function newsFor({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly News[] {
   const { id, state } = payment;
   const paid = paidMoney(payment);
@@ -39,35 +43,37 @@ export const resultOf = (debt: number, { id, state, failure }: ProviderRefund): 
   ...(state === 'failed' && { failure: failure || 'the provider does not say why' }),
 });
 
-/** Of an order's one payment: the same whoever asks for it. Buyers choose the ids of their orders, so two of them may have the same
- *  reference, and must not share a payment. */
+/**
+ * The idempotency key of an order's single payment, which is the same in every process. It includes the buyer, because buyers
+ * choose their order ids, so two buyers can have the same reference and must not share a payment.
+ */
 export const keyOfOrder = ({ buyer, reference }: Pick<PaidOrder, 'buyer' | 'reference'>): string =>
   `${buyer} ${reference}`;
 
-/** Of the n-th try to pay a debt back: the same whoever tries, and no other's. */
+/** The idempotency key of one attempt to pay out a refund record (`debt`). `tries` is the number of earlier attempts. */
 export const keyOfTry = (payment: string, debt: number, tries: number): string =>
   `${payment}#${debt}${tries === 0 ? '' : `/${tries + 1}`}`;
 
-/** What became of each try, the first one first. */
+/** Returns the provider's refunds for one refund record, one for each attempt, oldest first. */
 export function triesOf({ id, refunds }: ProviderPayment, debt: number): readonly ProviderRefund[] {
   const first = keyOfTry(id, debt, 0);
   return refunds.filter(({ key }) => key === first || key.startsWith(`${first}/`));
 }
 
-/** What only a person can explain. */
+/** Describes the discrepancies that an operator must investigate. */
 export function oddities({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
   const debts = (money?.debts ?? []).filter((debt) => debt.payment === payment.id);
   const known = new Set(debts.flatMap(({ number }) => triesOf(payment, number)));
   const strange = payment.refunds.filter((refund) => refund.state === 'made' && !known.has(refund));
   return [
     ...strange.map(
-      ({ id, amount }) => `${amount} went back by the refund ${id}, which the order did not owe`,
+      ({ id, amount }) => `the provider refunded ${amount} (refund ${id}), but the order has no such refund`,
     ),
     ...debts
       .filter(({ state, number }) => state === 'back' && triesOf(payment, number).length === 0)
       .map(
         ({ number, amount }) =>
-          `the order says that ${amount} is back (debt ${number}), and the provider knows no such refund`,
+          `the order records ${amount} as refunded (refund record ${number}), but the provider has no such refund`,
       ),
   ];
 }

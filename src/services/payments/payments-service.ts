@@ -1,4 +1,7 @@
-/** The payment service: calls for orders and operators, webhooks of the provider, and what it does by itself. */
+/**
+ * The payment service. It serves payment RPCs, processes the provider's webhooks, and runs two background jobs: the outbox
+ * consumer that closes payments and issues refunds, and periodic reconciliation.
+ */
 import type { Following, FollowOptions, LedgerApi, OwedOrder } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
@@ -14,8 +17,8 @@ import type { PaymentProvider, ProviderPayment } from './provider.js';
 import { Reconciliation } from './reconciliation.js';
 import { ReconciliationShares, type SharesStore } from './reconciliation-shares.js';
 
-/** Orders whose money is looked after at a time. */
-const AT_ONCE = 16;
+/** The number of orders whose payment tasks are processed concurrently. */
+const CONCURRENCY = 16;
 
 export interface PaymentParts {
   readonly store: PaymentStore & { readonly ledger: Pick<LedgerApi, 'follow'>; readonly kv: SharesStore };
@@ -27,10 +30,10 @@ export interface PaymentParts {
 type Counted = 'settled' | 'failed' | 'webhooks' | 'differences';
 
 const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> = {
-  settled: ['railkv_payments_settled_total', 'Orders whose money was brought to where it belongs'],
-  failed: ['railkv_payments_failed_total', 'Tries at that which have to be made again'],
-  webhooks: ['railkv_payment_webhooks_total', 'Webhooks of the provider that were taken'],
-  differences: ['railkv_payment_differences_total', 'Differences from the provider that no webhook had told'],
+  settled: ['railkv_payments_settled_total', 'Orders whose pending payment closures and refunds were completed'],
+  failed: ['railkv_payments_failed_total', 'Failed attempts to close a payment or issue a refund, which are retried'],
+  webhooks: ['railkv_payment_webhooks_total', 'Webhooks accepted from the payment provider'],
+  differences: ['railkv_payment_differences_total', 'Differences between the provider and the orders found by periodic reconciliation'],
 };
 
 export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker, HasFigures {
@@ -82,17 +85,20 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
     yield { compared, differences: [], done: true };
   }
 
-  /** A reason to look. What is another cluster's, or tells nothing new, is taken as well: to send it again would change nothing. */
+  /**
+   * A webhook only triggers a fetch of the payment, and its contents are not trusted. A webhook for another cluster's payment, or
+   * one that changes nothing, is acknowledged too, because retrying it would be useless.
+   */
   async takeWebhook({ provider, headers, body }: Webhook): Promise<void> {
     const own = this.parts.provider;
     if (provider !== own.name)
-      throw new RailkvError('INVALID_REQUEST', `no provider is called ${provider} here: ${own.name} is`);
+      throw new RailkvError('INVALID_REQUEST', `unknown payment provider ${provider}: this service uses ${own.name}`);
     const id = own.verify({ headers, body });
     const payment = await own.get(id);
     if (payment === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `${own.name} knows no payment ${id}: is it the right account?`,
+        `provider ${own.name} has no payment ${id}: check that the services use the right provider account`,
       );
     if (this.payments.isOurs(payment)) await this.payments.changed(payment);
     this.#counts.webhooks += 1;
@@ -102,9 +108,9 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
     const { store, env } = this.parts;
     const options: FollowOptions = {
       kinds: ['money'],
-      atOnce: AT_ONCE,
+      atOnce: CONCURRENCY,
       trouble: (peer, { reason, message }) =>
-        env.log.warn({ peer, reason, message }, 'a node is not followed'),
+        env.log.warn({ peer, reason, message }, 'subscription to pending payment tasks failed'),
     };
     this.#following = store.ledger.follow(options, (owed) => this.#settle(owed));
     this.#periodic.start();
@@ -122,7 +128,7 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
     });
   }
 
-  /** @throws when the order has to come again */
+  /** Processes one order from the outbox. It throws if the task is unfinished, and the nodes then redeliver the order. */
   async #settle(owed: OwedOrder): Promise<void> {
     try {
       await this.payments.settle(owed);
@@ -132,8 +138,8 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
       const { log } = this.parts.env;
       const facts = { reference: owed.order.reference, error: describe(error) };
       if (error instanceof RailkvError && error.retry === 'never')
-        log.warn(facts, 'the money of an order waits for a person');
-      else log.info(facts, 'the money of an order has to wait');
+        log.warn(facts, 'payment task failed and needs an operator');
+      else log.info(facts, 'payment task failed, will retry');
       throw error;
     }
   }

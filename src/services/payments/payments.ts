@@ -1,5 +1,8 @@
-/** Brings the money of orders to where it belongs, between the store and a provider. It keeps nothing: each step looks at both sides
- *  first, may be done again by anybody, and may be left at any point (testing/crash-table.ts). */
+/**
+ * The steps that keep orders and the payment provider consistent: opening, checking and closing payments, and issuing refunds.
+ * They are stateless and idempotent. Each step reads the current state first, so any process can repeat it after a crash at any
+ * point (testing/crash-table.ts).
+ */
 import {
   type LedgerApi,
   type Order,
@@ -12,18 +15,20 @@ import { priceOf } from '../order-message.js';
 import { keyOfOrder, keyOfTry, type News, newsFor, paidMoney, resultOf, triesOf } from './differences.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
 
-/** What payments need of the SDK. */
+/** The part of the SDK that the payment service uses. */
 export interface PaymentStore {
   readonly tickets: Pick<TicketsApi, 'order'>;
   readonly ledger: Pick<LedgerApi, 'openPayment' | 'paid' | 'unpaid' | 'moneyBack'>;
 }
 
-/** Whose payments may be moved. */
+/** The clusters whose payments this service may close or refund. */
 export interface PaymentClusters {
-  /** Of this cluster's own orders. */
+  /** The id of this cluster. */
   readonly own: string;
-  /** Clusters in whose place this one goes on. A restored copy has their orders, and they may still be there themselves: so somebody has
-   *  to name them. */
+  /**
+   * The ids of the clusters that this one replaces. An operator must list them explicitly, because a restored cluster has their
+   * orders while the originals may still be running.
+   */
   readonly formerly: readonly string[];
 }
 
@@ -34,8 +39,11 @@ export class Payments {
     private readonly clusters: PaymentClusters,
   ) {}
 
-  /** How an order can be paid: the same payment whenever it is asked for. The store knows of it before anybody can pay.
-   *  @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, WRONG_CLUSTER */
+  /**
+   * Creates the order's payment, or returns the existing one. The payment is recorded in the store before its link is returned,
+   * so nobody can pay a payment that the store does not know.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE or WRONG_CLUSTER
+   */
   async begin(reference: string, buyer: string): Promise<ProviderPayment> {
     const order = await this.order(reference, buyer);
     if (order.money?.payment !== undefined) return await this.get(order.money.payment);
@@ -46,27 +54,31 @@ export class Payments {
     const made = await this.provider.create(of, priceOf(order), currency, keyOfOrder(of));
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
-    // Somebody else may have begun it at the same time, when the provider had forgotten the key.
+    // If the provider has forgotten the idempotency key, a concurrent call may have recorded a different payment first. That one
+    // wins.
     return money?.payment === undefined || money.payment === made.id ? made : await this.get(money.payment);
   }
 
-  /** Asks the provider what became of an order's payment, and tells the store. */
+  /** Fetches the order's payment from the provider, and records any change in the store. */
   async look(reference: string, buyer: string): Promise<Order> {
     const order = await this.order(reference, buyer);
     const payment = order.money?.payment;
     return payment === undefined ? order : await this.tell(order, buyer, await this.get(payment));
   }
 
-  /** Does what an order owes: closes a payment that is open past its time, pays back what is owed.
-   *  @throws when something has to be tried again later */
+  /**
+   * Performs an order's pending payment tasks: it closes a payment that is still open after the hold has ended, and issues
+   * pending refunds.
+   * @throws Error if a task must be retried later.
+   */
   async settle({ order, buyer }: Pick<OwedOrder, 'order' | 'buyer'>): Promise<Order> {
     let settled = order;
     const { payment, state } = order.money ?? {};
     if (payment !== undefined && (state === 'closing' || (state === 'open' && order.state !== 'held'))) {
-      await this.get(payment); // it may be another cluster's
+      await this.get(payment); // Throws if the payment belongs to another cluster.
       const closed = await this.provider.close(payment);
       if (closed.state === 'pending')
-        throw new RailkvError('SERVER_BUSY', `the bank has not decided yet about ${payment}`);
+        throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
       settled = await this.tell(order, buyer, closed);
     }
     for (const debt of settled.money?.debts ?? [])
@@ -74,12 +86,15 @@ export class Payments {
     return settled;
   }
 
-  /** Money that failed to go back is sent anew. @throws RailkvError INVALID_REQUEST when nothing has failed */
+  /**
+   * Retries the order's failed refunds.
+   * @throws RailkvError INVALID_REQUEST if no refund has failed.
+   */
   async payBackAgain(reference: string, buyer: string): Promise<Order> {
     let order = await this.order(reference, buyer);
     const failed = (order.money?.debts ?? []).filter(({ state }) => state === 'failed');
     if (failed.length === 0)
-      throw new RailkvError('INVALID_REQUEST', `${reference} has no money that failed to go back`);
+      throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to retry`);
     for (const debt of failed) order = await this.#payBack(order, buyer, debt);
     return order;
   }
@@ -98,25 +113,31 @@ export class Payments {
     }
   }
 
-  /** @returns the order as it is afterwards */
+  /** Sends the store every update that the order lacks for this payment, and returns the updated order. */
   async tell(order: Order, buyer: string, payment: ProviderPayment): Promise<Order> {
-    let told = order;
-    for (const news of newsFor(order, payment)) told = await this.#say(order.reference, buyer, news);
-    return told;
+    let updated = order;
+    for (const news of newsFor(order, payment)) updated = await this.#record(order.reference, buyer, news);
+    return updated;
   }
 
-  /** As everybody else sees it who asks now. @throws RailkvError ORDER_NOT_FOUND */
+  /**
+   * Reads an order linearizably.
+   * @throws RailkvError ORDER_NOT_FOUND
+   */
   order(reference: string, buyer: string): Promise<Order> {
     return this.store.tickets.order(reference, { buyer, read: 'linearizable' });
   }
 
-  /** @throws RailkvError WRONG_CLUSTER; INVALID_REQUEST when the provider has no such payment */
+  /**
+   * Fetches a payment from the provider.
+   * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
+   */
   async get(id: string): Promise<ProviderPayment> {
     const payment = await this.provider.get(id);
     if (payment === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `${this.provider.name} knows no payment ${id}: is it the right account?`,
+        `provider ${this.provider.name} has no payment ${id}: check that the services use the right provider account`,
       );
     this.#checkOurs(payment);
     return payment;
@@ -131,22 +152,25 @@ export class Payments {
     const { cluster } = payment.order;
     throw new RailkvError(
       'WRONG_CLUSTER',
-      `the payment ${payment.id} belongs to cluster ${cluster}, and this is ${this.clusters.own}: no money was moved. If this cluster goes on in the place of ${cluster}, say so to its services`,
+      `the payment ${payment.id} belongs to cluster ${cluster}, and this is ${this.clusters.own}: no money was moved. If this cluster replaces ${cluster}, add that id to services.formerly in the cluster file`,
       { metadata: { cluster } },
     );
   }
 
-  /** A try that failed is repeated only for a debt that is known to have failed. */
+  /**
+   * Issues one refund, unless the provider already has an attempt for it. A failed attempt is repeated only if the order already
+   * records the failure, which is the case when an operator asks for the retry.
+   */
   async #payBack({ reference }: Order, buyer: string, debt: OrderDebt): Promise<Order> {
     const tries = triesOf(await this.get(debt.payment), debt.number);
     const last = tries.at(-1);
     const isNew = last === undefined || (last.state === 'failed' && debt.state === 'failed');
     const key = keyOfTry(debt.payment, debt.number, tries.length);
     const refund = isNew ? await this.provider.refund(debt.payment, debt.amount, key) : last;
-    return await this.#say(reference, buyer, { kind: 'money back', result: resultOf(debt.number, refund) });
+    return await this.#record(reference, buyer, { kind: 'money back', result: resultOf(debt.number, refund) });
   }
 
-  #say(reference: string, buyer: string, news: News): Promise<Order> {
+  #record(reference: string, buyer: string, news: News): Promise<Order> {
     const { ledger } = this.store;
     switch (news.kind) {
       case 'paid':

@@ -9,12 +9,12 @@ const HEARTBEAT_MS = 30_000;
 const PERIOD_MS = 600_000;
 
 export class PeriodicReconciliation implements Worker {
-  /** Found since the start. */
+  /** The number of differences found since the process started. */
   differences = 0;
   /** Undefined while stopped. */
   #timer: Timer | undefined;
   #pass: Promise<void> | undefined;
-  /** Monotonic. No pass begins earlier. */
+  /** No pass begins before this time on the monotonic clock. */
   #notBeforeMs = 0;
   /** After a failed pass this process claims no slices, because another one may be able to reach the provider. */
   #hasFailed = false;
@@ -77,7 +77,7 @@ export class PeriodicReconciliation implements Worker {
       isComplete &&= unread === 0;
       this.differences += differences.length;
       for (const difference of differences)
-        if (!difference.mended) this.env.log.warn({ ...difference }, 'money that a person has to look at');
+        if (!difference.mended) this.env.log.warn({ ...difference }, 'payment discrepancy needs an operator');
       if (this.#timer === undefined) return false;
     }
     return isComplete;

@@ -1,42 +1,59 @@
-/** What a payment provider does for railkv. docs/payments.md says how to write another one.
+/**
+ * The interface to a payment provider. docs/payments.md explains how to implement it.
  *
- *  A call that throws may have been done: it is asked again later, after a look at what is there. */
+ * If a call throws, its outcome is unknown. The service later reads the provider's state, and repeats the call if necessary.
+ */
 
 export interface PaymentProvider {
-  /** A word: webhooks come to `/webhooks/NAME`. */
+  /** A single word that identifies the provider. Its webhooks are posted to `/webhooks/NAME`. */
   readonly name: string;
 
-  /** Makes a payment ready; nobody is charged yet. The same key again is the same payment, as long as the provider knows it, also
-   *  where another cluster asks for it.
-   *  @param amount in the currency's smallest unit */
+  /**
+   * Creates a payment without charging anyone. Repeating the idempotency key returns the same payment for as long as the provider
+   * remembers the key, even if another cluster asks.
+   * @param amount In the currency's smallest unit.
+   */
   create(order: PaidOrder, amount: number, currency: string, key: string): Promise<ProviderPayment>;
 
-  /** @returns undefined: the provider has no such payment */
+  /** Fetches a payment, or returns undefined if the provider does not have it. */
   get(payment: string): Promise<ProviderPayment | undefined>;
 
-  /** From then on nobody can pay it. @returns the payment as it is: `paid` or `pending` where the buyer was first */
+  /**
+   * Closes a payment so that it can no longer be paid. Returns its actual state, which is `paid` or `pending` if the buyer paid
+   * first.
+   */
   close(payment: string): Promise<ProviderPayment>;
 
-  /** Gives money back to whoever paid. The same key again is the same refund, as long as the provider knows it. One that the
-   *  provider will not make comes back as failed. */
+  /**
+   * Refunds an amount to the payer. Repeating the idempotency key returns the same refund for as long as the provider remembers
+   * the key. A refund that the provider rejects is returned with the state `failed`.
+   */
   refund(payment: string, amount: number, key: string): Promise<ProviderRefund>;
 
-  /** Payments that were made or changed from then on, in any order. One that changes meanwhile may come twice. */
+  /**
+   * Lists the payments created or changed since `sinceMs`, in any order. A payment that changes during the listing may appear
+   * twice.
+   */
   list(sinceMs: number): AsyncIterable<ProviderPayment>;
 
-  /** Which payment to look at. Nothing else of a webhook is believed.
-   *  @throws RailkvError UNAUTHENTICATED when the provider did not send it, or not now; INVALID_REQUEST */
+  /**
+   * Verifies a webhook and returns the id of its payment. Nothing else in a webhook is trusted.
+   * @throws RailkvError UNAUTHENTICATED if the signature or timestamp is invalid, or INVALID_REQUEST if the body is malformed.
+   */
   verify(webhook: ProviderWebhook): string;
 }
 
 export interface ProviderWebhook {
-  /** Names in lower case. */
+  /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Byte for byte: signatures are over it. */
+  /** The raw bytes, because the signature covers them. */
   readonly body: Uint8Array;
 }
 
-/** Travels with the payment, so that money finds its order whatever else was lost. */
+/**
+ * Identifies an order. The provider stores it with the payment, so that money can be matched to its order even if the store loses
+ * data.
+ */
 export interface PaidOrder {
   readonly cluster: string;
   readonly reference: string;
@@ -46,16 +63,16 @@ export interface PaidOrder {
 export interface ProviderPayment {
   readonly id: string;
   readonly order: PaidOrder;
-  /** What was asked for. */
+  /** The amount requested, in the currency's smallest unit. */
   readonly amount: number;
   readonly currency: string;
-  /** `pending`: somebody has paid, and the bank has not decided yet. `closed`: nobody can pay it any more. */
+  /** `pending` means that the buyer has paid but the bank has not decided yet. `closed` means that it can no longer be paid. */
   readonly state: 'open' | 'pending' | 'paid' | 'closed';
-  /** What came in. */
+  /** The money that was actually received, which may differ from the amount requested. */
   readonly paid?: { readonly amount: number; readonly currency: string; readonly atMs: number };
-  /** Where a person pays. */
+  /** The payment page for the buyer. */
   readonly url: string;
-  /** The oldest first. */
+  /** Oldest first. */
   readonly refunds: readonly ProviderRefund[];
 }
 
@@ -63,7 +80,7 @@ export interface ProviderRefund {
   readonly id: string;
   readonly key: string;
   readonly amount: number;
-  /** One that was made may still fail, days later. */
+  /** A refund in the state `made` can still fail days later. */
   readonly state: 'made' | 'failed';
   readonly failure?: string;
 }

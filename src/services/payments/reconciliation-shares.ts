@@ -13,7 +13,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';
 import type { PaymentClusters } from './payments.js';
 
-/** Also the largest number of processes that get a share. */
+/** The number of slices, which is also the largest number of processes that can get a share. */
 const SLICES = 64;
 /** A process without a heartbeat for this long loses its slices. */
 const HEARTBEAT_TIMEOUT_MS = 120_000;
@@ -26,7 +26,7 @@ const WRITE_TRIES = 8;
 const stateSchema = z.object({
   /** The time of each process's last heartbeat, by its name. */
   heartbeatsMs: z.record(z.string(), z.number()),
-  /** By slice. */
+  /** The checkpoint of each slice, indexed by slice number. */
   checkpointsMs: z.array(z.number()).length(SLICES),
 });
 type State = z.output<typeof stateSchema>;
@@ -47,7 +47,10 @@ export class ReconciliationShares {
   readonly #key: string;
   readonly #name: string;
 
-  /** A checkpoint holds only for the payments that counted as this cluster's, so the key names the provider and the clusters. */
+  /**
+   * The key includes the provider and the cluster ids, because a checkpoint is valid only for the set of payments that was
+   * compared.
+   */
   constructor(
     private readonly kv: SharesStore,
     provider: string,
@@ -59,8 +62,11 @@ export class ReconciliationShares {
     this.#name = makeAskingId(env.random);
   }
 
-  /** @param claims false: this process takes no slices from the others, and gets the share that it would have had
-   *  @returns this process's share */
+  /**
+   * Writes this process's heartbeat and returns its share.
+   * @param claims If false, the process withdraws its heartbeat so that the others take over its slices. It still gets the share
+   *   that it would have had.
+   */
   async heartbeat(claims: boolean): Promise<Share> {
     const { heartbeatsMs, checkpointsMs } = await this.#update((state, nowMs) => {
       if (claims) state.heartbeatsMs[this.#name] = nowMs;

@@ -1,5 +1,7 @@
-/** Compares the provider's payments with the orders they were for: finds what no webhook told, what a bank did by mistake, and what a
- *  disaster took from the store. */
+/**
+ * Reconciliation: compares the provider's payments with their orders. It finds changes whose webhooks were lost, errors of the
+ * provider, and payments for orders that the store lost in a disaster.
+ */
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
@@ -8,19 +10,19 @@ import { isOrderGone, type Payments } from './payments.js';
 import type { ProviderPayment } from './provider.js';
 
 export interface Difference {
-  /** Of the order; it may not be there. */
+  /** The reference of the payment's order, which may not exist in the store. */
   readonly reference: string;
   readonly payment: string;
-  /** For people. */
+  /** A human-readable description. */
   readonly what: string;
   readonly mended: boolean;
-  /** What is done about it when `mends` allows it; absent: it was done, or a person has to look. */
+  /** The repair that would be made if `mends` allowed it. Absent if the repair was made, or if an operator must investigate. */
   readonly remedy?: string;
 }
 
 export interface ReconcileOptions {
   readonly sinceMs: number;
-  /** `all`: also pays back what no order is known for. */
+  /** What to repair. `nothing` is a dry run, `orders` updates orders, and `all` also refunds payments that have no order. */
   readonly mends: 'nothing' | 'orders' | 'all';
   /** Selects payments by their id. Absent: all are compared. */
   readonly only?: (payment: string) => boolean;
@@ -28,16 +30,19 @@ export interface ReconcileOptions {
 
 export interface Compared {
   readonly payments: number;
-  /** How many of them could not be compared, and may be at another time. */
+  /** How many of the payments could not be compared because of an error that may be transient. */
   readonly unread: number;
   readonly differences: readonly Difference[];
 }
 
-/** Payments that are compared at a time. */
-const AT_ONCE = 32;
-/** An order that has ended can be looked up for as long, whatever came in for it: docs/orders.md. */
+/** The number of payments that are compared concurrently. */
+const CONCURRENCY = 32;
+/** A finished order stays in the store for at least this long, whatever was paid for it (docs/orders.md). */
 const ENDED_KEPT_MS = 24 * 3_600_000;
-/** Refusals of one payment that no retry changes. They are reported, and do not hold back the checkpoint of periodic reconciliation. */
+/**
+ * Errors for one payment that no retry can fix. They are reported, but do not hold back the checkpoint of periodic
+ * reconciliation.
+ */
 const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
 
 export class Reconciliation {
@@ -46,20 +51,20 @@ export class Reconciliation {
     private readonly clock: Clock,
   ) {}
 
-  /** @returns what was found, batch by batch */
+  /** Compares the selected payments, and yields the results batch by batch. */
   async *run({ sinceMs, mends, only }: ReconcileOptions): AsyncGenerator<Compared> {
     let batch: ProviderPayment[] = [];
     for await (const payment of this.payments.provider.list(sinceMs)) {
       if (!this.payments.isOurs(payment) || only?.(payment.id) === false) continue;
       batch.push(payment);
-      if (batch.length < AT_ONCE) continue;
+      if (batch.length < CONCURRENCY) continue;
       yield await this.#compareAll(batch, mends);
       batch = [];
     }
     yield await this.#compareAll(batch, mends);
   }
 
-  /** One that cannot be compared holds up no other. */
+  /** An error for one payment is reported as a difference, so that it does not stop the comparison of the others. */
   async #compareAll(batch: readonly ProviderPayment[], mends: ReconcileOptions['mends']): Promise<Compared> {
     let unread = 0;
     const found = await Promise.all(
@@ -87,11 +92,11 @@ export class Reconciliation {
     const order = await this.#find(reference, buyer);
     if (order === undefined) return await this.#withoutOrder(payment, mends === 'all', difference);
     const news = newsFor(order, payment);
-    const isToldNow = news.length > 0 && mends !== 'nothing';
-    if (isToldNow) await this.payments.tell(order, buyer, payment);
-    const odd = oddities(order, payment).length === 0 ? [] : await this.#stillOdd(payment);
+    const repairs = news.length > 0 && mends !== 'nothing';
+    if (repairs) await this.payments.tell(order, buyer, payment);
+    const odd = oddities(order, payment).length === 0 ? [] : await this.#confirmedDiscrepancies(payment);
     return [
-      ...news.map((each) => difference(said(each), isToldNow, isToldNow ? '' : 'the order is told')),
+      ...news.map((each) => difference(describeUpdate(each), repairs, repairs ? '' : 'the order is updated')),
       ...odd.map((what) => difference(what, false)),
     ];
   }
@@ -105,8 +110,11 @@ export class Reconciliation {
     }
   }
 
-  /** The two sides were not read at the same moment: what is odd now and was not before is only under way. */
-  async #stillOdd(payment: ProviderPayment): Promise<readonly string[]> {
+  /**
+   * Confirms discrepancies by reading the order both before and after the payment. The two cannot be read atomically, so a
+   * discrepancy that shows in only one of the reads is just a refund in progress.
+   */
+  async #confirmedDiscrepancies(payment: ProviderPayment): Promise<readonly string[]> {
     const before = await this.payments.order(payment.order.reference, payment.order.buyer);
     const now = await this.payments.get(payment.id);
     const after = await this.payments.order(payment.order.reference, payment.order.buyer);
@@ -114,8 +122,11 @@ export class Reconciliation {
     return oddities(before, now).filter((what) => later.has(what));
   }
 
-  /** Money for which there is no ticket. An order that ended by itself has been swept a day later at the earliest: until then the store
-   *  must have lost it, or never had it. */
+  /**
+   * Handles money that was received for an order that does not exist. A finished order is deleted after a day at the earliest. If
+   * the payment is more recent, the store must have lost the order or never had it, so a refund is safe. An older one is only
+   * reported.
+   */
   async #withoutOrder(
     payment: ProviderPayment,
     repays: boolean,
@@ -123,27 +134,27 @@ export class Reconciliation {
   ): Promise<readonly Difference[]> {
     const { id, paid, refunds } = payment;
     if (paid === undefined || paid.amount === 0 || refunds.some(({ state }) => state === 'made')) return [];
-    const what = `${paid.amount} ${paid.currency} came in, and there is no such order`;
+    const what = `${paid.amount} ${paid.currency} was received, but there is no such order`;
     if (this.clock.wallMs() - paid.atMs >= ENDED_KEPT_MS)
-      return [difference(`${what} (any more): if it was lost, give the money back at the provider`, false)];
-    if (!repays) return [difference(what, false, 'the money goes back')];
+      return [difference(`${what} (any more): if the order was lost, refund the payment at the provider`, false)];
+    if (!repays) return [difference(what, false, 'the payment is refunded')];
     const refund = await this.payments.provider.refund(id, paid.amount, `${id}#lost/${refunds.length}`);
-    if (refund.state === 'made') return [difference(`${what}: it went back`, true)];
-    return [difference(`${what}, and it could not go back: ${refund.failure}`, false)];
+    if (refund.state === 'made') return [difference(`${what}: the payment was refunded`, true)];
+    return [difference(`${what}, and the refund failed: ${refund.failure}`, false)];
   }
 }
 
-function said(news: News): string {
+function describeUpdate(news: News): string {
   switch (news.kind) {
     case 'paid':
-      return `${news.money.amount} ${news.money.currency} came in, and the order did not know`;
+      return `${news.money.amount} ${news.money.currency} was received, but the order had not recorded it`;
     case 'unpaid':
-      return 'the payment is closed, and the order waited for it';
+      return 'the payment is closed, but the order was still waiting for it';
     case 'money back': {
       const { debt, failure } = news.result;
       return failure === undefined
-        ? `the money is back, and the order owed it still (debt ${debt})`
-        : `the money did not arrive, and the order did not know (debt ${debt}): ${failure}`;
+        ? `the refund was made, but the order had not recorded it (refund record ${debt})`
+        : `the refund failed, but the order had not recorded that (refund record ${debt}): ${failure}`;
     }
   }
 }

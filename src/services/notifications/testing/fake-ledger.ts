@@ -1,4 +1,4 @@
-/** The store as notifications see it: orders that owe messages, handed out as nodes do it. */
+/** A fake store for notification tests. It holds orders with pending messages, and dispatches them as the nodes do. */
 
 import type { Order, OrderChange } from '../../../client/index.js';
 import type {
@@ -11,12 +11,12 @@ import type {
 import type { Clock } from '../../../env/env.js';
 import { MESSAGE_KINDS } from '../message.js';
 
-/** An order that still owes is handed out again after so long. */
+/** An order that still has pending messages is redelivered after this delay. */
 const AGAIN_MS = 60_000;
 
 export const RUN = { line: 'jinghu', train: 'G105', date: '2026-12-22' } as const;
 
-/** @param id of the order */
+/** Builds a sold order with the given order id and change history. */
 export function orderOf(id: string, changes: readonly OrderChange[], more: Partial<Order> = {}): Order {
   const departureMs = Date.parse('2026-12-22T09:00:00+08:00');
   return {
@@ -40,14 +40,14 @@ export function orderOf(id: string, changes: readonly OrderChange[], more: Parti
   };
 }
 
-/** REFERENCE#REVISION of a message's id. */
+/** Shortens a message id to `REFERENCE#REVISION`. */
 export const shortId = (id: string): string => id.split('/').slice(0, 4).join('/');
 
 export class FakeLedger implements Pick<LedgerApi, 'follow' | 'told'> {
   readonly orders = new Map<string, { buyer: string; order: Order }>();
-  /** What was said of each order, by reference. */
+  /** Every call of `told`, in order. */
   readonly said: [reference: string, result: ToldResult][] = [];
-  /** Asked before `told` is done. */
+  /** A hook that `told` awaits before it takes effect. */
   beforeTold: () => Promise<void> = async () => {};
   readonly #followers = new Set<(owed: OwedOrder) => void>();
 
@@ -59,7 +59,7 @@ export class FakeLedger implements Pick<LedgerApi, 'follow' | 'told'> {
     follower?.({ kind: 'messages', buyer, order, sinceMs: order.changes?.[0]?.atMs ?? 0 });
   }
 
-  /** Whoever followed last gets everything. One before it that was not stopped is gone without a word. */
+  /** The latest subscriber receives everything. An earlier one that was not stopped is treated as crashed. */
   follow(_: FollowOptions, take: (owed: OwedOrder) => Promise<void>): Following {
     const again = this.#followers.size > 0;
     const underWay = new Set<Promise<void>>();

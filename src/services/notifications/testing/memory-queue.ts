@@ -1,4 +1,4 @@
-/** A queue as a test needs it: it can be away, hold everything back, and lose all it has. */
+/** An in-memory event queue for tests. It can be unavailable, withhold its events, or lose them all. */
 import type { Following } from '../../../client/ledger-api.js';
 import type { Clock } from '../../../env/env.js';
 import {
@@ -13,21 +13,21 @@ import {
 type Take = (event: TakenEvent) => Promise<void>;
 
 export class MemoryQueue implements EventQueue {
-  /** All that were ever taken in, also those that are lost. */
+  /** Every event that was ever accepted, including lost ones. */
   readonly events: QueuedEvent[] = [];
   isAway = false;
-  /** It gives nothing out. */
+  /** While true, no events are delivered. */
   holdsBack = false;
   #waiting: { readonly body: string; readonly times: number }[] = [];
-  /** When an id was taken in. */
+  /** When each id was last accepted, for deduplication. */
   #known = new Map<string, number>();
-  /** In turn. */
+  /** The consumers, which are served round-robin. */
   readonly #consumers: Take[] = [];
 
   constructor(private readonly clock: Clock) {}
 
   async publish(event: QueuedEvent): Promise<boolean> {
-    if (this.isAway) throw new Error('the queue is away');
+    if (this.isAway) throw new Error('the queue is unavailable');
     const nowMs = this.clock.monotonicMs();
     const knownMs = this.#known.get(event.id);
     if (knownMs !== undefined && nowMs - knownMs < SAME_MS) return false;

@@ -1,5 +1,7 @@
-/** The sandbox bank over HTTP, as a function of request to answer: calls for shops, which show the secret, and the page on which a
- *  person pays. */
+/**
+ * The HTTP API of the sandbox bank, as a function from request to response. It serves the merchant calls, which require the
+ * bank's secret, and the payment page for buyers.
+ */
 import { z } from 'zod';
 import type { Clock } from '../../../env/env.js';
 import type { HttpAnswer, HttpRequest } from '../../http-exchange.js';
@@ -9,7 +11,7 @@ import { cardOf } from './cards.js';
 import { type Mood, SLOW_MS } from './mood.js';
 import { payPage } from './page.js';
 
-/** The connection ends without an answer. */
+/** Returned in place of a response to make the listener drop the connection. */
 export const CUT = 'cut';
 
 const AMOUNT = z.int().min(0).max(Number.MAX_SAFE_INTEGER);
@@ -38,7 +40,7 @@ export class BankApi {
     private readonly secret: string,
     private readonly mood: Mood,
     private readonly clock: Clock,
-    /** Where people reach the bank, without a slash at its end. */
+    /** Returns the bank's public base URL, without a trailing slash. */
     private readonly address: () => string,
   ) {}
 
@@ -46,11 +48,11 @@ export class BankApi {
     const { pathname, searchParams } = new URL(request.url, 'http://bank');
     const [what, payment = '', step] = pathname.split('/').slice(1).map(decoded);
     try {
-      if (what === 'pay') return await this.#person(request, payment);
+      if (what === 'pay') return await this.#paymentPage(request, payment);
       if (request.headers['authorization'] !== `Bearer ${this.secret}`)
-        return json(401, { error: { code: 'UNAUTHENTICATED', message: 'show the secret of the bank' } });
+        return json(401, { error: { code: 'UNAUTHENTICATED', message: "send the bank's secret as a bearer token" } });
       if (what === 'alive') return json(200, {});
-      return await this.#moody(() => this.#shop(request, [what, payment, step], searchParams));
+      return await this.#withFaults(() => this.#merchantCall(request, [what, payment, step], searchParams));
     } catch (error) {
       if (!(error instanceof BankRefusal)) throw error;
       const { code, message } = error;
@@ -58,15 +60,15 @@ export class BankApi {
     }
   }
 
-  async #moody(answer: () => Promise<HttpAnswer>): Promise<HttpAnswer | typeof CUT> {
+  async #withFaults(answer: () => Promise<HttpAnswer>): Promise<HttpAnswer | typeof CUT> {
     const how = this.mood.call();
-    if (how === 'busy') return json(503, { error: { code: 'BUSY', message: 'ask again later' } });
+    if (how === 'busy') return json(503, { error: { code: 'BUSY', message: 'try again later' } });
     const answered = await answer();
     if (how === 'slow') await new Promise<void>((resolve) => this.clock.after(SLOW_MS, resolve));
     return how === 'lost' ? CUT : answered;
   }
 
-  async #shop(
+  async #merchantCall(
     { method, body }: HttpRequest,
     [what, payment = '', step]: readonly (string | undefined)[],
     query: URLSearchParams,
@@ -89,12 +91,12 @@ export class BankApi {
       case 'POST clock':
         return json(200, { nowMs: await this.bank.forward(parse(FORWARD, body).forwardMs) });
       default:
-        return json(404, { error: { code: 'NOT_FOUND', message: 'docs/payments.md lists the calls' } });
+        return json(404, { error: { code: 'NOT_FOUND', message: 'unknown call: docs/payments.md lists the valid ones' } });
     }
   }
 
-  /** Asked for JSON, as `railkv pay` does, it answers the payment; else the page. */
-  async #person({ method, headers, body }: HttpRequest, payment: string): Promise<HttpAnswer | typeof CUT> {
+  /** Serves the payment page. A client that accepts JSON, such as `railkv pay`, gets the payment as JSON instead. */
+  async #paymentPage({ method, headers, body }: HttpRequest, payment: string): Promise<HttpAnswer | typeof CUT> {
     const wantsJson = headers['accept']?.includes('application/json') === true;
     if (method !== 'POST') {
       const account = await this.bank.get(payment);
@@ -105,10 +107,10 @@ export class BankApi {
     try {
       const account = await this.bank.pay(payment, card);
       if (cardOf(card).silent === true) return CUT;
-      const said = cardOf(card).declined;
+      const problem = cardOf(card).declined;
       return wantsJson
-        ? json(200, { ...this.#seen(account), declined: said })
-        : html(200, payPage(account, said));
+        ? json(200, { ...this.#seen(account), declined: problem })
+        : html(200, payPage(account, problem));
     } catch (error) {
       if (wantsJson || !(error instanceof BankRefusal) || error.code !== 'CANNOT_PAY') throw error;
       return html(409, payPage(await this.bank.get(payment), error.message));
@@ -129,7 +131,7 @@ function parse<T>(shape: z.ZodType<T>, body: string): T {
   try {
     value = JSON.parse(body);
   } catch {
-    throw new BankRefusal('INVALID_REQUEST', 'the request is no JSON');
+    throw new BankRefusal('INVALID_REQUEST', 'the request body is not valid JSON');
   }
   const parsed = shape.safeParse(value);
   if (parsed.success) return parsed.data;

@@ -1,4 +1,7 @@
-/** The sandbox bank: payments and refunds, as its ledger has them. Every answer waits until what it says is on the disk. */
+/**
+ * The logic of the sandbox bank. Payments and refunds are entries in an append-only ledger, and each response waits until the
+ * state that it reports is on disk.
+ */
 import type { Env, Timer } from '../../../env/env.js';
 import type { PaidOrder } from '../provider.js';
 import type { Account, Book, Entry, Line } from './book.js';
@@ -6,10 +9,10 @@ import { balanceOf } from './book.js';
 import { type Card, cardOf } from './cards.js';
 import { writeLine } from './ledger-lines.js';
 
-/** Where lines are kept. A write that fails ends the process. */
+/** Stores the ledger's lines. A failed write terminates the process. */
 export interface Journal {
   append(text: string): void;
-  /** Resolves once all that was appended is on the disk. */
+  /** Resolves once everything appended so far is on disk. */
   synced(): Promise<void>;
 }
 
@@ -21,7 +24,7 @@ export interface Asked {
   readonly notify: readonly string[];
 }
 
-/** What the bank will not do. */
+/** The bank rejected a request. */
 export class BankRefusal extends Error {
   override readonly name = 'BankRefusal';
   constructor(
@@ -32,13 +35,13 @@ export class BankRefusal extends Error {
   }
 }
 
-/** Told of each line that changes a payment, once it is on the disk. */
+/** Called for each ledger line that needs a webhook, once the line is on disk. */
 export type Listener = (line: number, account: Account) => void;
 
 const HOUR_MS = 3_600_000;
-/** Stripe forgets them after as long: then the same key is a new payment. */
+/** Idempotency keys expire after this time, as they do at Stripe. The same key then creates a new payment. */
 export const KEY_LIFE_MS = 24 * HOUR_MS;
-/** Nobody can pay it any more. */
+/** An unpaid payment closes automatically after this time. */
 const OPEN_MS_MAX = 24 * HOUR_MS;
 const PAGE_MAX = 1_000;
 
@@ -52,11 +55,11 @@ export class Bank {
     private readonly env: Pick<Env, 'clock' | 'random'>,
   ) {}
 
-  /** Goes on where the ledger ends. */
+  /** Resumes after the ledger has been replayed: it resends undelivered webhooks and runs scheduled entries. */
   begin(listener: Listener): void {
     this.#listener = listener;
     for (const [line, payment] of this.book.untold) listener(line, this.book.account(payment));
-    this.#happen();
+    this.#runScheduled();
   }
 
   stop(): void {
@@ -64,7 +67,7 @@ export class Bank {
     this.#listener = () => {};
   }
 
-  /** By the bank's own clock. */
+  /** The bank's time, which `forward` can move ahead of the wall clock. */
   get nowMs(): number {
     return this.env.clock.wallMs() + this.book.forwardMs;
   }
@@ -121,8 +124,10 @@ export class Bank {
     return await this.#answer(payment);
   }
 
-  /** Those that changed from then on, in the order in which they were made: a page of them.
-   *  @param after the last one of the page before */
+  /**
+   * Returns one page of the payments that changed since `sinceMs`, in order of creation.
+   * @param after The id of the last payment on the previous page.
+   */
   async list(sinceMs: number, after = ''): Promise<readonly Account[]> {
     await this.journal.synced();
     const page: Account[] = [];
@@ -135,15 +140,15 @@ export class Bank {
     return page;
   }
 
-  /** Moves the bank's clock; what is due by then happens. */
+  /** Advances the bank's clock, and runs the scheduled entries that become due. */
   async forward(forwardMs: number): Promise<number> {
     this.#write({ kind: 'clock', forwardMs });
-    this.#happen();
+    this.#runScheduled();
     await this.journal.synced();
     return this.nowMs;
   }
 
-  /** The shop has taken the webhook of a line. Not waited for: after a crash it is sent again. */
+  /** Records that the merchant accepted a line's webhook. The write is not awaited, because a crash would only repeat the webhook. */
   told(line: number): void {
     if (this.book.untold.has(line)) this.#write({ kind: 'told', line });
   }
@@ -196,7 +201,7 @@ export class Bank {
     return account;
   }
 
-  /** @returns what a key was used for, as long as the bank knows it */
+  /** Returns the id of the payment or refund that an idempotency key created, unless the key has expired. */
   #used(key: string): string | undefined {
     const used = this.book.keys.get(key);
     return used !== undefined && this.nowMs - used.atMs < KEY_LIFE_MS ? used.id : undefined;
@@ -212,17 +217,17 @@ export class Bank {
 
   #later(dueMs: number, entry: Entry): void {
     this.#write({ kind: 'later', dueMs, entry });
-    this.#happen();
+    this.#runScheduled();
   }
 
-  /** What is due by now, and a timer for what comes next. */
-  #happen(): void {
+  /** Writes the scheduled entries that are due, and sets a timer for the next one. */
+  #runScheduled(): void {
     this.#timer?.cancel();
     const due = [...this.book.due].sort(([, a], [, b]) => a.dueMs - b.dueMs);
     for (const [line, { dueMs, entry }] of due) {
       const waitMs = dueMs - this.nowMs;
       if (waitMs > 0) {
-        this.#timer = this.env.clock.after(Math.min(waitMs, HOUR_MS), () => this.#happen());
+        this.#timer = this.env.clock.after(Math.min(waitMs, HOUR_MS), () => this.#runScheduled());
         return;
       }
       this.#write(entry, line);
@@ -241,7 +246,7 @@ export class Bank {
 }
 
 const WHY_NOT = {
-  pending: 'the bank is deciding about a card already',
-  paid: 'it is paid already',
-  closed: 'it is closed: the time to pay is over',
+  pending: 'a card is already being processed for this payment',
+  paid: 'this payment is already paid',
+  closed: 'this payment is closed: the time to pay is over',
 } as const;

@@ -1,8 +1,8 @@
-/** What the lines of the sandbox bank's ledger add up to. Pure: the same lines give the same payments. */
+/** The state of the sandbox bank, derived deterministically by applying the lines of its ledger. */
 import { fail } from '../../../env/invariant.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from '../provider.js';
 
-/** Something that happened at the bank. */
+/** One event in the bank's ledger. */
 export type Entry =
   | {
       readonly kind: 'opened';
@@ -10,9 +10,9 @@ export type Entry =
       readonly order: PaidOrder;
       readonly amount: number;
       readonly currency: string;
-      /** Absent: the bank's own mistake, a card that was charged twice. */
+      /** The idempotency key. It is absent for the duplicate payment that the bank creates when it charges a card twice. */
       readonly key?: string;
-      /** Where webhooks go: one that takes them is enough. */
+      /** The webhook URLs. Each webhook needs to be accepted by only one of them. */
       readonly notify: readonly string[];
     }
   | { readonly kind: 'declined'; readonly payment: string; readonly card: string }
@@ -38,27 +38,27 @@ export type Entry =
       readonly refund: string;
       readonly failure: string;
     }
-  /** Comes by itself at its time. */
+  /** Schedules `entry` to be written at `dueMs`. */
   | { readonly kind: 'later'; readonly dueMs: number; readonly entry: Entry }
   | { readonly kind: 'clock'; readonly forwardMs: number }
-  /** The shop has taken the webhook of a line. */
+  /** The merchant has accepted the webhook for the given line. */
   | { readonly kind: 'told'; readonly line: number };
 
 export interface Line {
-  /** From 1, without a gap. */
+  /** The line number. Numbers start at 1 and have no gaps. */
   readonly n: number;
   readonly atMs: number;
   readonly entry: Entry;
-  /** The line that said this would come. */
+  /** The number of the `later` line that scheduled this entry. */
   readonly of?: number;
 }
 
-/** A payment as the bank keeps it. */
+/** The bank's internal record of a payment. */
 export interface Account extends Omit<ProviderPayment, 'url'> {
   readonly madeMs: number;
   readonly changedMs: number;
   readonly notify: readonly string[];
-  /** With which it was paid. */
+  /** The name of the test card that paid. */
   readonly card?: string;
 }
 
@@ -67,7 +67,7 @@ interface Due {
   readonly entry: Entry;
 }
 
-/** A key, and what it was first used for. */
+/** The payment or refund that an idempotency key created, and when. */
 interface Used {
   readonly id: string;
   readonly atMs: number;
@@ -77,13 +77,13 @@ interface Used {
 const HAS_WEBHOOK: ReadonlySet<Entry['kind']> = new Set(['paid', 'closed', 'refunded', 'refund failed']);
 
 export class Book {
-  /** By id, in the order in which they were made. */
+  /** Payments by id, in order of creation. */
   readonly accounts = new Map<string, Account>();
-  /** Of payments and of refunds. */
+  /** The idempotency keys of both payments and refunds. */
   readonly keys = new Map<string, Used>();
-  /** What comes by itself, by the line that said so. */
+  /** Scheduled entries, keyed by the number of the line that scheduled them. */
   readonly due = new Map<number, Due>();
-  /** Lines whose webhook no shop has accepted yet, with their payment. */
+  /** The lines whose webhook has not been accepted yet, each with its payment id. */
   readonly untold = new Map<number, string>();
   forwardMs = 0;
   lines = 0;
@@ -148,7 +148,7 @@ function failed(refund: ProviderRefund, entry: { refund: string; failure: string
   return refund.id === entry.refund ? { ...refund, state: 'failed', failure: entry.failure } : refund;
 }
 
-/** What the shop has of a payment: what came in, less what went back. */
+/** The merchant's balance from a payment: the amount received minus the successful refunds. */
 export function balanceOf({ paid, refunds }: Pick<ProviderPayment, 'paid' | 'refunds'>): number {
   const back = refunds.filter(({ state }) => state === 'made').reduce((sum, { amount }) => sum + amount, 0);
   return (paid?.amount ?? 0) - back;

@@ -1,20 +1,20 @@
-/** What the sandbox bank makes of each card. A card that is not here pays. */
+/** The test cards of the sandbox bank and the behaviour that each triggers. An unknown card behaves like `good`. */
 
 export interface Card {
-  /** For people, on the page and in the manual. */
+  /** A description for the payment page and the help text. It completes the phrase "a card that ...". */
   readonly does: string;
   readonly declined?: string;
-  /** The bank decides for so long; until then the payment can neither be paid again nor closed. */
+  /** The payment stays pending for this long. Meanwhile it can be neither paid again nor closed. */
   readonly decidesMs?: number;
-  /** The money comes so much later, even where the payment was closed meanwhile. */
+  /** The money arrives after this delay, even if the payment has been closed by then. */
   readonly lateMs?: number;
-  /** Nobody hears of it: the payer gets no answer, and no webhook is sent. */
+  /** The payment succeeds, but the payer gets no response and no webhook is sent. */
   readonly silent?: true;
   readonly chargedTwice?: true;
-  /** What comes in differs from what was asked for. */
+  /** `less` is subtracted from the amount received, and `currency` replaces its currency. */
   readonly less?: number;
   readonly currency?: string;
-  /** The first refund of each key fails so much later. */
+  /** The first refund of the payment fails after this delay. */
   readonly refundFailsMs?: number;
 }
 
@@ -23,13 +23,13 @@ const DAY_MS = 1_440 * MINUTE_MS;
 
 export const CARDS = {
   good: { does: 'pays' },
-  declined: { does: 'is declined; another card may follow', declined: 'the card was declined' },
-  slow: { does: 'pays, after ten seconds in which the bank decides', decidesMs: 10_000 },
-  lost: { does: 'pays, and nobody is told: neither the payer nor the shop', silent: true },
+  declined: { does: 'is declined; another card can be tried', declined: 'the card was declined' },
+  slow: { does: 'pays after being pending for ten seconds', decidesMs: 10_000 },
+  lost: { does: 'pays, but the response and the webhook are lost', silent: true },
   twice: { does: 'is charged twice', chargedTwice: true },
-  late: { does: 'pays an hour later, whatever has become of the payment', lateMs: 60 * MINUTE_MS },
-  short: { does: 'pays a little less than was asked for', less: 1 },
-  foreign: { does: 'pays as much in another currency', currency: 'XTS' },
+  late: { does: 'pays an hour later, even if the payment is closed by then', lateMs: 60 * MINUTE_MS },
+  short: { does: 'pays slightly less than the amount due', less: 1 },
+  foreign: { does: 'pays the same amount in another currency', currency: 'XTS' },
   unreturnable: { does: 'pays; the first refund fails three days later', refundFailsMs: 3 * DAY_MS },
 } as const satisfies Record<string, Card>;
 

@@ -1,8 +1,8 @@
-/** The ledger as text: a checksum and a JSON document a line. */
+/** The file format of the sandbox bank's ledger: each line has a CRC-32C checksum and a JSON document. */
 import { crc32c } from '@node-rs/crc32';
 import { Book, type Line } from './book.js';
 
-/** The file is not what the bank wrote. */
+/** The ledger file is corrupt. */
 export class LedgerDamaged extends Error {
   override readonly name = 'LedgerDamaged';
   readonly code = 'DAMAGED';
@@ -17,9 +17,12 @@ export function writeLine(line: Line): string {
   return `${sumOf(json)} ${json}\n`;
 }
 
-/** @returns the book, and how many bytes of it are whole: what follows was being written when the bank ended, and nobody was
- *    told of it
- *  @throws LedgerDamaged */
+/**
+ * Replays a ledger.
+ * @returns The bank's state, and the length of the complete lines. Any bytes after them are a torn write that was never
+ *   acknowledged.
+ * @throws LedgerDamaged
+ */
 export function readLedger(bytes: Uint8Array): { readonly book: Book; readonly wholeBytes: number } {
   const text = new TextDecoder();
   const book = new Book();
@@ -29,7 +32,7 @@ export function readLedger(bytes: Uint8Array): { readonly book: Book; readonly w
     const json = line.slice(9);
     if (line.slice(0, 9) !== `${sumOf(json)} `)
       throw new LedgerDamaged(
-        `line ${book.lines + 1} of the ledger is not what was written: look at the disk, and begin a new ledger in another directory`,
+        `line ${book.lines + 1} of the ledger is corrupt (checksum mismatch): check the disk, and start a new ledger in another directory`,
       );
     book.apply(JSON.parse(json) as Line);
     from = end + 1;

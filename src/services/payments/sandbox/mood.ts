@@ -1,23 +1,23 @@
-/** How well the sandbox bank feels: what goes wrong beside what a card asks for, from a seed. */
+/** Seeded fault injection for the sandbox bank, in addition to the faults that test cards trigger. */
 import type { Random } from '../../../env/env.js';
 import type { CardName } from './cards.js';
 
 export interface Mood {
-  /** Of a shop's call. `busy`: refused, and nothing done. `lost`: done, and the answer lost. */
+  /** Draws the fault for a merchant call. `busy` rejects the call without effect, and `lost` executes it but drops the response. */
   call(): 'well' | 'slow' | 'busy' | 'lost';
-  /** What a good card becomes. */
+  /** Draws the card that is used in place of `good`. */
   card(): CardName;
-  /** After which times a webhook is sent: once, late and so after others, twice, never. */
+  /** Draws the delays at which copies of a webhook are sent. It can thus arrive once, late and out of order, twice, or never. */
   webhook(): readonly number[];
 }
 
 export const goodMood: Mood = { call: () => 'well', card: () => 'good', webhook: () => [0] };
 
-/** How long a call takes that is slow, ms. */
+/** The delay of a `slow` call. */
 export const SLOW_MS = 2_000;
 const WEBHOOK_LATE_MS = 5_000;
 
-/** @param share of calls, cards and webhooks that go wrong, 0 to 1 */
+/** @param share The fraction of calls, cards and webhooks that fail, from 0 to 1. */
 export function moodOf(random: Random, share: number): Mood {
   const drawn =
     <T>(well: T, wrong: readonly T[]) =>

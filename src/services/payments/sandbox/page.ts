@@ -1,17 +1,17 @@
-/** The page on which a person pays at the sandbox bank: plain HTML, no script. */
+/** The payment page of the sandbox bank, in plain HTML without scripts. */
 import { formatAmount } from '../../../client/currency.js';
 import type { Account } from './book.js';
 import { CARDS } from './cards.js';
 
 const STATES = {
   open: 'to pay',
-  pending: 'the bank is deciding: look again in a moment',
+  pending: 'pending at the bank: reload this page in a moment',
   paid: 'paid',
   closed: 'closed: the time to pay is over',
 } as const;
 
-/** @param said why the last card did not pay */
-export function payPage({ amount, currency, order, state, id }: Account, said?: string): string {
+/** @param problem Why the last payment attempt failed. */
+export function payPage({ amount, currency, order, state, id }: Account, problem?: string): string {
   const cards = Object.entries(CARDS).map(
     ([name, { does }]) => `<p><button name="card" value="${name}">${name}</button> ${does}</p>`,
   );
@@ -26,7 +26,7 @@ export function payPage({ amount, currency, order, state, id }: Account, said?: 
 <body>
 <h1>${text(formatAmount(amount, currency))}</h1>
 <p>for ${text(order.reference)}: <strong>${STATES[state]}</strong></p>
-${said === undefined ? '' : `<p role="alert">${text(said)}</p>\n`}${
+${problem === undefined ? '' : `<p role="alert">${text(problem)}</p>\n`}${
   state === 'open'
     ? `<form method="post" action="/pay/${encodeURIComponent(id)}">\n<p>No real money moves here. Pay with a card that</p>\n${cards.join('\n')}\n</form>\n`
     : ''

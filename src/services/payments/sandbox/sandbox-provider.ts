@@ -1,4 +1,4 @@
-/** The sandbox bank as a provider: what a service calls. */
+/** Implements `PaymentProvider` as an HTTP client of the sandbox bank. */
 import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
@@ -12,16 +12,16 @@ import type {
 } from '../provider.js';
 import { checkWebhook } from './signature.js';
 
-/** Of a page of payments, and how long each waits for the next. */
+/** The number of attempts to fetch one page of payments, with PAUSE_MS between them. */
 const TRIES = 5;
 const PAUSE_MS = 500;
 
 export interface SandboxOptions {
-  /** Of the bank, e.g. `http://127.0.0.1:7300`. */
+  /** The bank's base URL, such as `http://127.0.0.1:7300`. */
   readonly address: string;
-  /** `whsec_...`: opens the bank's calls and signs its webhooks. */
+  /** The `whsec_...` secret that authenticates calls to the bank and signs its webhooks. */
   readonly secret: string;
-  /** Where this cluster's services take webhooks; one that answers is enough. */
+  /** The webhook URLs of this cluster's services. Each webhook needs to reach only one of them. */
   readonly notify: readonly string[];
 }
 
@@ -56,13 +56,13 @@ export class SandboxProvider implements PaymentProvider {
     if (answer.status === 422) return { id: '', key, amount, state: 'failed', failure: messageOf(answer) };
     const { refunds } = this.#value(answer) as ProviderPayment;
     const made = refunds.findLast((refund) => refund.key === key);
-    if (made === undefined) throw new Error(`the bank has not said what became of the refund ${key}`);
+    if (made === undefined) throw new Error(`the bank's response does not contain the refund ${key}`);
     return made;
   }
 
   async *list(sinceMs: number): AsyncGenerator<ProviderPayment> {
     for (let after = ''; ; ) {
-      const answer = await this.#patiently(() =>
+      const answer = await this.#withRetries(() =>
         this.#call('GET', `payments?since=${sinceMs}&after=${after}`),
       );
       const { payments } = this.#value(answer) as { payments: readonly ProviderPayment[] };
@@ -81,8 +81,8 @@ export class SandboxProvider implements PaymentProvider {
     return this.#value(await this.#call(method, path, body)) as ProviderPayment;
   }
 
-  /** A long list is not begun anew because one page of it was not answered. */
-  async #patiently<T>(ask: () => Promise<T>): Promise<T> {
+  /** Retries a call, so that one failed page does not restart a long listing. */
+  async #withRetries<T>(ask: () => Promise<T>): Promise<T> {
     for (let left = TRIES; ; left -= 1)
       try {
         return await ask();
@@ -92,7 +92,7 @@ export class SandboxProvider implements PaymentProvider {
       }
   }
 
-  /** @throws RailkvError SERVER_BUSY where the bank may answer later */
+  /** @throws RailkvError SERVER_BUSY if the bank does not respond, or responds with a 5xx status. */
   async #call(method: string, path: string, body?: object): Promise<HttpAnswer> {
     const headers = { authorization: `Bearer ${this.options.secret}`, 'content-type': 'application/json' };
     const url = `${this.options.address}/${path}`;
@@ -101,7 +101,7 @@ export class SandboxProvider implements PaymentProvider {
       throw new RailkvError('SERVER_BUSY', `the bank did not answer: ${describe(cause)}`, { cause });
     });
     if (answer.status < 500) return answer;
-    throw new RailkvError('SERVER_BUSY', `the bank cannot answer now: ${messageOf(answer)}`);
+    throw new RailkvError('SERVER_BUSY', `the bank is temporarily unavailable: ${messageOf(answer)}`);
   }
 
   #value(answer: HttpAnswer): unknown {

@@ -1,10 +1,10 @@
-/** The sandbox bank's webhooks, signed by the rules of Standard Webhooks. Both sides are here: who sends, and who checks. */
+/** Signs and verifies the sandbox bank's webhooks according to the Standard Webhooks specification. */
 import { Webhook } from 'standardwebhooks';
 import { RailkvError } from '../../../proto/errors.js';
 import type { HttpRequest } from '../../http-exchange.js';
 import type { ProviderWebhook } from '../provider.js';
 
-/** How wrong the time of a webhook may be, as Standard Webhooks has it. */
+/** How far a webhook's timestamp may differ from the current time, as in Standard Webhooks. It limits replay attacks. */
 const TOLERANCE_MS = 300_000;
 
 export function signedWebhook(
@@ -26,7 +26,10 @@ export function signedWebhook(
   };
 }
 
-/** @returns the payment that it is about. @throws RailkvError UNAUTHENTICATED, INVALID_REQUEST */
+/**
+ * Verifies a webhook's signature and timestamp, and returns the id of its payment.
+ * @throws RailkvError UNAUTHENTICATED or INVALID_REQUEST
+ */
 export function checkWebhook(secret: string, nowMs: number, { headers, body }: ProviderWebhook): string {
   const { 'webhook-id': id, 'webhook-timestamp': timestamp, 'webhook-signature': signatures } = headers;
   if (id === undefined || signatures === undefined || !/^\d{1,12}$/.test(timestamp ?? ''))
@@ -34,10 +37,10 @@ export function checkWebhook(secret: string, nowMs: number, { headers, body }: P
   const sentMs = Number(timestamp) * 1_000;
   const right = new Webhook(secret).sign(id, new Date(sentMs), body);
   if (!signatures.split(' ').some((signature) => sameText(signature, right)))
-    throw refused('the signature is not that of the bank: compare the secrets of both sides');
+    throw refused('the webhook signature is invalid: check that the bank and the services use the same secret');
   if (Math.abs(nowMs - sentMs) > TOLERANCE_MS)
     throw refused(
-      `this webhook was sent ${sentMs < nowMs ? 'more than five minutes ago' : 'in the future'}: send it anew, or set the clocks`,
+      `this webhook was sent ${sentMs < nowMs ? 'more than five minutes ago' : 'in the future'}: send it again, or correct the clocks`,
     );
   const payment = paymentIn(body);
   if (payment === undefined) throw new RailkvError('INVALID_REQUEST', 'this webhook names no payment');

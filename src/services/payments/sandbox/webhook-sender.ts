@@ -9,7 +9,7 @@ import { signedWebhook } from './signature.js';
 
 const SECOND_MS = 1_000;
 const HOUR_MS = 3_600 * SECOND_MS;
-/** After each failure; for three days in all. */
+/** The backoff after each failure. The delays add up to about three days. */
 const PAUSES_MS = [
   SECOND_MS,
   5 * SECOND_MS,
@@ -37,7 +37,7 @@ export class WebhookSender {
     private readonly delivered: (line: number) => void,
   ) {}
 
-  /** @param line of the ledger: what happened */
+  /** Schedules the webhook for a ledger line. */
   tell(line: number, account: Account): void {
     const isSilent = cardOf(account.card ?? '').silent === true && account.refunds.length === 0;
     if (isSilent || account.notify.length === 0) return;

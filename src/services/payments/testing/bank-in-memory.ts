@@ -1,4 +1,4 @@
-/** For tests: a sandbox bank without a disk or a socket, and the provider that calls it. */
+/** A sandbox bank for tests that needs no disk or socket, together with a provider that calls it. */
 import type { Clock } from '../../../env/env.js';
 import { seededRandom } from '../../../env/testing/seeded-random.js';
 import type { HttpAnswer, HttpRequest, HttpSend } from '../../http-exchange.js';
@@ -12,17 +12,17 @@ import { WebhookSender } from '../sandbox/webhook-sender.js';
 export const SECRET = 'whsec_c2FuZGJveC1iYW5rLWluLXRlc3Rz';
 
 export class BankInMemory {
-  /** What is on its disk. */
+  /** The contents of the simulated ledger file. */
   ledger = '';
   readonly provider: SandboxProvider;
   bank: Bank;
   #api: BankApi;
-  /** Rises with each start. */
-  #life = 0;
+  /** Increases with each restart. */
+  #generation = 0;
 
   constructor(
     private readonly clock: Clock,
-    /** What takes its webhooks. */
+    /** Receives the bank's webhooks. */
     private readonly shop: HttpSend = () => Promise.reject(new Error('no shop listens')),
     private readonly mood: Mood = goodMood,
   ) {
@@ -32,7 +32,7 @@ export class BankInMemory {
     [this.bank, this.#api] = this.#started();
   }
 
-  /** As after kill -9. */
+  /** Restarts the bank from its ledger, as after kill -9. */
   restart(): void {
     this.bank.stop();
     [this.bank, this.#api] = this.#started();
@@ -45,7 +45,7 @@ export class BankInMemory {
     return answer;
   }
 
-  /** As `railkv pay` does. */
+  /** Pays with a test card, as `railkv pay` does. */
   async pay(payment: string, card = 'good'): Promise<HttpAnswer> {
     const headers = { accept: 'application/json' };
     return await this.call({
@@ -58,11 +58,11 @@ export class BankInMemory {
 
   #started(): [Bank, BankApi] {
     const { book } = readLedger(Buffer.from(this.ledger));
-    this.#life += 1;
-    const life = this.#life;
+    this.#generation += 1;
+    const generation = this.#generation;
     const journal = {
       append: (text: string) => {
-        if (life === this.#life) this.ledger += text; // the dead write nothing
+        if (generation === this.#generation) this.ledger += text; // A crashed instance must not write.
       },
       synced: () => Promise.resolve(),
     };

@@ -1,9 +1,9 @@
-/** The audit of tests: what the bank has is what the orders say, to the cent. */
+/** An audit for tests: the bank's balances must match the orders exactly. */
 import type { Order } from '../../../client/index.js';
 import type { ProviderPayment } from '../provider.js';
 import { balanceOf } from '../sandbox/book.js';
 
-/** @returns what does not agree */
+/** Returns a description of each mismatch. */
 export function disagreements(
   orders: readonly Order[],
   payments: readonly ProviderPayment[],

@@ -1,4 +1,4 @@
-/** For tests: the plain keys that payment services share, without a cluster. */
+/** An in-memory stand-in, for tests, for the plain keys that payment service processes share. */
 import type { KvInput } from '../../../client/kv-types.js';
 import type { SharesStore } from '../reconciliation-shares.js';
 

@@ -1,20 +1,20 @@
-/** For tests: a service that dies at a chosen call, before it or after it, and comes back with nothing in its memory. */
+/** Crash injection for tests: a service crashes just before or after a chosen call, and restarts with empty memory. */
 
 import { type PaymentStore, Payments } from '../payments.js';
 import type { PaymentProvider } from '../provider.js';
 
 class Died extends Error {}
 
-/** Of whoever makes the calls. */
+/** Counts crash points in the wrapped APIs, and throws at the chosen one. */
 export class Mortality {
-  /** Calls so far, each counted before and after. */
+  /** The number of crash points passed so far. Each call has two: before and after. */
   points = 0;
-  /** The point at which it dies; 0: never. */
+  /** The point at which to crash, or 0 for none. */
   diesAt = 0;
-  /** Where it died. */
+  /** Where the crash happened, such as "after refund". */
   died: string | undefined;
 
-  /** One life: ends with the work, or at the point. @returns undefined when it died */
+  /** Runs `work`, and returns undefined if it reaches the chosen crash point. */
   async live<T>(work: () => Promise<T>): Promise<T | undefined> {
     try {
       return await work();
@@ -24,7 +24,10 @@ export class Mortality {
     }
   }
 
-  /** @param api whose calls may be the last; `verify` and `list` ask nobody, or go on for long */
+  /**
+   * Wraps an API so that each call has crash points. `verify` is exempt because it is local, and `list` because it is a long
+   * stream.
+   */
   of<T extends object>(api: T): T {
     return new Proxy(api, {
       get: (target, name) => {
@@ -57,7 +60,7 @@ export class MortalService extends Mortality {
     super();
   }
 
-  /** @returns undefined when it died */
+  /** Runs `work` on a new `Payments` instance, and returns undefined if it crashes. */
   pay<T>(work: (payments: Payments) => Promise<T>): Promise<T | undefined> {
     const store: PaymentStore = { tickets: this.of(this.store.tickets), ledger: this.of(this.store.ledger) };
     return this.live(() => work(new Payments(store, this.of(this.provider), { own: 'main', formerly: [] })));

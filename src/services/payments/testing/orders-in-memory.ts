@@ -1,4 +1,4 @@
-/** For tests: orders with a price, as docs/orders.md has them, without a cluster. */
+/** An in-memory model, for tests, of the priced orders that docs/orders.md describes. */
 import type {
   MoneyBack,
   Order,
@@ -22,7 +22,7 @@ const ENDED: Partial<Record<OrderState, 'HOLD_EXPIRED' | 'ALREADY_CANCELLED' | '
 
 export class OrdersInMemory implements PaymentStore {
   readonly #orders = new Map<string, Order>();
-  /** Since when an order waits for its payment to be closed. */
+  /** When each order entered the money state `closing`. */
   readonly #closingMs = new Map<string, number>();
 
   constructor(private readonly clock: Clock) {}
@@ -72,19 +72,19 @@ export class OrdersInMemory implements PaymentStore {
     return this.#money(cancelled, { state: order.money?.payment === undefined ? 'unpaid' : 'open' });
   }
 
-  /** All tickets, less a fee. */
+  /** Refunds all tickets, minus a fee. */
   refund(reference: string, fee = 0): Order {
     const order = this.#find(reference);
     const { paid = 0, payment = '' } = order.money ?? {};
     return this.#owe(this.#end(order, 'refunded'), payment, paid - fee);
   }
 
-  /** As a disaster takes it. */
+  /** Deletes an order, as if a disaster had lost it. */
   lose(reference: string): void {
     this.#orders.delete(reference);
   }
 
-  /** What followers are given. */
+  /** Returns the orders with pending payment tasks, which the nodes would dispatch to the payment service. */
   owed(): readonly Order[] {
     return [...this.#orders.keys()]
       .map((reference) => this.#find(reference))
@@ -151,7 +151,7 @@ export class OrdersInMemory implements PaymentStore {
     return order;
   }
 
-  /** Its time may be over. */
+  /** Returns an order, after applying any deadline that has passed. */
   #find(reference: string): Order {
     const order = this.#orders.get(reference);
     if (order === undefined) throw new RailkvError('ORDER_NOT_FOUND', `there is no order ${reference}`);

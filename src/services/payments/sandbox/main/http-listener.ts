@@ -1,4 +1,4 @@
-/** The socket of the sandbox bank. */
+/** The HTTP listener of the sandbox bank. It converts Node's requests and responses to plain values. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { headersOf, readBody } from '../../../../edge/http/incoming-message.js';
 import type { HttpAnswer, HttpRequest } from '../../../http-exchange.js';
@@ -9,8 +9,7 @@ const REQUEST_MS_MAX = 10_000;
 
 type Answering = (request: HttpRequest) => Promise<HttpAnswer | typeof CUT>;
 
-/** @param port 0: one that is free
- *  @returns the server, and the port that it has */
+/** Starts listening, and returns the server and its bound port. With port 0 the system picks a free port. */
 export async function listen(
   host: string,
   port: number,
@@ -37,7 +36,7 @@ async function answer(
 ): Promise<void> {
   const body = await readBody(request, BODY_BYTES_MAX);
   if (body === undefined) {
-    response.writeHead(413, { connection: 'close' }).end(`a request has at most ${BODY_BYTES_MAX} bytes\n`);
+    response.writeHead(413, { connection: 'close' }).end(`the request body exceeds the limit of ${BODY_BYTES_MAX} bytes\n`);
     return;
   }
   const answered = await answering({

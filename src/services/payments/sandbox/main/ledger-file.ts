@@ -1,4 +1,4 @@
-/** The sandbox bank's ledger on this machine's disk: lines are only added, and synced before anybody is answered. */
+/** Stores the sandbox bank's ledger in an append-only file, which is synced before any response is sent. */
 import { constants } from 'node:fs';
 import { type FileHandle, mkdir, open, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -10,7 +10,10 @@ import { readLedger } from '../ledger-lines.js';
 
 const FILE = 'ledger';
 
-/** For audits: the ledger as it is now, whether or not the bank runs. @throws LedgerDamaged; what the disk says */
+/**
+ * Reads the ledger for an audit. It works whether or not the bank is running.
+ * @throws LedgerDamaged, or a file system error.
+ */
 export async function readLedgerFile(directory: string): Promise<Book> {
   return readLedger(await readFile(join(directory, FILE))).book;
 }
@@ -25,8 +28,10 @@ export class LedgerFile implements Journal {
     private readonly env: Pick<Env, 'fatal'>,
   ) {}
 
-  /** Makes it where there is none. What the end of the last process tore off is cut away.
-   *  @throws LedgerDamaged; what the disk says */
+  /**
+   * Opens the ledger, and creates it if it is missing. An incomplete last line from a crash is truncated.
+   * @throws LedgerDamaged, or a file system error.
+   */
   static async open(
     directory: string,
     env: Pick<Env, 'fatal'>,
@@ -60,7 +65,10 @@ export class LedgerFile implements Journal {
     await this.file.close();
   }
 
-  /** All that waits at once; whatever was appended with it finds nothing left to do. */
+  /**
+   * Writes and syncs all buffered lines together (group commit). The calls that were queued for those lines then find nothing to
+   * write.
+   */
   async #write(): Promise<void> {
     if (this.#waiting === '') return;
     const bytes = Buffer.from(this.#waiting);

@@ -1,4 +1,4 @@
-/** A sandbox bank that runs: its ledger, its socket and its webhooks, in this process. */
+/** Runs a sandbox bank in this process, with its ledger file, HTTP listener and webhook sender. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Env } from '../../../../env/env.js';
@@ -12,42 +12,42 @@ import { listen } from './http-listener.js';
 import { LedgerFile } from './ledger-file.js';
 
 export interface BankOptions {
-  /** Where the ledger is kept. */
+  /** The directory that holds the ledger. */
   readonly directory: string;
   readonly host: string;
-  /** 0: one that is free. */
+  /** With port 0 the system picks a free port. */
   readonly port: number;
-  /** `whsec_` and base64: shops show it, and webhooks are signed with it. */
+  /** `whsec_` followed by base64. Merchants send it as a bearer token, and the bank signs webhooks with it. */
   readonly secret: string;
-  /** Share of calls, cards and webhooks that go wrong, 0 to 1. */
+  /** The fault rate: the fraction of calls, cards and webhooks that fail, from 0 to 1. */
   readonly trouble?: number;
-  /** Of the trouble: the same goes wrong again, as long as the same is asked. */
+  /** The seed for fault injection. The same seed and the same requests produce the same faults. */
   readonly seed?: number;
 }
 
 export interface RunningBank {
-  /** E.g. `http://127.0.0.1:7300`. */
+  /** The base URL, such as `http://127.0.0.1:7300`. */
   readonly address: string;
   stop(): Promise<void>;
 }
 
-/** Another bank writes into this ledger. */
+/** Another running bank is using this ledger. */
 export class LedgerInUse extends Error {
   override readonly name = 'LedgerInUse';
   readonly code = 'ADDRESS_IN_USE';
 
-  /** @param address of that bank */
+  /** @param address The URL of the other bank. */
   constructor(
     readonly address: string,
     directory: string,
   ) {
     super(
-      `a bank with the ledger in ${directory} runs already, at ${address}: use that one, or name another directory`,
+      `a bank with the ledger in ${directory} is already running at ${address}: use that bank, or choose another directory`,
     );
   }
 }
 
-/** Beside the ledger: where the bank that writes it listens, or did. */
+/** A file beside the ledger that holds the URL of the bank that last opened it. */
 const ADDRESS_FILE = 'address';
 
 /** @throws LedgerInUse */
@@ -61,7 +61,7 @@ async function checkAlone({ directory, secret }: BankOptions): Promise<void> {
   if (answer?.status === 200) throw new LedgerInUse(address, directory);
 }
 
-/** @throws LedgerDamaged, LedgerInUse; what the disk or the network says */
+/** @throws LedgerDamaged, LedgerInUse, or a file system or network error. */
 export async function runBank(options: BankOptions, env: Omit<Env, 'log'>): Promise<RunningBank> {
   const { directory, host, secret, trouble = 0, seed = 1 } = options;
   await checkAlone(options);
