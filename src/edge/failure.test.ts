@@ -3,7 +3,7 @@ import { silentLogger } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import { failureOf } from './failure.js';
 
-it('a fault of ours goes to the log, and the client is told that there was one', () => {
+it('an internal error is logged, and the client gets INTERNAL without the details', () => {
   const error = vi.fn();
   const failure = failureOf(
     new TypeError('row 7 of alice is odd'),
@@ -18,7 +18,7 @@ it('a fault of ours goes to the log, and the client is told that there was one',
   );
 });
 
-it('a refusal is told as it is, and is nothing for the log', () => {
+it('a RailkvError is passed on unchanged and is not logged', () => {
   const error = vi.fn();
   const refusal = new RailkvError('SOLD_OUT', 'no seat is left');
   expect(failureOf(refusal, { ...silentLogger, error })).toMatchObject({

@@ -56,7 +56,7 @@ describe('contacts', () => {
     expect(await contacts.get('alice')).toMatchObject({ language: 'en' });
   });
 
-  it('are gone once there is neither e-mail nor webhook', async () => {
+  it('are deleted once they have neither e-mail nor webhook', async () => {
     const { contacts, values } = keys();
     await contacts.set('alice', { email: 'alice@例子.中国', webhook: '' });
     expect(await contacts.get('alice')).toEqual({ email: 'alice@例子.中国', language: 'zh' });
@@ -65,7 +65,7 @@ describe('contacts', () => {
     expect(await contacts.get('alice')).toBeUndefined();
   });
 
-  it('switch a webhook off that is gone, until it is set again', async () => {
+  it('disable a webhook after 410 Gone, until it is set again', async () => {
     const { contacts } = keys();
     await contacts.set('alice', { webhook: HOOK });
     await contacts.webhookGone('alice', `${HOOK}/old`, 5);
@@ -77,14 +77,14 @@ describe('contacts', () => {
   });
 
   it.each([
-    [{ email: 'alice' }, "email: 'alice' is no e-mail address"],
-    [{ email: 'a@b.example\nBcc: c@d.example' }, 'is no e-mail address'],
-    [{ email: 'a@b.example,c@d.example' }, 'is no e-mail address'],
-    [{ email: 'alice@b.example', language: 'fr' }, "language: 'fr' is none of zh, en"],
-    [{ webhook: HOOK, secret: 'whsec_c2hvcnQ=' }, 'secret: what was given is no secret for signatures'],
-    [{ webhook: 'agency.example' }, 'is no webhook address'],
+    [{ email: 'alice' }, "email: 'alice' is not a valid e-mail address"],
+    [{ email: 'a@b.example\nBcc: c@d.example' }, 'is not a valid e-mail address'],
+    [{ email: 'a@b.example,c@d.example' }, 'is not a valid e-mail address'],
+    [{ email: 'alice@b.example', language: 'fr' }, "language: 'fr' is not supported: use one of zh, en"],
+    [{ webhook: HOOK, secret: 'whsec_c2hvcnQ=' }, 'secret: the value is not a valid signing secret'],
+    [{ webhook: 'agency.example' }, 'is not a valid webhook address'],
     [{ webhook: 'http://agency.example/' }, 'begins with https://, not http:'],
-    [{ webhook: 'https://alice:pw@agency.example/' }, 'no name and password'],
+    [{ webhook: 'https://alice:pw@agency.example/' }, 'must not contain a user name or password'],
     [{ webhook: 'https://127.1/' }, 'no webhook is sent to 127.0.0.1, which is no public address (loopback)'],
   ])('refuse %j', async (wish, message) => {
     const { contacts, values } = keys();
@@ -93,7 +93,7 @@ describe('contacts', () => {
   });
 
   it.each(['alice@example.com', '{"webhook":"example.com"}', `{"webhook":"${HOOK}"}`])(
-    'can be set again where the key holds something else, which is not taken for "nobody to tell": %s',
+    'report an invalid stored value as an error, and can be set again: %s',
     async (value) => {
       const { contacts, values } = keys();
       values.set('railkv/contact/alice', value);
@@ -105,19 +105,19 @@ describe('contacts', () => {
 });
 
 describe('addresses of webhooks', () => {
-  it('are public, whatever they are written as', () => {
+  it('must be public, in any notation', () => {
     const webhooks = new WebhookAddresses();
     expect(webhooks.refusal('1.1.1.1', 'https:')).toBeUndefined();
     const inside = ['10.0.0.1', '169.254.1.1', '::1', '::ffff:192.168.0.1', 'fe80::1', '0.0.0.0'];
     for (const ip of inside) expect(webhooks.refusal(ip, 'https:')).toContain('no public address');
   });
 
-  it('may be in networks that are named, without encryption too', () => {
+  it('may be in allowed networks, where plain http is accepted too', () => {
     const webhooks = new WebhookAddresses(['127.0.0.0/8']);
     expect(webhooks.check('http://127.0.0.1:8080/').port).toBe('8080');
     expect(webhooks.refusal('::ffff:127.0.0.1', 'http:')).toBeUndefined();
     expect(webhooks.refusal('::1', 'https:')).toContain('no public address');
     expect(webhooks.refusal('1.1.1.1', 'http:')).toContain('use https://');
-    expect(() => new WebhookAddresses(['127.0.0.1'])).toThrow('write it as 10.1.0.0/16');
+    expect(() => new WebhookAddresses(['127.0.0.1'])).toThrow('use CIDR notation, such as 10.1.0.0/16');
   });
 });

@@ -130,13 +130,9 @@ export class Contacts {
 /** The buyer's contact key holds a value that is not a valid contact. */
 export class UnreadableContact extends RailkvError {
   constructor(buyer: string) {
-    super(
-      'INTERNAL',
-      `the key ${keyOf(buyer)} holds no contact: set it again, or delete it`,
-      {
-        metadata: { field: 'contact' },
-      },
-    );
+    super('INTERNAL', `the key ${keyOf(buyer)} holds no contact: set it again, or delete it`, {
+      metadata: { field: 'contact' },
+    });
   }
 }
 

@@ -30,12 +30,12 @@ const order: Order = {
   untold: [{ revision: 1, failure: 'no such address' }],
 };
 
-it('an order comes through a service as it was', () => {
+it('an order survives conversion to a service message and back', () => {
   const bytes = pb.Order.encode(orderMessage(order)).finish();
   expect(orderFrom(pb.Order.decode(bytes))).toEqual(order);
 });
 
-it('an order is to be paid by the end of its hold, and by no time once that is over', () => {
+it('the payment deadline is the end of the hold, and is absent once that has passed', () => {
   expect(placedOrder(order)).toMatchObject({ price: 55_300, payByMs: 4 });
   expect(placedOrder({ ...order, money: { ...order.money!, state: 'closing' } }).payByMs).toBe(0);
 });

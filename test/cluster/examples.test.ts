@@ -72,7 +72,7 @@ it('order-and-pay orders, pays, and gets the money back', async () => {
   ];
   const services = railkv(['services', ...where, ...listens, ...sells], { cwd });
   try {
-    await services.printed(/the services listen/);
+    await services.printed(/services listening/);
     await until(() => client.orders.available());
     const said = await run('order-and-pay', date);
     expect(said).toMatchObject({ code: 0, err: '' });

@@ -189,9 +189,7 @@ describe('limits', () => {
     shop.rules = { ...DEFAULT_RULES, timeToPay: [{ before: 0, time: 1_000 }] };
     await done(shop.place('k3'));
     await cluster.run(2_000);
-    await expect(done(shop.place('k4'))).rejects.toThrow(
-      /3 orders of today were cancelled or not paid in time/,
-    );
+    await expect(done(shop.place('k4'))).rejects.toThrow(/3 orders were cancelled or not paid in time today/);
     shop.rules = { ...DEFAULT_RULES, droppedADay: 4 };
     expect(await reasonOf(shop.place('k4'))).toBe('done');
   });

@@ -137,11 +137,11 @@ interface Way {
 }
 
 /** It takes a cluster of its own. */
-const LOSES_DISKS = 'more disks than the ack quorum covers, and sales are lost';
+const LOSES_DISKS = 'more disks fail than the ack quorum tolerates, and sales are lost';
 type Row = Exclude<CrashName, typeof LOSES_DISKS>;
 
 const WAYS: Readonly<Record<Row, Way>> = {
-  'the order service has sent the hold, and hears no answer': {
+  'the order service sends the hold but gets no response': {
     ends: 'expired',
     async go(passage) {
       const { reference } = passage;
@@ -149,11 +149,11 @@ const WAYS: Readonly<Record<Row, Way>> = {
       expect(passage.reference).toBe(reference);
     },
   },
-  'the provider has made the payment, and the store does not know': {
+  'the provider creates the payment but the store does not record it': {
     ends: 'sold',
     go: (passage) => passage.buy(),
   },
-  'the store knows the payment, and the buyer has no link': {
+  'the store records the payment but the buyer gets no link': {
     ends: 'sold',
     async go(passage) {
       const { id } = await passage.begin();
@@ -161,11 +161,11 @@ const WAYS: Readonly<Record<Row, Way>> = {
       await passage.buy();
     },
   },
-  'the buyer has paid, and the webhook is lost or no payment service runs': {
+  'the buyer pays but the webhook is lost or no payment service runs': {
     ends: 'sold',
     go: (passage) => passage.pay('lost'),
   },
-  'the group stands still when the time to pay ends': {
+  'the Raft group is unavailable at the payment deadline': {
     ends: 'sold',
     async go(passage) {
       await passage.pay();
@@ -174,7 +174,7 @@ const WAYS: Readonly<Record<Row, Way>> = {
       passage.isAlone = false;
     },
   },
-  'no payment service runs for ten minutes after the time to pay': {
+  'no payment service runs for ten minutes after the deadline': {
     ends: 'expired',
     async go(passage) {
       await passage.pay();
@@ -183,7 +183,7 @@ const WAYS: Readonly<Record<Row, Way>> = {
       passage.isAlone = false;
     },
   },
-  'the store has noted the money, and the answer is lost': {
+  'the store records the money but its response is lost': {
     ends: 'sold',
     async go(passage) {
       await passage.buy();
@@ -192,7 +192,7 @@ const WAYS: Readonly<Record<Row, Way>> = {
       await store.ledger.paid(passage.reference, money, { buyer: BUYER });
     },
   },
-  'the buyer cancels while he pays': {
+  'the buyer cancels while paying': {
     ends: 'cancelled',
     async go(passage) {
       const { id } = await passage.begin();
@@ -200,14 +200,14 @@ const WAYS: Readonly<Record<Row, Way>> = {
       await bank.pay(id);
     },
   },
-  'the store has noted a refund, and the provider has not heard of it': {
+  'the store records a refund but the provider does not receive it': {
     ends: 'refunded',
     async go(passage) {
       await passage.buy();
       await passage.refund(300);
     },
   },
-  'the provider has paid back, and the store does not know': {
+  'the provider makes a refund but the store does not record it': {
     ends: 'refunded',
     async go(passage) {
       await passage.buy();

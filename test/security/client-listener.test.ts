@@ -138,7 +138,7 @@ describe('nobody is let in', () => {
     [
       'with a certificate of another cluster',
       () => certificate('alice', other),
-      /UNAUTHENTICATED: .*not signed by an authority.*cluster main/,
+      /UNAUTHENTICATED: .*not signed by a CA.*cluster main/,
     ],
     [
       'with an expired certificate',
@@ -148,7 +148,7 @@ describe('nobody is let in', () => {
     [
       "with a node's certificate",
       () => certificate('n1.client'),
-      /UNAUTHENTICATED: the client's certificate is not meant/,
+      /UNAUTHENTICATED: the client's certificate is not valid for client authentication/,
     ],
     [
       'with an expired token',
@@ -160,11 +160,15 @@ describe('nobody is let in', () => {
       () => token(other.token('bob', 'operator')),
       /UNAUTHENTICATED: the token was not signed by a key of this cluster/,
     ],
-    ['with a token that is none', () => token('a.b.c'), /UNAUTHENTICATED: the token is no JSON Web Token/],
+    [
+      'with a token that is none',
+      () => token('a.b.c'),
+      /UNAUTHENTICATED: the token is not a valid JSON Web Token/,
+    ],
     [
       'in plain text',
       () => ({}),
-      /TLS_REQUIRED: this port speaks TLS and was sent plain text: give the client the CA/,
+      /TLS_REQUIRED: this port requires TLS, but the client sent plain text: give the client the CA/,
     ],
   ])('%s', async (_, security, message) => {
     const served = await serve();

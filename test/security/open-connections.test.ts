@@ -132,7 +132,7 @@ describe('a listener with TLS', () => {
     expect(served.callers).toHaveLength(1);
   });
 
-  it('ends streams and connections whose certificate is of an authority that was taken out, and says so', async () => {
+  it('ends streams and connections whose certificate was signed by a CA that has been removed, and says so', async () => {
     const served = await serve();
     const stream = await opened(certificate('alice'), served);
     const calls = transport(certificate('alice'));
@@ -142,12 +142,12 @@ describe('a listener with TLS', () => {
     stream.send(2);
     await until(() => stream.outcomes === 2);
     served.tls.replace({ ...current, ca: ca(other) });
-    const why = /UNAUTHENTICATED: the certificate of alice was signed by an authority that was taken out/;
+    const why = /UNAUTHENTICATED: the certificate of alice was signed by a CA that has been removed/;
     expect(await refusal(calls.unary(served.address, PLACEMENT.getCluster, {}, attempt))).toMatch(why);
     await until(() => stream.ended !== undefined);
     expect(await refusal(Promise.reject(stream.ended))).toMatch(why);
     await until(() => served.connections() === 0);
-    expect(await refusal(getOrder(certificate('alice'), served))).toMatch(/not signed by an authority/);
+    expect(await refusal(getOrder(certificate('alice'), served))).toMatch(/not signed by a CA/);
   });
 
   it('refuses a connection whose handshake began before its authority was taken out', async () => {
@@ -159,7 +159,7 @@ describe('a listener with TLS', () => {
     await until(() => way.held() > 0);
     served.tls.replace({ ...served.tls.current, ca: ca(other) });
     way.release();
-    expect(await call).toMatch(/is of an authority that was taken out/);
+    expect(await call).toMatch(/was signed by a CA that has been removed/);
     expect(served.callers).toEqual([]);
   });
 

@@ -200,7 +200,7 @@ describe('a peer listener', () => {
     // The stranger looks first, and does not trust this node either; one that does not look is told.
     const client = new Client(b.address, insecureOf(authority, 'n2.peer'), SNI);
     expect(await refusalOf(client)).toMatch(
-      /not signed by an authority that this port trusts .* Nodes of cluster main/,
+      /not signed by a CA that this port trusts .* Nodes of cluster main/,
     );
     expect(b.said(/refused a connection to the peer listener/)).toBe(true);
   });
@@ -209,7 +209,7 @@ describe('a peer listener', () => {
     const b = await start('n1', main);
     const client = new Client(b.address, insecureOf(main, 'mallory'), SNI);
     expect(await refusalOf(client)).toMatch(
-      /was not signed by an authority that this port trusts.*clients and other clusters do not/,
+      /was not signed by a CA that this port trusts.*clients and other clusters do not/,
     );
     expect(b.frames).toEqual([]);
   });
@@ -236,7 +236,7 @@ describe('a peer listener', () => {
     b.tls.replace({ ...b.tls.current, ca: mixed.ca });
     expect(await refusalOf(new Client(b.address, insecureOf(late, 'n2.peer'), SNI))).toMatch(/has expired/);
     expect(await refusalOf(new Client(b.address, credentials.createInsecure()))).toMatch(
-      /this port speaks TLS and was sent plain text/,
+      /this port requires TLS, but the client sent plain text/,
     );
     late.remove();
   });

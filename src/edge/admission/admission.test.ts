@@ -36,7 +36,7 @@ function refusal(run: () => void): RailkvError {
 }
 
 describe('a token bucket', () => {
-  it('lets a burst through, then the rate, and says when to come back', () => {
+  it('allows a burst, then the steady rate, and returns the retry delay', () => {
     let now = 0;
     const buckets = new TokenBuckets(10, 3, 100, () => now);
     expect([1, 2, 3, 4].map(() => buckets.take('a'))).toEqual([0, 0, 0, 100]);
@@ -46,7 +46,7 @@ describe('a token bucket', () => {
     expect(buckets.take('a')).toBe(0);
   });
 
-  it('keeps callers apart, and forgets the one longest unseen', () => {
+  it('keeps a bucket per caller, and evicts the least recently seen', () => {
     const buckets = new TokenBuckets(1, 1, 2, () => 0);
     expect(buckets.take('a')).toBe(0);
     expect(buckets.take('b')).toBe(0);
@@ -102,7 +102,7 @@ describe('the limit of a node', () => {
     return { limit, longestMs, part };
   }
 
-  it('is what it finishes in the time that calls may take, however fast it is', () => {
+  it('equals the requests completed within the latency target, however fast the node is', () => {
     const callers = Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`c-${i}`, 400]));
     for (const perStep of [20, 200]) {
       const { limit, longestMs } = run(perStep, callers);
@@ -111,29 +111,29 @@ describe('the limit of a node', () => {
     }
   });
 
-  it('lets one caller have a burst of thousands while nobody is refused, however little was asked for', () => {
+  it('allows one caller a burst of thousands while nothing is rejected, even after low load', () => {
     const { limit } = run(100, { a: 1 });
     expect(limit.current).toBe(12_500);
     expect(limit.room('sale', 'b')).toBe(6_250);
   });
 
-  it('has a least, however slow the node is', () => {
+  it('has a minimum, however slow the node is', () => {
     expect(run(1, { a: 400, b: 400 }).limit.current).toBe(100);
   });
 
-  it('lets in whatever the smallest one allows', () => {
+  it('admits a request even at the smallest limit', () => {
     const limit = new NodeLimit(1, 1, 50, () => 0);
     for (const work of ['query', 'sale'] as const) expect(limit.room(work, 'a')).toBe(1);
   });
 
-  it('leaves room for those who ask for little, and all that they leave to who asks for much', () => {
+  it('reserves capacity for light callers, and gives the rest to a heavy one', () => {
     const modest = Object.fromEntries(Array.from({ length: 19 }, (_, i) => [`modest-${i}`, 3]));
     const { part } = run(100, { ...modest, greedy: 150 });
     for (const caller of Object.keys(modest)) expect(part(caller)).toBe(1);
     expect(part('greedy')).toBeCloseTo((100 - 19 * 3) / 150, 2);
   });
 
-  it('has as much room for the others while it pauses as if nobody asked for much', () => {
+  it('gives other callers the same capacity during a pause as without a heavy caller', () => {
     const takenInPause = (greedy: number): number => {
       const limit = new NodeLimit(1_000, 2_000, 150, () => 0);
       limit.began('greedy', Math.min(greedy, limit.room('sale', 'greedy')));
@@ -145,20 +145,20 @@ describe('the limit of a node', () => {
     expect(takenInPause(5_000)).toBeGreaterThan(0.9 * takenInPause(0));
   });
 
-  it('keeps its last fifth for sales, whoever has most in progress', () => {
+  it('reserves its last fifth for sales, whichever caller has the most in flight', () => {
     const limit = new NodeLimit(1_000, 2_000, 150, () => 0);
     limit.began('gateway', 100);
     for (let i = 0; limit.room('query', `${i}`) > 0; i += 1) limit.began(`${i}`);
     expect(limit.inFlight).toBe(800);
   });
 
-  it('is shared evenly by those who all ask for more', () => {
+  it('is shared evenly among callers that all want more', () => {
     const { part } = run(100, { a: 500, b: 100, c: 100, d: 50 });
     for (const got of [500 * part('a'), 100 * part('b'), 100 * part('c'), 50 * part('d')])
       expect(got).toBeCloseTo(25, -1);
   });
 
-  it('refuses queries before sales, and settling never', () => {
+  it('rejects queries before sales, and never rejects settle requests', () => {
     const limit = new NodeLimit(10, 10, 50, () => 0);
     expect(limit.room('query', 'a')).toBe(4);
     limit.began('a', 8);
@@ -167,8 +167,8 @@ describe('the limit of a node', () => {
     expect(limit.room('settle', 'a')).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('stops the end of what never began', () => {
-    expect(() => new NodeLimit(1, 1, 1, () => 0).ended('a')).toThrow(/1 ended of 0/);
+  it('throws when a caller releases a request that it never began', () => {
+    expect(() => new NodeLimit(1, 1, 1, () => 0).ended('a')).toThrow(/released 1 requests, but has only 0/);
   });
 });
 
@@ -188,7 +188,7 @@ describe('admission', () => {
     expect(made.figures().refused).toEqual({ rate: 1, query: 0, sale: 0 });
   });
 
-  it('refuses sales with when to come back, and lets a cancel in', () => {
+  it('rejects sales with a retry delay, but admits a cancel', () => {
     const { made } = admission({ inFlightMin: 2, inFlightMax: 2, eventLoopDelay: 100 });
     made.admit('sale', 'a');
     expect(made.salesRoom('a')).toBe(0);
@@ -208,7 +208,7 @@ describe('the kind of an encoded command', () => {
   const encoded = (body: pb.Command.$Properties): Uint8Array =>
     pb.Command.encode({ requestId: 'r-1', notAfterMs: 1_800_000_000_000, ...body }).finish();
 
-  it('is a sale for what takes seats or writes, and settling for what frees or asks', () => {
+  it('is sale if it takes seats or writes, and settle if it frees seats or asks for an outcome', () => {
     for (const body of [
       { purchase: {} },
       { publish: {} },
@@ -221,7 +221,7 @@ describe('the kind of an encoded command', () => {
       expect(workOf(encoded(body))).toBe('settle');
   });
 
-  it('is a sale, and quickly so, for any bytes that are no command', () => {
+  it('is sale for malformed bytes, and is determined quickly', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(['sale', 'settle']).toContain(workOf(bytes));

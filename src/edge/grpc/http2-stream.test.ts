@@ -17,7 +17,7 @@ const LIMITS = {
   distrustedMs: 0,
 };
 
-it('a caller may have as much under way as the window was widened to, on its stream and its connection', async () => {
+it('widening the window applies to both the stream and the connection', async () => {
   const listener = new GrpcListener(LIMITS);
   onTestFinished(() => listener.close(0));
   listener.addService(
@@ -31,7 +31,7 @@ it('a caller may have as much under way as the window was widened to, on its str
   expect(session.remoteSettings).toMatchObject({ initialWindowSize: WINDOW_BYTES, maxConcurrentStreams: 7 });
 });
 
-it('a stream that has closed holds nothing of its call, whose answer has come', async () => {
+it('a closed stream keeps no reference to its completed call', async () => {
   const listener = new GrpcListener(LIMITS);
   onTestFinished(() => listener.close(0));
   let stream: Http2Stream | undefined;

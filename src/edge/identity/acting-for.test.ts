@@ -7,13 +7,13 @@ import { authoriseCommand, COMMAND_KINDS } from './permissions.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 
-describe('who acts for somebody else', () => {
-  it('is a seller or an operator, and the order is the buyer’s', () => {
+describe('acting for a buyer', () => {
+  it('is allowed for sellers and operators, and the buyer owns the order', () => {
     for (const role of ['seller', 'operator'] as const)
       expect(actingFor({ id: 'kiosk-7', role }, 'alice')).toEqual({ caller: 'alice', seller: 'kiosk-7' });
   });
 
-  it('is nobody else: the refusal is typed and says who may', () => {
+  it('is denied to other roles, with an error that lists the allowed ones', () => {
     for (const role of ROLES.filter((each) => !['seller', 'operator', 'service'].includes(each)))
       expect(() => actingFor({ id: 'bob', role }, 'alice')).toThrow(
         expect.objectContaining({
@@ -23,19 +23,19 @@ describe('who acts for somebody else', () => {
       );
   });
 
-  it('is a caller of its own where no buyer is named, or itself', () => {
+  it('does not apply if the request names no buyer, or the caller itself', () => {
     for (const buyer of ['', null, undefined, 'bob'])
       expect(actingFor({ id: 'bob', role: 'buyer' }, buyer)).toEqual({ caller: 'bob', seller: '' });
   });
 
-  it('names a buyer that could be a caller', () => {
+  it('requires a valid caller name for the buyer', () => {
     for (const buyer of ['two words', 'x'.repeat(65), '北京'])
       expect(() => actingFor({ id: 'kiosk-7', role: 'seller' }, buyer)).toThrow(
         expect.objectContaining({ reason: 'INVALID_REQUEST' }),
       );
   });
 
-  it('does what is about orders, and nothing else', () => {
+  it('is limited to order commands', () => {
     const orders = new Set([
       ...['purchase', 'confirm', 'cancel', 'refund', 'getOutcome'],
       ...['openPayment', 'paid', 'unpaid', 'moneyBack', 'told'],
@@ -48,12 +48,12 @@ describe('who acts for somebody else', () => {
   });
 });
 
-describe('the audit log of a sale for somebody else', () => {
+describe('the audit record of a sale on behalf of a buyer', () => {
   const seller = { id: 'kiosk-7', role: 'seller' } as const;
   const encode = (command: pb.Command.$Properties): Uint8Array =>
     pb.Command.encode({ requestId: 'r-1', ...command }).finish();
 
-  it('says who sold, to whom, and what', () => {
+  it('names the seller, the buyer and the subject', () => {
     const bought = encode({ purchase: { run: RUN } });
     expect(auditedCommand(seller, '127.0.0.1:5', bought, 'alice')).toEqual({
       caller: 'kiosk-7',
@@ -89,7 +89,7 @@ describe('the audit log of a sale for somebody else', () => {
       expect(auditedCommand(seller, '', encode({ [kind]: {} }), 'alice')?.on, kind).toBe('');
   });
 
-  it('cuts what a caller made long', () => {
+  it('truncates long values from the caller', () => {
     const long = encode({
       requestId: 'r'.repeat(5_000),
       publish: { run: { ...RUN, line: 'x'.repeat(5_000) } },
@@ -99,7 +99,7 @@ describe('the audit log of a sale for somebody else', () => {
     expect(line?.requestId).toBe(`${'r'.repeat(64)}...`);
   });
 
-  it('has no line for a sale of one’s own', () => {
+  it('is omitted when callers buy for themselves', () => {
     expect(auditedCommand(seller, '127.0.0.1:5', encode({ purchase: { run: RUN } }), '')).toBeUndefined();
   });
 });

@@ -25,7 +25,7 @@ const mayCall = (role: CallerRole, path: string): boolean => allowed(() => autho
 const may = (role: CallerRole, kind: (typeof COMMAND_KINDS)[number]): boolean =>
   allowed(() => authoriseCommand(role, { requestId: 'r', [kind]: {} }));
 
-describe('the tables of who may do what', () => {
+describe('the permission tables', () => {
   it('have a row for every method that clients can call', () => {
     for (const methods of Object.values({ ...CLIENT_SERVICES, ...ORDER_SERVICES }))
       for (const { path } of Object.values(methods)) expect(rpcRow(path)?.roles, path).not.toHaveLength(0);
@@ -63,14 +63,14 @@ describe('the tables of who may do what', () => {
     expect(mayCall('buyer', KV.scan.path)).toBe(false);
   });
 
-  it('know nobody for a method of the peers, or one that is none', () => {
+  it('allow no role to call a peer method or an unknown one', () => {
     expect(mayCall('operator', PEER.exchange.path)).toBe(false);
     expect(mayCall('operator', '/railkv.v1.Tickets/Nothing')).toBe(false);
   });
 });
 
 describe('a refusal', () => {
-  it('says who may', () => {
+  it('lists the allowed roles', () => {
     expect(() => authoriseCommand('buyer', { publish: {} })).toThrow(
       'a buyer may not publish trains, only railway, operator may',
     );
@@ -102,21 +102,23 @@ describe('a refusal', () => {
     }
   });
 
-  it('keeps whoever buys from naming the price, or what goes back', () => {
+  it('stops buyers from setting fares or refund amounts', () => {
     for (const role of ['buyer', 'seller'] as const) {
-      expect(() => authoriseCommand(role, { purchase: { fares: [1], currency: 'CNY' } })).toThrow(/cost/);
+      expect(() => authoriseCommand(role, { purchase: { fares: [1], currency: 'CNY' } })).toThrow(
+        /set fares/,
+      );
       expect(() => authoriseCommand(role, { refund: { owed: 0 } })).toThrow(/only service, operator may/);
       expect(() => authoriseCommand(role, { refund: {} })).not.toThrow();
     }
     expect(() => authoriseCommand('service', { purchase: { fares: [1], currency: 'CNY' } })).not.toThrow();
   });
 
-  it('cannot be got around by two bodies in one command', () => {
+  it('cannot be bypassed with two bodies in one command', () => {
     expect(() => authoriseCommand('buyer', { purchase: {}, publish: {} })).toThrow(/publish trains/);
     expect(() => authoriseCommand('operator', { purchase: {}, publish: {} })).toThrow(/2 bodies/);
   });
 
-  it('is of commands that are audited when it is about publishing', () => {
+  it('of publishing concerns commands that are audited', () => {
     expect(COMMAND_ROLES.publish.audited).toBe(true);
     expect(COMMAND_ROLES.purchase.audited).toBeUndefined();
   });

@@ -13,7 +13,7 @@ const read = (text: string) =>
   readToken(text, 'main', NOW, (_, signature) => Buffer.from(signature).toString() === 'good');
 
 describe('a token', () => {
-  it('says who calls, as what, and until when', () => {
+  it('carries the caller, the role and the expiry time', () => {
     expect(read(token())).toEqual({
       caller: 'alice',
       role: 'buyer',
@@ -22,11 +22,11 @@ describe('a token', () => {
     });
   });
 
-  it('may be for several, of which this cluster is one', () => {
+  it('may have several audiences, if this cluster is among them', () => {
     expect(read(token({ ...CLAIMS, aud: ['other', 'main'] }))).toMatchObject({ cluster: 'main' });
   });
 
-  it('is taken when the clock of who made it is a little ahead', () => {
+  it('is accepted if the clock of its issuer is slightly ahead', () => {
     expect(read(token({ ...CLAIMS, nbf: NOW / 1_000 + 60 }))).toMatchObject({ caller: 'alice' });
   });
 
@@ -38,15 +38,19 @@ describe('a token', () => {
 
   it.each([
     ['another key signed', token().replace(SIGNATURE, 'AAAA'), /not signed by a key of this cluster/],
-    ['is of another cluster', token({ ...CLAIMS, aud: 'other' }), /is for cluster other, and this is main/],
-    ['is of others', token({ ...CLAIMS, aud: ['a', 'b'] }), /is for cluster a, b, and this is main/],
-    ['has a role that is none', token({ ...CLAIMS, role: 'root' }), /names no role/],
-    ['names nobody', token({ ...CLAIMS, sub: 'a b' }), /names no caller/],
+    ['is for another cluster', token({ ...CLAIMS, aud: 'other' }), /is for cluster other, and this is main/],
+    [
+      'is for several other clusters',
+      token({ ...CLAIMS, aud: ['a', 'b'] }),
+      /is for cluster a, b, and this is main/,
+    ],
+    ['has an unknown role', token({ ...CLAIMS, role: 'root' }), /has no valid railkv role/],
+    ['has an invalid caller name', token({ ...CLAIMS, sub: 'a b' }), /has no valid caller name/],
     ['never expires', token({ ...CLAIMS, exp: undefined }), /never expires/],
     ['is not valid yet', token({ ...CLAIMS, nbf: NOW / 1_000 + 61 }), /not valid yet/],
-    ['chooses no signature', token(CLAIMS, { alg: 'none' }), /signed with none: only EdDSA/],
+    ['chooses no signature', token(CLAIMS, { alg: 'none' }), /signed with none, but only EdDSA/],
     ['has two parts', 'a.b', /three parts/],
-    ['is no JSON', 'a.b.c', /no JSON Web Token/],
+    ['is not JSON', 'a.b.c', /not a valid JSON Web Token/],
     ['is huge', 'x'.repeat(TOKEN_LENGTH_MAX + 1), /2049 characters, more than 2048/],
   ])('that %s is refused', (_, text, message) => {
     expect(() => read(text)).toThrow(message);

@@ -10,7 +10,7 @@ import { WebhookWay } from '../notifications/webhook-way.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { webhookSend } from './webhook-client.js';
 
-it('the receiver in the manual takes what is signed for it, and nothing else', async () => {
+it('the receiver in the manual accepts only correctly signed webhooks', async () => {
   const manual = readFileSync(new URL('../../../docs/notifications.md', import.meta.url), 'utf8');
   const [, code = ''] = /```js\n(.*?)```/s.exec(manual) ?? [];
   const program = `${code.replace('listen(8080)', "listen(0, '127.0.0.1', () => console.log(server.address().port))")}`;

@@ -71,7 +71,7 @@ const answering = (status: number, headers = {}, body = '') =>
   receiver((_, response) => response.writeHead(status, headers).end(body));
 
 describe('a webhook', () => {
-  it('is signed so that the library of Standard Webhooks takes it', async () => {
+  it('has a signature that the Standard Webhooks library accepts', async () => {
     const taken: unknown[] = [];
     const address = await receiver((request, response) => {
       const parts: Buffer[] = [];
@@ -89,7 +89,7 @@ describe('a webhook', () => {
     expect(taken).toMatchObject([{ type: 'railkv.order.sold', id: message?.id }, message?.id]);
   });
 
-  it('that is gone is switched off', async () => {
+  it('that responds with 410 is disabled', async () => {
     const address = await answering(410);
     const { failure, gone } = await send(address);
     expect(failure).toMatchObject({ final: true });
@@ -108,13 +108,13 @@ describe('a webhook', () => {
     expect(led).toBe(0);
   });
 
-  it('that asks for a pause gets it', async () => {
+  it('that responds with Retry-After gets that delay', async () => {
     expect(await send(await answering(429, { 'retry-after': '120' }))).toMatchObject({
       failure: { why: 'it answered 429', pauseMs: 120_000 },
     });
   });
 
-  it('that never stops answering is read only so far', async () => {
+  it('with an endless response is read only up to a limit', async () => {
     let sent = 0;
     const address = await receiver((_, response) => {
       const more = (): void => {
@@ -128,7 +128,7 @@ describe('a webhook', () => {
     expect(sent).toBeLessThan(1_000);
   });
 
-  it('that does not answer, or is not there, is a failure that says so', async () => {
+  it('that times out or is unreachable fails with that reason', async () => {
     expect(await send(await receiver(() => {}), { timeoutMs: 50 })).toMatchObject({
       failure: { why: '127.0.0.1: it did not answer within 0.05 s' },
     });
@@ -137,7 +137,7 @@ describe('a webhook', () => {
     expect(await send(address)).toMatchObject({ failure: { why: '127.0.0.1: nobody listens there' } });
   });
 
-  it('on this machine gets nothing unless its network is allowed, by whatever name it is called', async () => {
+  it('on this machine is blocked under any host name, unless its network is allowed', async () => {
     let asked = 0;
     const address = await receiver((_, response) => {
       asked += 1;
@@ -152,7 +152,7 @@ describe('a webhook', () => {
     expect(await send(address.replace('127.0.0.1', 'localhost'))).toMatchObject({ failure: undefined });
   });
 
-  it('is found by its name, checked by what that stands for, and waited for no longer than its name server', async () => {
+  it('is resolved by DNS within a timeout, and checked by its resolved address', async () => {
     const address = await answering(204);
     const names = await nameServer('hook.example', '127.0.0.1');
     const named = address.replace('127.0.0.1', 'hook.example');

@@ -49,8 +49,7 @@ export function webhookSend(
 }
 
 /** The message omits the IP address, because a buyer must not learn what internal host names resolve to. */
-const NOT_PUBLIC =
-  "it has no public address: the services' configuration can allow its network";
+const NOT_PUBLIC = "it has no public address: the services' configuration can allow its network";
 const NOT_ENCRYPTED = 'nothing is sent there without encryption: use https://';
 
 /** Returns a DNS lookup function that yields only the addresses to which webhooks may be sent. */
@@ -89,7 +88,9 @@ async function resolveHost(host: string, resolver: Resolver): Promise<readonly L
   if (found.length > 0) return found;
   const code = four.status === 'rejected' ? codeOf(four.reason) : '';
   throw new Error(
-    ['ENOTFOUND', 'ENODATA'].includes(code) ? 'there is no such host' : `its name cannot be looked up just now (${code})`,
+    ['ENOTFOUND', 'ENODATA'].includes(code)
+      ? 'there is no such host'
+      : `its name cannot be looked up just now (${code})`,
   );
 }
 

@@ -119,8 +119,8 @@ function clientOf({ addresses }: RunningServices): Client {
   return client;
 }
 
-describe('a process of services', () => {
-  it('answers buyers by their names, tells nodes where, and is healthy', async () => {
+describe('a service process', () => {
+  it('identifies buyers, registers its address with the nodes, and is healthy', async () => {
     const running = await run();
     const answer = await call(clientOf(running), ORDERS.fares, {});
     expect(answer.currency).toBe('for test');
@@ -130,7 +130,7 @@ describe('a process of services', () => {
     expect(await (await health('metrics')).text()).toMatch(/^railkv_orders_placed_total 3$/m);
   });
 
-  it('sends buyers, and banks, where it is reached, and not to every address of their own machines', async () => {
+  it('advertises a reachable address to buyers and banks instead of a wildcard', async () => {
     const posts: string[] = [];
     const { payments, ...others } = recording([]);
     const noting: Makers['payments'] = (surroundings) => {
@@ -143,12 +143,12 @@ describe('a process of services', () => {
     expect(posts).toEqual([addresses.http.replace('0.0.0.0', '127.0.0.1')]);
   });
 
-  it('sends no buyer of another machine to an address that only its own can reach', async () => {
+  it('does not advertise a loopback address to buyers on other machines', async () => {
     await run({ connect: async () => clusterOf('main-1', [], '10.1.0.7') });
     expect(told).toEqual([]);
   });
 
-  it('refuses callers who mean another cluster, and services that run elsewhere', async () => {
+  it('rejects calls for another cluster, and for services that it does not run', async () => {
     const running = await run({ only: new Set(['orders']) });
     const client = clientOf(running);
     const strayed = call(client, ORDERS.fares, {}, callerMetadata({ [CLUSTER_METADATA]: 'main-2' }));
@@ -158,7 +158,7 @@ describe('a process of services', () => {
     });
   });
 
-  it('hands webhooks to payments, and says 2xx only when they were taken', async () => {
+  it('passes webhooks to the payment service, and responds with 2xx only on success', async () => {
     const notes: string[] = [];
     const { addresses } = await run({}, notes);
     const post = async (path: string, signature: string): Promise<number> =>
@@ -175,7 +175,7 @@ describe('a process of services', () => {
     expect(notes).toContain('sandbox posts paid');
   });
 
-  it('waits for nodes that start later, and says so to whoever looks', async () => {
+  it('waits for nodes that start later, and reports that it is not ready', async () => {
     let answers = false;
     const http = '127.0.0.1:0';
     let asked = 0;
@@ -192,7 +192,7 @@ describe('a process of services', () => {
     expect((await starting).addresses.client).toMatch(/:\d+$/);
   });
 
-  it('sends nothing for a cluster that it was not told to serve, such as a restored copy', async () => {
+  it('sends nothing for a cluster that it is not configured for, such as a restored copy', async () => {
     const notes: string[] = [];
     const copy = { connect: async () => clusterOf('copy-2', notes) };
     await expect(run(copy, notes)).rejects.toMatchObject({
@@ -205,7 +205,7 @@ describe('a process of services', () => {
     expect(notes).toEqual(['cluster', 'cluster']); // closed, and no service was made
   });
 
-  it('ends its services before it leaves the cluster', async () => {
+  it('stops its services before it disconnects from the cluster', async () => {
     const notes: string[] = [];
     await (await run({ only: new Set(['orders', 'notifications']) }, notes)).stop();
     expect(notes).toEqual(['notifications starts', 'notifications stops', 'cluster']);

@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(own, { recursive: true }));
 
-it('a railway writes some texts anew, and the others stay', () => {
+it('custom templates override some built-in ones, and the others remain', () => {
   mkdirSync(join(own, 'en'));
   writeFileSync(join(own, 'en/sold.txt'), '\ufeffAll aboard {train}!\r\n\r\nSee you.\r\n');
   writeFileSync(join(own, 'en/.sold.txt.swp'), '{half');
@@ -23,10 +23,10 @@ it('a railway writes some texts anew, and the others stay', () => {
   const subjects = messagesOf(orderOf('o1', changes), 'alice').map(
     (message) => templates.letter(message, 'en').subject,
   );
-  expect(subjects).toEqual(['All aboard G105!', 'Tickets given back: G105, 2026-12-22 09:00']);
+  expect(subjects).toEqual(['All aboard G105!', 'Your tickets have been returned: G105, 2026-12-22 09:00']);
 });
 
-it('texts that are in the folder of no language, or not there at all, are refused', () => {
+it('a template outside a language folder, or a missing folder, is rejected', () => {
   cpSync(join(SHIPPED, 'en/sold.txt'), join(own, 'sold.txt'));
   expect(() => readTemplates(SHIPPED, own)).toThrow(`${join(own, 'sold.txt')}: there is no such message`);
   expect(() => readTemplates(SHIPPED, join(own, 'none'))).toThrow('there is no such file');

@@ -71,7 +71,7 @@ const queueAt = ({ port }: Broker): NatsQueue =>
   new NatsQueue({ address: `nats://127.0.0.1:${port}`, clusterId: CLUSTER }, testEnv);
 
 describe('a queue in NATS JetStream', () => {
-  it('brings every message, though the server is killed and its data are deleted', async (context) => {
+  it('delivers every message even if the server is killed and its data is deleted', async (context) => {
     const why = missing();
     if (why !== undefined) context.skip(why);
     await broker.startWithStore();
@@ -123,13 +123,13 @@ describe('a queue in NATS JetStream', () => {
     expect(put()).toBeGreaterThanOrEqual(300 + 241);
   });
 
-  it('is refused where a stream of its name is something else, or nothing is kept', async (context) => {
+  it('is rejected if its stream is incompatible or JetStream is disabled', async (context) => {
     const why = missing();
     if (why !== undefined) context.skip(why);
     await broker.start();
     const refused = queueAt(broker).check();
     await expect(refused).rejects.toThrow(QueueRefused);
-    await expect(refused).rejects.toThrow('has no JetStream');
+    await expect(refused).rejects.toThrow('does not have JetStream enabled');
 
     await broker.lose();
     await queueAt(broker).check(); // it is away, and may come back
@@ -137,10 +137,10 @@ describe('a queue in NATS JetStream', () => {
     const connection = await connect({ servers: `127.0.0.1:${broker.port}` });
     const { streams } = await jetstreamManager(connection);
     await streams.add({ name: STREAM, subjects: ['invoices.*'] });
-    await expect(queueAt(broker).check()).rejects.toThrow('something else: subjects invoices.*');
+    await expect(queueAt(broker).check()).rejects.toThrow('incompatible configuration: subjects invoices.*');
     await streams.delete(STREAM);
     await streams.add({ name: 'everything', subjects: ['railkv.>'] });
-    await expect(queueAt(broker).check()).rejects.toThrow(`refuses the stream ${STREAM}`);
+    await expect(queueAt(broker).check()).rejects.toThrow(`rejected the stream ${STREAM}`);
     await streams.delete('everything');
     await queueAt(broker).check();
     expect((await streams.info(STREAM)).config.subjects).toEqual(['railkv.main_eu-1.*.*']);

@@ -29,13 +29,18 @@ export const eventSchema = z
     datacontenttype: z.literal('application/json'),
     data: z.object({
       buyer: z.string().describe('the owner of the order'),
-      revision: z.int().min(1).describe('increases with each change of the order; not every change has an event'),
+      revision: z
+        .int()
+        .min(1)
+        .describe('increases with each change of the order; not every change has an event'),
       state: z
         .enum(['held', 'sold', 'expired', 'cancelled', 'refunded'])
         .describe('the state of the order when the event was sent; sold as long as any ticket is sold'),
       line: z.string(),
       train: z.string().describe('as published, such as G105 or C2909/C2912'),
-      date: z.string().meta({ description: 'the date on which the train leaves its first station', format: 'date' }),
+      date: z
+        .string()
+        .meta({ description: 'the date on which the train leaves its first station', format: 'date' }),
       from: stop('where the passengers board'),
       to: stop('where the passengers alight'),
       class: z.string().describe("second, first, business, or another class of the train's layout"),
@@ -53,7 +58,9 @@ export const eventSchema = z
         .int()
         .min(1)
         .optional()
-        .describe("the amount paid or refunded, in the currency's smallest unit; absent if no money is involved"),
+        .describe(
+          "the amount paid or refunded, in the currency's smallest unit; absent if no money is involved",
+        ),
       currency: z.string().optional().describe('the ISO 4217 currency of the amount, such as CNY'),
     }),
   })

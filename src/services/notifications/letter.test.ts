@@ -19,10 +19,10 @@ function messageOf(change: Partial<OrderChange>, id = 'o1'): Message {
   return message;
 }
 
-describe('the texts of messages', () => {
+describe('message templates', () => {
   const templates = readTemplates(SHIPPED);
 
-  it('say in the language of the buyer which seats there are, when by the clocks at the stations, and what was paid', () => {
+  it('give the seats, local times and amount paid in the language of the buyer', () => {
     const message = messageOf({ amount: 110_600 });
     const { subject, text } = templates.letter(message, 'zh');
     expect(subject).toBe('购票成功：G105次 2026-12-22 09:00');
@@ -32,19 +32,21 @@ describe('the texts of messages', () => {
     expect(templates.letter(message, 'en').text).toContain('coach 4 seat 1A, coach 4 seat 1B');
   });
 
-  it('leave out the line of what there is not', () => {
+  it('omit a line whose fields are empty', () => {
     const { text } = templates.letter(messageOf({}), 'en');
     expect(text).toContain('Passengers: P1, P2\n\nOrder: ');
     expect(text).not.toContain('Paid');
   });
 
-  it('name the currency in which money came in', () => {
+  it('use the currency in which the money was received', () => {
     const debts = [{ number: 1, payment: 'p2', amount: 9_900, state: 'owed', currency: 'JPY' } as const];
     const order = orderOf('o1', [{ kind: 'owed back', atMs: 0, amount: 9_900 }], {
       money: { ...money, debts },
     });
     const [message] = messagesOf(order, 'alice');
-    expect(message && templates.letter(message, 'en').subject).toContain('You get JPY 9900 back');
+    expect(message && templates.letter(message, 'en').subject).toContain(
+      'Your payment of JPY 9900 will be refunded',
+    );
   });
 
   it('name only the tickets that they are about', () => {
@@ -75,13 +77,13 @@ describe('the texts of messages', () => {
       }
     };
     expect(complaint()).toContain(
-      '/etc/messages/en/sold.txt:3: there is no field {pirce}: take one of {amount} {arrival}',
+      '/etc/messages/en/sold.txt:3: there is no field {pirce}: use one of {amount} {arrival}',
     );
     expect(complaint()).toContain(
-      '/etc/messages/en/sould.txt: there is no such message: name it one of zh/sold.txt',
+      '/etc/messages/en/sould.txt: there is no such message: use one of the names zh/sold.txt',
     );
     expect(complaint()).toContain('/etc/messages/zh/sold.txt:1: the file is empty');
-    expect(complaint()).toContain('no file has the text of zh/refunded.txt');
+    expect(complaint()).toContain('missing message templates: zh/refunded.txt');
   });
 });
 
@@ -101,14 +103,14 @@ describe('events', () => {
     });
   });
 
-  it('have the schema that people read in docs/', () => {
+  it('match the schema published in docs/', () => {
     const file = new URL('../../../docs/order-event.schema.json', import.meta.url);
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(z.toJSONSchema(eventSchema, { io: 'input' }));
   });
 });
 
 describe('the id of a message', () => {
-  it('is fit for headers and signatures, and leads back to the order', () => {
+  it('is safe in headers and signatures, and can be parsed back to the order', () => {
     const { id } = messageOf({}, 'a.1@京');
     const reference = 'jinghu/G105/2026-12-22/a%2E1%40%E4%BA%AC';
     expect(id).toBe(`${reference}#1/alice/0`);
@@ -118,7 +120,7 @@ describe('the id of a message', () => {
       expect(parseMessageId(wrong)).toBeUndefined();
   });
 
-  it('is that of no other buyer, whatever his name, and of no change that a recovery put in the place of another', () => {
+  it('differs between buyers, and between changes that reuse a revision after a recovery', () => {
     const idOf = (buyer: string, atMs: number) => {
       const [message] = messagesOf(orderOf('o1', [{ kind: 'sold', atMs }]), buyer);
       return message?.id ?? '';

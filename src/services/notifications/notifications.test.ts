@@ -70,7 +70,7 @@ const HALF_TOLD = orderOf('o1', ['held', 'sold', 'refunded', 'owed back', 'money
 });
 
 describe('messages', () => {
-  it('that fail are tried again within the pause that the service is given', async () => {
+  it('that fail are retried within the configured maximum backoff', async () => {
     const { notifications, clock, sent, world } = service(orderOf('o1', [change('sold')]), 2_000);
     world.failure = { why: 'it answered 500' };
     notifications.start();
@@ -78,7 +78,7 @@ describe('messages', () => {
     expect(sent).toHaveLength(3);
   });
 
-  it('of an order say what became of each, to its buyer alone', async () => {
+  it('of an order are listed with their states, only for its buyer', async () => {
     const { notifications, deadlineMs } = service(HALF_TOLD);
     const { messages } = await notifications.listMessages(ALICE, { reference: REFERENCE }, deadlineMs);
     expect(messages?.map(({ id, state }) => [id, state])).toEqual([
@@ -94,7 +94,7 @@ describe('messages', () => {
     );
   });
 
-  it('that wait for a mail server are listed for those who can name one', async () => {
+  it('that are blocked by a missing mail server are listed for operators', async () => {
     const { notifications, way, deadlineMs } = service(HALF_TOLD);
     way.obstacle = 'the services have no mail server';
     const { messages } = await notifications.listMessages(OPERATOR, {}, deadlineMs);
@@ -104,21 +104,21 @@ describe('messages', () => {
     ]);
   });
 
-  it('that were given up are for those who look after all orders', async () => {
+  it('that were given up are listed only for operators and services', async () => {
     const { notifications, deadlineMs } = service(HALF_TOLD);
     const { messages } = await notifications.listMessages(OPERATOR, {}, deadlineMs);
     expect(messages).toMatchObject([
       { id: `${REFERENCE}#3/alice/1`, buyer: 'alice', failure: 'webhook: it answered 500' },
     ]);
-    await expect(notifications.listMessages(ALICE, {}, deadlineMs)).rejects.toThrow('name one of yours');
+    await expect(notifications.listMessages(ALICE, {}, deadlineMs)).rejects.toThrow('one of your orders');
     await expect(notifications.listMessages(OPERATOR, { limit: 5_000 }, deadlineMs)).rejects.toThrow(
       'at most 1000',
     );
   });
 });
 
-describe('a message that is sent again by hand', () => {
-  it('has its old id, and is given up no longer once it has arrived', async () => {
+describe('a manually resent message', () => {
+  it('keeps its id, and no longer counts as given up once delivered', async () => {
     const { notifications, sent, deadlineMs } = service(HALF_TOLD);
     const again = { id: `${REFERENCE}#3/alice/1` };
     expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({
@@ -145,7 +145,7 @@ describe('a message that is sent again by hand', () => {
     expect(ledger.said).toEqual([]);
   });
 
-  it('does not count as told for those before it that still wait', async () => {
+  it('does not mark earlier pending messages as delivered', async () => {
     const { notifications, ledger, deadlineMs } = service(orderOf('o1', ['sold', 'refunded'].map(change)));
     const again = { id: `${REFERENCE}#2`, buyer: 'alice' };
     expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({ state: 'told' });
@@ -153,7 +153,7 @@ describe('a message that is sent again by hand', () => {
   });
 
   it.each([
-    ['o1#2', 'is no id of a message'],
+    ['o1#2', 'is not a valid message id'],
     [`${REFERENCE}#1`, 'has no message #1'],
     [`${REFERENCE}#9`, 'has no message #9'],
     [`${REFERENCE}#3/alice/2`, 'has no message #3'],

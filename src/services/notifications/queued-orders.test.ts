@@ -56,7 +56,7 @@ function world() {
 }
 
 describe('an order whose messages go through a queue', () => {
-  it('is told once, by an event that other programs get as webhooks do', async () => {
+  it('is notified once, through an event with the same body as a webhook', async () => {
     const { clock, ledger, queue, sent, startTeller, change } = world();
     startTeller();
     ledger.sell('alice', orderOf('o1', [change('held'), change('sold'), change('owed back')], { told: 1 }));
@@ -74,7 +74,7 @@ describe('an order whose messages go through a queue', () => {
     expect(ledger.said.map(([, { revision }]) => revision)).toEqual([2, 3]);
   });
 
-  it('is told although the queue loses all that it holds, under the same id', async () => {
+  it('is notified under the same id even if the queue loses its data', async () => {
     const { clock, ledger, queue, sent, startTeller, change } = world();
     queue.holdsBack = true;
     startTeller();
@@ -89,7 +89,7 @@ describe('an order whose messages go through a queue', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
-  it('waits for a queue that is away, however long', async () => {
+  it('waits for an unavailable queue for any length of time', async () => {
     const { clock, ledger, queue, startTeller, change } = world();
     queue.isAway = true;
     startTeller();
@@ -106,7 +106,7 @@ describe('an order whose messages go through a queue', () => {
     expect(ledger.said).toHaveLength(2);
   });
 
-  it('is tried again as soon as without a queue', async () => {
+  it('is retried as promptly as without a queue', async () => {
     const { clock, ledger, sent, webhook, startTeller, change } = world();
     webhook.answer = async () => (sent.length < 3 ? { why: 'it answered 503' } : undefined);
     startTeller();
@@ -115,7 +115,7 @@ describe('an order whose messages go through a queue', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
-  it('is put in again every ten minutes while its buyer cannot be reached', async () => {
+  it('is republished every ten minutes while its buyer is unreachable', async () => {
     const { clock, ledger, queue, webhook, startTeller, change } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     startTeller();
@@ -127,7 +127,7 @@ describe('an order whose messages go through a queue', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
-  it('is told in the order of its changes by several programs, and each change once', async () => {
+  it('is notified in order and once per change, even by several processes', async () => {
     const { clock, ledger, sent, webhook, startTeller, change } = world();
     webhook.answer = () => new Promise((resolve) => clock.after(3 * SECOND, () => resolve(undefined)));
     startTeller();
@@ -140,7 +140,7 @@ describe('an order whose messages go through a queue', () => {
     expect(sent).toEqual([1, 2, 3].map((revision) => `${REFERENCE}#${revision}`));
   });
 
-  it('is not held up by what others put into the queue', async () => {
+  it('is not blocked by foreign messages in the queue', async () => {
     const { clock, ledger, queue, sent, startTeller, change } = world();
     startTeller();
     queue.put('no JSON');

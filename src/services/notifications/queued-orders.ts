@@ -55,7 +55,9 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
   /** Starts publishing and consuming. Stopping the returned subscription also closes the queue. */
   follow(options: FollowOptions, take: Take): Following {
     const { queue, railkv } = this.parts;
-    const putting = railkv.ledger.follow({ ...options, atOnce: PUBLISH_CONCURRENCY }, (owed) => this.#publishAll(owed));
+    const putting = railkv.ledger.follow({ ...options, atOnce: PUBLISH_CONCURRENCY }, (owed) =>
+      this.#publishAll(owed),
+    );
     const taking = queue.consume(options.atOnce, (event) => this.#take(event, take));
     return {
       stop: async () => {

@@ -88,7 +88,7 @@ describe('deliveries under load', () => {
 });
 
 describe('a buyer', () => {
-  it('is told once of each change that concerns him, in order, under the id of order and revision', async () => {
+  it('is notified once of each relevant change, in order, with an id made of order and revision', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     teller().start();
     const changes = [
@@ -106,7 +106,7 @@ describe('a buyer', () => {
     ]);
   });
 
-  it('is told of his order, though another gave one of the same train the same key', async () => {
+  it('is notified even if another buyer used the same key on the same train', async () => {
     const { clock, ledger, mail, contacts, teller, sold } = world();
     for (const buyer of ['bob', 'carol'])
       contacts.set(buyer, { email: `${buyer}@example.com`, language: 'en' });
@@ -119,7 +119,7 @@ describe('a buyer', () => {
     expect(mail.tries).toHaveLength(2);
   });
 
-  it('without a contact is noted as nobody to tell, at once', async () => {
+  it('without a contact is immediately recorded as "nobody to tell"', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     teller().start();
     ledger.sell('bob', orderOf('o1', [sold()]));
@@ -128,7 +128,7 @@ describe('a buyer', () => {
     expect(webhook.tries).toEqual([]);
   });
 
-  it('whose contact is garbled, or a change that this version does not know, waits for a person', async () => {
+  it('with an invalid contact, or an unknown kind of change, is left to an operator', async () => {
     const { clock, ledger, teller, sold } = world();
     teller().start();
     ledger.sell('garbled', orderOf('o1', [sold()]));
@@ -140,7 +140,7 @@ describe('a buyer', () => {
     ]);
   });
 
-  it('gets mail while his webhook is dead, and each mail once', async () => {
+  it('gets each e-mail once even while the webhook is down', async () => {
     const { clock, ledger, webhook, mail, teller, sold } = world();
     webhook.answer = async () => ({ why: 'nobody listens there' });
     teller().start();
@@ -152,7 +152,7 @@ describe('a buyer', () => {
 });
 
 describe('a message that does not arrive', () => {
-  it('is tried again by its age for three days, then given up', async () => {
+  it('is retried according to its age for three days, then given up', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     const startMs = clock.monotonicMs();
@@ -180,7 +180,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'webhook: it answered 500' }]]);
   });
 
-  it('waits at most the longest pause that is set, unless its receiver asks for that', async () => {
+  it('waits at most the configured maximum backoff, unless its receiver asks for longer', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     const failures: Failure[] = [
       { why: 'nobody listens there' },
@@ -206,7 +206,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'webhook: it answered 500' }]]);
   });
 
-  it('counts its age from when the one before it arrived: it could not be tried sooner', async () => {
+  it('counts its age from the delivery of the previous message, which had blocked it', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     const failures = new Map([
       [1, 2],
@@ -223,7 +223,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said.map(([, { revision }]) => revision)).toEqual([1, 2]);
   });
 
-  it('goes on at the right step with another program, which tries it once at first', async () => {
+  it('is tried once by a new process, which then continues the schedule at the right step', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     const first = teller();
@@ -241,7 +241,7 @@ describe('a message that does not arrive', () => {
     expect(later[1]).toBeGreaterThan(7.5);
   });
 
-  it('is not given up at its first failure, however old: the services were away, or the clock is ahead', async () => {
+  it('is not given up at its first failure, however old, because of outages and clock skew', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     webhook.answer = async () => (webhook.tries.length < 3 ? { why: 'it answered 503' } : undefined);
     ledger.sell('alice', orderOf('o1', [sold(clock.wallMs() - 200 * HOUR)]));
@@ -250,7 +250,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
-  it('is tried as often where this machine is behind the time of the order', async () => {
+  it('is retried equally often if the local clock is behind the time of the order', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     ledger.sell('alice', orderOf('o1', [sold(clock.wallMs() + 5 * HOUR)]));
@@ -259,7 +259,7 @@ describe('a message that does not arrive', () => {
     expect(webhook.tries).toHaveLength(4);
   });
 
-  it('is given up at once where another try is of no use', async () => {
+  it('is given up immediately after a permanent failure', async () => {
     const { clock, ledger, mail, contacts, teller, sold } = world();
     contacts.set('carol', { email: 'carol@alice.example', language: 'en' });
     mail.answer = async () => ({ why: '550 no such mailbox', final: true });
@@ -269,7 +269,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1, failure: 'e-mail: 550 no such mailbox' }]]);
   });
 
-  it('goes to another receiver at once when its buyer names one', async () => {
+  it('is sent immediately when its buyer sets a new receiver', async () => {
     const { clock, ledger, webhook, contacts, teller, sold } = world();
     webhook.answer = async () =>
       contacts.get('alice')?.webhook === ALICE.webhook ? { why: 'away' } : undefined;
@@ -282,7 +282,7 @@ describe('a message that does not arrive', () => {
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 
-  it('holds up no other: not of a receiver that never answers, not one that cannot be made', async () => {
+  it('does not block others, whether its receiver hangs or it cannot be built', async () => {
     const { clock, ledger, webhook, contacts, teller, sold } = world();
     contacts.set('dead', { webhook: 'https://dead.example/', language: 'en' });
     webhook.answer = async ({ buyer, order }) => {
@@ -299,8 +299,8 @@ describe('a message that does not arrive', () => {
   });
 });
 
-describe('a program that ends', () => {
-  it('between sending and saying so leaves the message to the next, which sends it with the same id', async () => {
+describe('a process that exits', () => {
+  it('between sending and recording leaves the message to the next, which resends it with the same id', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     ledger.beforeTold = () => new Promise(() => {}); // killed here
     teller().start();
@@ -319,7 +319,7 @@ describe('a program that ends', () => {
     expect(ledger.said).toContainEqual([REFERENCE, { revision: 1 }]);
   });
 
-  it('is no reason to count what waited while none ran, or never arrived', async () => {
+  it('does not cause messages that were never sent or never delivered to count as repeats', async () => {
     const { clock, ledger, contacts, mail, webhook, teller, sold } = world();
     const repeated = (of: Teller) =>
       of.figures().find(({ name }) => name === 'railkv_messages_maybe_repeated_total')?.value;
@@ -339,7 +339,7 @@ describe('a program that ends', () => {
     expect([repeated(second), mail.tries.length > 1]).toEqual([0, true]);
   });
 
-  it('does not send again itself what the store did not hear of', async () => {
+  it('does not itself resend a message whose delivery the store failed to record', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     let heard = false;
     ledger.beforeTold = async () => {
@@ -353,7 +353,7 @@ describe('a program that ends', () => {
     expect([webhook.tries.length, ledger.said.length]).toEqual([1, 1]);
   });
 
-  it('waits for no pause', async () => {
+  it('does not wait for a backoff to end', async () => {
     const { clock, ledger, webhook, teller, sold } = world();
     webhook.answer = async () => ({ why: 'it answered 500' });
     const first = teller();

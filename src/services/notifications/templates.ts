@@ -59,7 +59,8 @@ const NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
 );
 
 function complaintsOf({ path, name, text }: TemplateFile): readonly string[] {
-  if (!NAMES.includes(name)) return [`${path}: there is no such message: use one of the names ${NAMES.join(', ')}`];
+  if (!NAMES.includes(name))
+    return [`${path}: there is no such message: use one of the names ${NAMES.join(', ')}`];
   if (text.trim() === '') return [`${path}:1: the file is empty: its first line must be the subject`];
   return text.split(/\r\n?|\n/).flatMap((line, at) =>
     [...line.matchAll(IN_BRACES)]

@@ -32,7 +32,7 @@ const newest = (): Promise<Page> => list.newest('alice', {});
 const add = async (number: number, page?: Page): Promise<void> =>
   list.add('alice', page ?? (await newest()), { reference: `o${number}`, placedMs: number }, newest, {});
 
-it('puts fifty orders at a time away, keeps the newest at hand, and gives them from the newest on', async () => {
+it('archives fifty orders at a time, keeps the newest on page 0, and lists newest first', async () => {
   for (let number = 1; number <= 170; number += 1) await add(number);
   expect([...keys.keys()].sort()).toEqual([
     'railkv/orders/alice/0',
@@ -56,8 +56,8 @@ it('loses none when two are added to the same page, and adds none twice', async 
   expect((await newest()).orders.map(({ reference }) => reference)).toEqual(['o1', 'o2']);
 });
 
-it('has nothing of a buyer who never ordered, and says so of a key that holds something else', async () => {
+it('is empty for a buyer without orders, and reports a key with an invalid value', async () => {
   expect(await list.stretch('alice', 0, 20, {})).toEqual({ references: [], next: 0 });
   keys.set('railkv/orders/alice/0', bytes('hello'));
-  await expect(newest()).rejects.toThrow('the key railkv/orders/alice/0 holds no list of orders');
+  await expect(newest()).rejects.toThrow('the key railkv/orders/alice/0 does not hold a valid order list');
 });

@@ -49,7 +49,7 @@ describe('fares between two stations', () => {
     ]);
   });
 
-  it('are read in the code page that is named, and refused where it may be several', async () => {
+  it('are read in the given code page, and rejected if the encoding is ambiguous', async () => {
     const bytes = iconv.encode(PAIRS, 'gb18030');
     expect((await readFares([file('f', bytes, 'gb18030')])).of(JOURNEY, 'second')).toBe(55_300);
     await expect(readFares([file('f', bytes)])).rejects.toThrow(
@@ -57,14 +57,14 @@ describe('fares between two stations', () => {
     );
   });
 
-  it('hold both ways, unless the other way has its own', async () => {
+  it('apply in both directions, unless the reverse has its own fare', async () => {
     const back = trip('上海虹桥', '北京南');
     expect((await readFares([file('f', PAIRS)])).of(back, 'second')).toBe(55_300);
     const own = await readFares([file('f', `${PAIRS}上海虹桥,北京南,second,500,CNY\n`)]);
     expect([own.of(JOURNEY, 'second'), own.of(back, 'second')]).toEqual([55_300, 50_000]);
   });
 
-  it('name stations by code or by name, and two prices that this hides are refused', async () => {
+  it('name stations by code or by name, and conflicts between the two are rejected', async () => {
     const codes = 'from,to,class,fare,currency\nVNP,AOH,second,600,CNY\n';
     expect((await readFares([file('f', codes)])).of(JOURNEY, 'second')).toBe(60_000);
     const both = await readFares([file('names.csv', PAIRS), file('codes.csv', codes)]);
@@ -81,7 +81,7 @@ describe('fares between two stations', () => {
     ]);
   });
 
-  it('say nothing of other pairs and classes', async () => {
+  it('do not apply to other pairs and classes', async () => {
     const fares = await readFares([file('f', PAIRS)]);
     expect([fares.of(trip('北京南', '南京南'), 'second'), fares.of(JOURNEY, 'business')]).toEqual([
       undefined,
@@ -102,7 +102,7 @@ describe('fares by distance', () => {
     expect(price('北京南', '上海')).toBeUndefined();
   });
 
-  it('give way to a fare that is named for the pair', async () => {
+  it('are overridden by a fixed fare for the pair', async () => {
     const named = 'from,to,class,fare,currency\n北京南,济南西,second,184.50,CNY\n';
     const fares = await readFares([file('r', RATES), file('p', PLACES), file('f', named)]);
     expect(fares.of(trip('济南西', '北京南'), 'second')).toBe(18_450);
@@ -120,26 +120,30 @@ describe('a file of fares is refused with line and cause', () => {
     [
       'two columns for one thing',
       ['from,to,class,fare,currency,Fare\nA,B,second,5,CNY,6\n'],
-      'fares.csv:1: column Fare is there twice',
+      'fares.csv:1: column Fare appears twice',
     ],
     ['a negative fare', [row('A,B,second,-5,CNY')], 'fares.csv:4: fare -5 is below 0'],
     ['a fare of nothing', [row('A,B,second,0.00,CNY')], 'fares.csv:4: fare is 0'],
     ['no fare', [row('A,B,second,,CNY')], 'fares.csv:4: fare is empty'],
     [
-      'a fare that may be two',
+      'an ambiguous number',
       [row('A,B,second,"1,748",CNY')],
-      "fares.csv:4: fare '1,748' is no number, or may be two",
+      "fares.csv:4: fare '1,748' is not a number, or is ambiguous",
     ],
     ['a fare finer than the currency', [row('A,B,second,5.005,CNY')], 'fares.csv:4: fare'],
     [
       'two fares for one pair',
       [row('北京南,上海虹桥,Second,554,CNY')],
-      'fares.csv:4: a second fare from 北京南 to 上海虹桥 in Second: the first is at fares.csv:2',
+      'fares.csv:4: duplicate fare from 北京南 to 上海虹桥 in Second: the first is at fares.csv:2',
     ],
-    ['two fares in two files', [PAIRS, PAIRS], 'fares1.csv:2: a second fare'],
-    ['a currency that does not exist', [row('A,B,second,5,CNX')], 'fares.csv:4: there is no currency CNX'],
-    ['two currencies', [row('A,B,second,5,EUR')], 'fares.csv:4: EUR, and CNY at fares.csv:2'],
-    ['a journey to nowhere', [row('A,a,second,5,CNY')], 'fares.csv:4: from A to itself'],
+    ['two fares in two files', [PAIRS, PAIRS], 'fares1.csv:2: duplicate fare'],
+    ['a currency that does not exist', [row('A,B,second,5,CNX')], 'fares.csv:4: unknown currency CNX'],
+    [
+      'two currencies',
+      [row('A,B,second,5,EUR')],
+      'fares.csv:4: currency EUR differs from CNY at fares.csv:2',
+    ],
+    ['a journey to nowhere', [row('A,a,second,5,CNY')], 'fares.csv:4: from and to are the same station, A'],
     [
       'a separator without quotes',
       [row('A,B,second,5,00,CNY')],
@@ -151,11 +155,11 @@ describe('a file of fares is refused with line and cause', () => {
     [
       'a header alone, as a failed export leaves it',
       [PAIRS, 'station,km\n'],
-      'fares1.csv: has a header and no row: take the file away if nothing belongs in it',
+      'fares1.csv: has a header but no rows: add rows or delete the file',
     ],
-    ['no file', [], 'fares: nothing has a price'],
-    ['kilometres without what they cost', ['station,km\nA,0\n'], 'fares.csv: nothing has a price'],
-    ['a station at two places', ['station,km\nA,0\nA,7\n'], 'fares.csv:3: A lies at 0 km already'],
+    ['no file', [], 'fares: no fares are defined'],
+    ['kilometres without what they cost', ['station,km\nA,0\n'], 'fares.csv: no fares are defined'],
+    ['a station at two places', ['station,km\nA,0\nA,7\n'], 'fares.csv:3: A is already listed at 0 km'],
     [
       'no price for the first kilometre',
       ['class,from_km,per_km,currency\nsecond,5,1,CNY\n', 'station,km\nA,0\n'],

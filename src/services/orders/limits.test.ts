@@ -36,14 +36,14 @@ describe('a buyer', () => {
     ]);
   });
 
-  it('pays first what waits for money', async () => {
+  it('must pay an unpaid order first', async () => {
     await expect(check(['sold', 'held'])).rejects.toMatchObject({
       reason: 'ORDER_LIMIT',
       metadata: { reference: '1' },
     });
   });
 
-  it('who dropped three orders waits until midnight, by the clocks of the railway', async () => {
+  it('with three cancelled or expired orders must wait until midnight in the configured time zone', async () => {
     const three = ['expired', 'cancelled', 'expired'] as const;
     await expect(check(three)).rejects.toThrow('order again tomorrow');
     await expect(check(three, NOW - HOUR, NOW + HOUR)).resolves.toBeDefined();

@@ -40,12 +40,12 @@ function placing(order: () => Promise<unknown>): Promise<unknown> {
   return new Placing(parts).place('alice', { key: 'k1', purchase }, tariff as unknown as Tariff, {});
 }
 
-describe('a key that stands in the list of its buyer', () => {
-  it('is the order that an earlier call with it placed just now', async () => {
+describe('a key that is already in the order list of its buyer', () => {
+  it('returns the order that an earlier call has just placed', async () => {
     expect(await placing(async () => ORDER)).toMatchObject({ reference: REFERENCE });
   });
 
-  it('is none to order with again, once its order is gone', async () => {
+  it('cannot be reused after its order is deleted', async () => {
     const gone = () => Promise.reject(new RailkvError('ORDER_NOT_FOUND', 'there is none'));
     await expect(placing(gone)).rejects.toMatchObject({ reason: 'REQUEST_ID_REUSED' });
   });

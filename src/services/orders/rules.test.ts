@@ -15,21 +15,23 @@ const refusal = (text: string): string => {
 };
 
 describe('rules', () => {
-  it('are those of the example where a file says nothing', () => {
+  it('default to the values in the example file', () => {
     const example = readRules(readFileSync('examples/order-rules.yaml', 'utf8'), 'order-rules.yaml');
     expect(example).toEqual(DEFAULT_RULES);
     for (const nothing of ['# nothing yet\n', '{}']) expect(readRules(nothing, 'r')).toEqual(example);
   });
 
-  it('are not those of an empty file, as it is while an editor saves it', () => {
-    expect(refusal('')).toBe('rules.yaml:1:1: the file is empty: examples/order-rules.yaml shows one');
+  it('reject an empty file, such as an editor leaves while saving', () => {
+    expect(refusal('')).toBe(
+      'rules.yaml:1:1: the file is empty: see examples/order-rules.yaml for an example',
+    );
   });
 
   it('change what a file names, and nothing else', () => {
     expect(readRules('unpaidOrders: 4\n', 'r')).toEqual({ ...DEFAULT_RULES, unpaidOrders: 4 });
   });
 
-  it('let seats wait less long close to departure, and never beyond it', () => {
+  it('shorten the hold close to departure, and never extend it beyond departure', () => {
     const times = [48 * HOUR, 2 * HOUR, 2 * HOUR - 1, 7 * MINUTE].map((left) =>
       timeToPayMs(DEFAULT_RULES, left),
     );
@@ -39,12 +41,12 @@ describe('rules', () => {
   it.each([
     ['unpaidOrder: 1', 'rules.yaml:1:1: unknown key "unpaidOrder" in the file'],
     ['\npassengersAnOrder: 6', 'rules.yaml:2:20: passengersAnOrder: is more than 5'],
-    ['timezone: Peking', 'rules.yaml:1:11: timezone: is no time zone'],
+    ['timezone: Peking', 'rules.yaml:1:11: timezone: is not a valid time zone'],
     ['refundFee: [{ before: 0m, percent: 120 }]', 'percent: is more than 100'],
-    ['refundFee: [{ before: 1d, percent: 5 }]', 'refundFee: says nothing of the time close to departure'],
+    ['refundFee: [{ before: 1d, percent: 5 }]', 'refundFee: does not cover the time just before departure'],
     ['refundFee: [{ before: 0m, percent: 5 }, { before: 1d, percent: 5 }]', 'refundFee: is not in order'],
-    ['timeToPay: [{ before: 0m, time: 48h }]', 'time: is not from 1m to 1d'],
-    ['freeRefund: { afterPaying: soon, before: 4h, aDay: 1 }', 'is no span of time'],
+    ['timeToPay: [{ before: 0m, time: 48h }]', 'time: must be between 1m and 1d'],
+    ['freeRefund: { afterPaying: soon, before: 4h, aDay: 1 }', 'is not a valid duration'],
     ['unpaidOrders: [', 'rules.yaml:1'],
   ])('refuse %j with the place and the cause', (text, message) => {
     expect(refusal(text)).toContain(message);

@@ -84,7 +84,7 @@ describe('a payment', () => {
     expect(await begin()).toBe(payment);
   });
 
-  it('is one, though two begin it at once and the provider knows no keys', async () => {
+  it('is unique even if two calls begin it concurrently and the provider forgets keys', async () => {
     const { create } = bank.provider;
     let made = 0;
     bank.provider.create = (of, amount, currency, key) => {
@@ -95,7 +95,7 @@ describe('a payment', () => {
     expect([made, second]).toEqual([2, first]);
   });
 
-  it('is that of one buyer, though another gave an order of the same train the same key', async () => {
+  it('belongs to one buyer even if another used the same key on the same train', async () => {
     const ofAlice = await paid();
     orders = new OrdersInMemory(clock); // an order is found by its buyer and its reference
     const ofBob = orders.place('o1');
@@ -111,7 +111,7 @@ describe('a payment', () => {
     });
   });
 
-  it('is looked at when somebody asks for the order', async () => {
+  it('is fetched from the provider when the order is read', async () => {
     await paid('lost');
     expect(await service.look(ALICE, { reference })).toMatchObject({ order: { state: 'sold' }, payByMs: 0 });
   });
@@ -133,7 +133,7 @@ describe('a payment', () => {
     await bankAndOrdersAgree();
   });
 
-  it('waits where the bank is deciding when its time is over, and is sold then', async () => {
+  it('that is pending at its deadline keeps the seats, and then sells them', async () => {
     const payment = await begin();
     await clock.advance(PAY_MS - 1_000);
     await bank.pay(payment, 'slow');
@@ -144,7 +144,7 @@ describe('a payment', () => {
     expect((await order()).state).toBe('sold');
   });
 
-  it('that comes an hour late is given back', async () => {
+  it('that arrives an hour late is refunded', async () => {
     await paid('late');
     await clock.advance(PAY_MS + CLOSING_MS);
     await settled();
@@ -167,7 +167,7 @@ describe('a refund', () => {
     await bankAndOrdersAgree();
   });
 
-  it('that failed is not tried again by itself, but by a person, once', async () => {
+  it('that failed is not retried automatically, but once by an operator', async () => {
     const payment = await paid('unreturnable');
     await service.look(ALICE, { reference });
     orders.refund(reference);
@@ -178,20 +178,20 @@ describe('a refund', () => {
     const again = { reference, buyer: 'alice' };
     const answer = await service.payBackAgain(OPERATOR, again);
     expect(answer.order?.money?.debts).toMatchObject([{ state: 'back' }]);
-    await expect(service.payBackAgain(OPERATOR, again)).rejects.toThrow('no money that failed');
+    await expect(service.payBackAgain(OPERATOR, again)).rejects.toThrow('no failed refund');
     await bankAndOrdersAgree();
   });
 });
 
 describe('a webhook', () => {
-  it('makes the service look, however often it comes and at once', async () => {
+  it('triggers a fetch of the payment, even if it is repeated or concurrent', async () => {
     const webhook = webhookOf(await paid());
     await Promise.all([service.takeWebhook(webhook), service.takeWebhook(webhook)]);
     expect(await order()).toMatchObject({ state: 'sold', money: { paid: 55_300, debts: [] } });
   });
 
   it.each([
-    ['forged', { secret: 'whsec_c29tZWJvZHkgZWxzZQ==' }, 'the signature is not that of the bank'],
+    ['forged', { secret: 'whsec_c29tZWJvZHkgZWxzZQ==' }, 'the webhook signature is invalid'],
     ['replayed after an hour', { ageMs: 60 * MINUTE_MS }, 'more than five minutes ago'],
     ['from the future', { ageMs: -60 * MINUTE_MS }, 'in the future'],
   ])('that is %s is refused, and nothing happens', async (_what, made, why) => {
@@ -205,8 +205,10 @@ describe('a webhook', () => {
     await expect(service.takeWebhook({ ...webhook, headers: {} })).rejects.toMatchObject({
       reason: 'UNAUTHENTICATED',
     });
-    await expect(service.takeWebhook({ ...webhook, provider: 'other' })).rejects.toThrow('sandbox is');
-    await expect(service.takeWebhook(webhookOf('pay_0'))).rejects.toThrow('knows no payment pay_0');
+    await expect(service.takeWebhook({ ...webhook, provider: 'other' })).rejects.toThrow(
+      'this service uses sandbox',
+    );
+    await expect(service.takeWebhook(webhookOf('pay_0'))).rejects.toThrow('has no payment pay_0');
   });
 
   it('that comes before the store knows of the payment sells the ticket all the same', async () => {
@@ -242,7 +244,7 @@ describe('a webhook', () => {
     expect((await bank.provider.get(payment))?.refunds).toEqual([]);
   });
 
-  it('is not answered before the store has', async () => {
+  it('is not acknowledged before the store has acknowledged the change', async () => {
     const webhook = webhookOf(await paid());
     orders.ledger.paid = () => Promise.reject(new Error('no leader'));
     await expect(serviceOf('main').takeWebhook(webhook)).rejects.toThrow('no leader');
@@ -250,7 +252,7 @@ describe('a webhook', () => {
 });
 
 describe('a restored copy of a cluster, which has another id', () => {
-  it('moves no money of the orders that it has, until somebody names the cluster', async () => {
+  it('moves no money for restored orders until the former cluster is configured', async () => {
     const payment = await paid();
     await service.look(ALICE, { reference });
     orders.refund(reference);
@@ -265,7 +267,7 @@ describe('a restored copy of a cluster, which has another id', () => {
     await bankAndOrdersAgree();
   });
 
-  it('gives nobody the payment of the other for an order that both have', async () => {
+  it('does not return the payment of the original cluster for an order that both have', async () => {
     const of = { cluster: 'main', reference, buyer: 'alice' };
     await bank.provider.create(of, 55_300, 'CNY', keyOfOrder(of));
     await expect(serviceOf('copy').begin(ALICE, { reference })).rejects.toMatchObject({
@@ -274,8 +276,8 @@ describe('a restored copy of a cluster, which has another id', () => {
   });
 });
 
-describe('a comparison with the provider', () => {
-  it('finds a card that was charged twice, and mends it unless it only looks', async () => {
+describe('reconciliation', () => {
+  it('finds a card that was charged twice, and repairs that except in a dry run', async () => {
     await paid('twice');
     await service.look(ALICE, { reference });
     expect(await reconciled({ onlyLook: true })).toMatchObject([{ reference, mended: false }]);
@@ -286,7 +288,7 @@ describe('a comparison with the provider', () => {
     await bankAndOrdersAgree();
   });
 
-  it('goes on where one order cannot be compared, and says so', async () => {
+  it('reports an order that cannot be compared, and continues', async () => {
     await paid('twice');
     const other = orders.place('o2').reference;
     const { payment } = await service.begin(ALICE, { reference: other });
@@ -303,30 +305,32 @@ describe('a comparison with the provider', () => {
     expect(found[0]?.what).toContain('its group has no leader');
   });
 
-  it('gives back by itself only what an order owes: what none is known for needs a person', async () => {
+  it('automatically makes only the refunds of known orders, and leaves the rest to an operator', async () => {
     await paid();
     orders.lose(reference);
     service.start();
     await clock.advance(5 * MINUTE_MS);
     expect(await reconciled({ onlyLook: true })).toHaveLength(1);
-    expect(await reconciled()).toMatchObject([{ what: expect.stringContaining('went back'), mended: true }]);
+    expect(await reconciled()).toMatchObject([
+      { what: expect.stringContaining('the payment was refunded'), mended: true },
+    ]);
     expect(await reconciled()).toEqual([]);
     await service.stop();
   });
 
-  it('only shows money without an order that may have ended long ago', async () => {
+  it('only reports an old payment without an order, which may have been deleted normally', async () => {
     await paid();
     orders.lose(reference);
     await clock.advance(25 * 60 * MINUTE_MS);
     expect(await reconciled()).toMatchObject([{ mended: false }]);
   });
 
-  it('only shows what somebody gave back at the provider, of which the order knows nothing', async () => {
+  it('only reports a refund that was made at the provider and is unknown to the order', async () => {
     const payment = await paid();
     await service.look(ALICE, { reference });
     await bank.provider.refund(payment, 100, 'by hand');
     expect(await reconciled()).toMatchObject([
-      { reference, payment, what: expect.stringContaining('which the order did not owe'), mended: false },
+      { reference, payment, what: expect.stringContaining('the order has no such refund'), mended: false },
     ]);
   });
 });

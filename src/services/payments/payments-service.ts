@@ -30,10 +30,19 @@ export interface PaymentParts {
 type Counted = 'settled' | 'failed' | 'webhooks' | 'differences';
 
 const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> = {
-  settled: ['railkv_payments_settled_total', 'Orders whose pending payment closures and refunds were completed'],
-  failed: ['railkv_payments_failed_total', 'Failed attempts to close a payment or issue a refund, which are retried'],
+  settled: [
+    'railkv_payments_settled_total',
+    'Orders whose pending payment closures and refunds were completed',
+  ],
+  failed: [
+    'railkv_payments_failed_total',
+    'Failed attempts to close a payment or issue a refund, which are retried',
+  ],
   webhooks: ['railkv_payment_webhooks_total', 'Webhooks accepted from the payment provider'],
-  differences: ['railkv_payment_differences_total', 'Differences between the provider and the orders found by periodic reconciliation'],
+  differences: [
+    'railkv_payment_differences_total',
+    'Differences between the provider and the orders found by periodic reconciliation',
+  ],
 };
 
 export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker, HasFigures {
@@ -92,7 +101,10 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
   async takeWebhook({ provider, headers, body }: Webhook): Promise<void> {
     const own = this.parts.provider;
     if (provider !== own.name)
-      throw new RailkvError('INVALID_REQUEST', `unknown payment provider ${provider}: this service uses ${own.name}`);
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `unknown payment provider ${provider}: this service uses ${own.name}`,
+      );
     const id = own.verify({ headers, body });
     const payment = await own.get(id);
     if (payment === undefined)

@@ -167,7 +167,10 @@ export class Payments {
     const isNew = last === undefined || (last.state === 'failed' && debt.state === 'failed');
     const key = keyOfTry(debt.payment, debt.number, tries.length);
     const refund = isNew ? await this.provider.refund(debt.payment, debt.amount, key) : last;
-    return await this.#record(reference, buyer, { kind: 'money back', result: resultOf(debt.number, refund) });
+    return await this.#record(reference, buyer, {
+      kind: 'money back',
+      result: resultOf(debt.number, refund),
+    });
   }
 
   #record(reference: string, buyer: string, news: News): Promise<Order> {

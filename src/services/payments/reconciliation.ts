@@ -136,7 +136,9 @@ export class Reconciliation {
     if (paid === undefined || paid.amount === 0 || refunds.some(({ state }) => state === 'made')) return [];
     const what = `${paid.amount} ${paid.currency} was received, but there is no such order`;
     if (this.clock.wallMs() - paid.atMs >= ENDED_KEPT_MS)
-      return [difference(`${what} (any more): if the order was lost, refund the payment at the provider`, false)];
+      return [
+        difference(`${what} (any more): if the order was lost, refund the payment at the provider`, false),
+      ];
     if (!repays) return [difference(what, false, 'the payment is refunded')];
     const refund = await this.payments.provider.refund(id, paid.amount, `${id}#lost/${refunds.length}`);
     if (refund.state === 'made') return [difference(`${what}: the payment was refunded`, true)];

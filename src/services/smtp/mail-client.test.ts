@@ -45,7 +45,7 @@ const MAIL = {
 };
 
 describe('a mail', () => {
-  it('arrives, with the id of its message, marked as written by a program', async () => {
+  it('arrives with its message id, and is marked as auto-generated', async () => {
     const { client, mails } = await mailServer();
     expect(await client.send(MAIL)).toBeUndefined();
     expect(await client.send(MAIL)).toBeUndefined();
@@ -57,7 +57,7 @@ describe('a mail', () => {
     }
   });
 
-  it('to nobody is given up at once, to a busy mailbox tried again', async () => {
+  it('to an unknown mailbox fails permanently, and to a busy one temporarily', async () => {
     const { client } = await mailServer();
     const nobody = await client.send({ ...MAIL, to: 'nobody@alice.example' });
     expect(nobody).toMatchObject({ final: true, why: expect.stringContaining('550 no such mailbox') });
@@ -65,7 +65,7 @@ describe('a mail', () => {
     expect(later).toEqual({ why: expect.stringContaining('450 come again later') });
   });
 
-  it('waits where the server is away', async () => {
+  it('fails temporarily if the server is unreachable', async () => {
     const { client, server } = await mailServer();
     await new Promise<void>((resolve) => server.close(resolve));
     expect(await client.send(MAIL)).toEqual({ why: expect.stringContaining('ECONNREFUSED') });

@@ -50,7 +50,9 @@ export class BankApi {
     try {
       if (what === 'pay') return await this.#paymentPage(request, payment);
       if (request.headers['authorization'] !== `Bearer ${this.secret}`)
-        return json(401, { error: { code: 'UNAUTHENTICATED', message: "send the bank's secret as a bearer token" } });
+        return json(401, {
+          error: { code: 'UNAUTHENTICATED', message: "send the bank's secret as a bearer token" },
+        });
       if (what === 'alive') return json(200, {});
       return await this.#withFaults(() => this.#merchantCall(request, [what, payment, step], searchParams));
     } catch (error) {
@@ -91,12 +93,17 @@ export class BankApi {
       case 'POST clock':
         return json(200, { nowMs: await this.bank.forward(parse(FORWARD, body).forwardMs) });
       default:
-        return json(404, { error: { code: 'NOT_FOUND', message: 'unknown call: docs/payments.md lists the valid ones' } });
+        return json(404, {
+          error: { code: 'NOT_FOUND', message: 'unknown call: docs/payments.md lists the valid ones' },
+        });
     }
   }
 
   /** Serves the payment page. A client that accepts JSON, such as `railkv pay`, gets the payment as JSON instead. */
-  async #paymentPage({ method, headers, body }: HttpRequest, payment: string): Promise<HttpAnswer | typeof CUT> {
+  async #paymentPage(
+    { method, headers, body }: HttpRequest,
+    payment: string,
+  ): Promise<HttpAnswer | typeof CUT> {
     const wantsJson = headers['accept']?.includes('application/json') === true;
     if (method !== 'POST') {
       const account = await this.bank.get(payment);

@@ -42,7 +42,7 @@ describe('the sandbox bank', () => {
     expect((await open()).id).not.toBe(id);
   });
 
-  it('has after kill -9 what it has answered', async () => {
+  it('keeps everything that it acknowledged after kill -9', async () => {
     const paid = await paidWith('good');
     const refund = await bank.provider.refund(paid.id, 300, 'r1');
     bank.restart();
@@ -68,7 +68,7 @@ describe('the sandbox bank', () => {
     expect((await bank.pay(id)).status).toBe(409);
   });
 
-  it('does not close while it decides, and what comes late comes all the same, after a restart too', async () => {
+  it('does not close a pending payment, and applies a late payment even after a restart', async () => {
     const slow = await paidWith('slow');
     expect((await bank.provider.close(slow.id)).state).toBe('pending');
     await clock.advance(10_000);
@@ -92,7 +92,7 @@ describe('the sandbox bank', () => {
     ]);
   });
 
-  it('gives back no more than came in, and may fail with it days later', async () => {
+  it('refunds no more than it received, and a refund can fail days later', async () => {
     const { id } = await paidWith('unreturnable');
     expect(await bank.provider.refund(id, 55_301, 'r0')).toMatchObject({ state: 'failed' });
     expect(await bank.provider.refund(id, 55_300, 'r1')).toMatchObject({ state: 'made' });
@@ -115,7 +115,7 @@ describe('the sandbox bank', () => {
     expect(heard).toHaveLength(1);
   });
 
-  it('shows the page to whoever pays, and the ledger only to who has the secret', async () => {
+  it('shows the payment page to anyone, but merchant data only with the secret', async () => {
     const { id, url } = await open();
     const page = await bank.call({ method: 'GET', url, headers: {}, body: '' });
     expect(page.body).toContain('CNY 553.00');
@@ -124,7 +124,7 @@ describe('the sandbox bank', () => {
     expect((await bank.call({ ...asked, headers: { authorization: `Bearer ${SECRET}` } })).status).toBe(200);
   });
 
-  it('in a bad mood misbehaves in the same way for the same seed', () => {
+  it('injects the same faults for the same seed', () => {
     const draw = (seed: number): unknown[] => {
       const mood = moodOf(seededRandom(seed), 0.5);
       return Array.from({ length: 50 }, () => [mood.call(), mood.card(), mood.webhook()]);

@@ -37,7 +37,9 @@ export function checkWebhook(secret: string, nowMs: number, { headers, body }: P
   const sentMs = Number(timestamp) * 1_000;
   const right = new Webhook(secret).sign(id, new Date(sentMs), body);
   if (!signatures.split(' ').some((signature) => sameText(signature, right)))
-    throw refused('the webhook signature is invalid: check that the bank and the services use the same secret');
+    throw refused(
+      'the webhook signature is invalid: check that the bank and the services use the same secret',
+    );
   if (Math.abs(nowMs - sentMs) > TOLERANCE_MS)
     throw refused(
       `this webhook was sent ${sentMs < nowMs ? 'more than five minutes ago' : 'in the future'}: send it again, or correct the clocks`,

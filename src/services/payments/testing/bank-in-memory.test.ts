@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { BankInMemory } from './bank-in-memory.js';
 
-it('a bank that has ended writes nothing into the ledger of the next', async () => {
+it('a crashed bank writes nothing to the ledger of its successor', async () => {
   const clock = new VirtualClock();
   const taken: (() => void)[] = [];
   const bank = new BankInMemory(

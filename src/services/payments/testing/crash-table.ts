@@ -1,74 +1,81 @@
-/** Every place where something may end between an order, its payment and its refund, and what brings it right again. docs/payments.md
- *  shows the table, test/node/paid-orders.test.ts dies at each place. */
+/**
+ * Every point at which a failure can interrupt an order, its payment or its refund, and how the system recovers. docs/payments.md
+ * shows this table, and test/node/paid-orders.test.ts crashes the service at each point.
+ */
 
 export interface CrashRow {
-  /** What ends, and after what. */
+  /** The failure, and the step after which it happens. */
   readonly dies: string;
+  /** The state that the failure leaves behind. */
   readonly left: string;
+  /** How the system recovers. */
   readonly wayOut: string;
 }
 
 export const CRASH_TABLE = [
   {
-    dies: 'the order service has sent the hold, and hears no answer',
-    left: 'a hold, or none',
-    wayOut: 'the same key again is the same order; if nobody asks, its time to pay ends it',
-  },
-  {
-    dies: 'the provider has made the payment, and the store does not know',
-    left: 'a payment that nobody was told of',
-    wayOut: 'whoever begins again uses the same key, and gets the same payment; else the provider ends it',
-  },
-  {
-    dies: 'the store knows the payment, and the buyer has no link',
-    left: 'a payment that nobody can make',
-    wayOut: 'looking at the order, or beginning again, gives the link',
-  },
-  {
-    dies: 'the buyer has paid, and the webhook is lost or no payment service runs',
-    left: 'paid there, to pay here',
+    dies: 'the order service sends the hold but gets no response',
+    left: 'a hold may or may not exist',
     wayOut:
-      'webhooks are repeated, and looking at the order asks the provider; when its time is over the payment is to be closed, and the provider answers that it is paid: sold',
+      'a retry with the same key returns the same order; without a retry, the hold expires at its payment deadline',
   },
   {
-    dies: 'the group stands still when the time to pay ends',
-    left: 'the same',
-    wayOut: 'its first entry gives ten minutes more, from then on, to close the payment: sold',
+    dies: 'the provider creates the payment but the store does not record it',
+    left: 'a payment whose link nobody has',
+    wayOut:
+      'a retry uses the same idempotency key and gets the same payment; without a retry, the provider expires it',
   },
   {
-    dies: 'no payment service runs for ten minutes after the time to pay',
-    left: 'the seats are free again, and the payment is open',
-    wayOut: 'it is still to be closed; what was paid is owed back in full',
+    dies: 'the store records the payment but the buyer gets no link',
+    left: 'a payment that the buyer cannot reach',
+    wayOut: 'reading the order, or beginning the payment again, returns the link',
   },
   {
-    dies: 'the store has noted the money, and the answer is lost',
-    left: 'sold',
-    wayOut: 'the same payment again changes nothing',
+    dies: 'the buyer pays but the webhook is lost or no payment service runs',
+    left: 'paid at the provider, unpaid in the store',
+    wayOut:
+      'the provider retries webhooks, and reading the order queries the provider; at the deadline, closing the payment reports it as paid, and the tickets are sold',
   },
   {
-    dies: 'the buyer cancels while he pays',
-    left: 'cancelled, and the payment is open',
-    wayOut: 'it is to be closed; what was paid is owed back in full',
+    dies: 'the Raft group is unavailable at the payment deadline',
+    left: 'paid at the provider, unpaid in the store',
+    wayOut:
+      'the ten minutes for closing the payment start at the next log entry of the group, so the tickets are sold',
   },
   {
-    dies: 'the store has noted a refund, and the provider has not heard of it',
-    left: 'the seats are free, and money is owed',
-    wayOut: 'nodes hand the order out again',
+    dies: 'no payment service runs for ten minutes after the deadline',
+    left: 'the seats are released, and the payment is still open',
+    wayOut: 'the payment is closed later, and any money received is refunded in full',
   },
   {
-    dies: 'the provider has paid back, and the store does not know',
-    left: 'owed here, done there',
-    wayOut: 'whoever pays back looks first: the refund with this key is there',
+    dies: 'the store records the money but its response is lost',
+    left: 'the tickets are sold',
+    wayOut: 'reporting the same payment again has no effect',
+  },
+  {
+    dies: 'the buyer cancels while paying',
+    left: 'the order is cancelled, and the payment is still open',
+    wayOut: 'the payment is closed, and any money received is refunded in full',
+  },
+  {
+    dies: 'the store records a refund but the provider does not receive it',
+    left: 'the seats are released, and the refund is pending',
+    wayOut: 'the nodes redeliver the task from the outbox',
+  },
+  {
+    dies: 'the provider makes a refund but the store does not record it',
+    left: 'refunded at the provider, pending in the store',
+    wayOut: 'the retry reads the payment first, and finds the refund by its idempotency key',
   },
   {
     dies: 'a refund fails days later',
-    left: 'back here, and not there',
-    wayOut: 'a webhook, or the next comparison, says so; a person sends it anew',
+    left: 'refunded in the store, failed at the provider',
+    wayOut: 'a webhook or the next reconciliation reports the failure, and an operator retries the refund',
   },
   {
-    dies: 'more disks than the ack quorum covers, and sales are lost',
-    left: 'paid there, nothing here',
-    wayOut: '`railkv payments reconcile` gives the money back',
+    dies: 'more disks fail than the ack quorum tolerates, and sales are lost',
+    left: 'paid at the provider, no order in the store',
+    wayOut: '`railkv payments reconcile` refunds the payment',
   },
 ] as const satisfies readonly CrashRow[];
 

@@ -36,7 +36,9 @@ async function answer(
 ): Promise<void> {
   const body = await readBody(request, BODY_BYTES_MAX);
   if (body === undefined) {
-    response.writeHead(413, { connection: 'close' }).end(`the request body exceeds the limit of ${BODY_BYTES_MAX} bytes\n`);
+    response
+      .writeHead(413, { connection: 'close' })
+      .end(`the request body exceeds the limit of ${BODY_BYTES_MAX} bytes\n`);
     return;
   }
   const answered = await answering({

@@ -36,7 +36,7 @@ async function start(): Promise<SandboxProvider> {
 const order = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' };
 
 describe('a sandbox bank that runs', () => {
-  it('is paid over HTTP, and has it all in its directory', async () => {
+  it('accepts payments over HTTP, and stores them in its directory', async () => {
     const provider = await start();
     const { id, url } = await provider.create(order, 55_300, 'CNY', 'k1');
     const paid = await httpSend({
@@ -51,7 +51,7 @@ describe('a sandbox bank that runs', () => {
     ]);
   });
 
-  it('forgets the line that it was writing when it ended, and goes on after it', async () => {
+  it('discards a torn last line after a crash, and continues', async () => {
     const { id } = await (await start()).create(order, 55_300, 'CNY', 'k1');
     await appendFile(join(directory, 'ledger'), '0badc0de {"n":2,"atMs"');
     const again = await start();
@@ -60,18 +60,18 @@ describe('a sandbox bank that runs', () => {
     expect((await readLedgerFile(directory)).accounts.size).toBe(2);
   });
 
-  it('lets no second one write into its ledger', async () => {
+  it('prevents a second bank from using its ledger', async () => {
     await start();
     const second = runBank({ directory, host: '127.0.0.1', port: 0, secret: SECRET }, env);
-    await expect(second).rejects.toThrow(`runs already, at ${bank?.address}`);
+    await expect(second).rejects.toThrow(`is already running at ${bank?.address}`);
   });
 
-  it('refuses a ledger that somebody has changed, and names the line', async () => {
+  it('rejects a corrupt ledger, and names the line', async () => {
     await (await start()).create(order, 55_300, 'CNY', 'k1');
     await bank?.stop();
     bank = undefined;
     const path = join(directory, 'ledger');
     await writeFile(path, (await readFile(path, 'utf8')).replace('55300', '55301'));
-    await expect(start()).rejects.toThrow('line 1 of the ledger is not what was written');
+    await expect(start()).rejects.toThrow('line 1 of the ledger is corrupt');
   });
 });
