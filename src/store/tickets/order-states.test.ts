@@ -44,9 +44,9 @@ const changes = Object.values(CHANGES).map(({ word, tells }) => [word, tells ? '
 
 it('the page about orders says what apply does', async () => {
   const tables: Readonly<Record<string, string>> = {
-    steps: table(['tickets', 'money', 'what happens', 'tickets then', 'money then'], steps),
-    refusals: table(['what', 'tickets', 'money', 'reason'], refusals),
-    changes: table(['change', 'the buyer is told'], changes),
+    steps: table(['tickets', 'money', 'event', 'tickets after', 'money after'], steps),
+    refusals: table(['command', 'tickets', 'money', 'reason'], refusals),
+    changes: table(['change', 'notifies the buyer'], changes),
   };
   const page = readFileSync(PAGE, 'utf8').replaceAll(
     /(<!-- (\w+) -->\n)[\s\S]*?(<!-- end -->)/g,
