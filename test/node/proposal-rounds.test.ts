@@ -1,15 +1,16 @@
 /** Rounds of proposals in whole nodes, in virtual time: they change how many commands share an entry, and nothing that is sold. */
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
+import { ProposalRounds } from '../../src/server/host/replica/proposal-rounds.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 
 const LINES = 24;
-const BUYERS = 96;
-const PURCHASES = 960;
+const PURCHASES_A_BUYER = 10;
 
 /** Each buyer goes from line to line, and buys again as soon as it is answered. */
-async function sale(roundMsMax: number) {
+async function sale(roundMsMax: number, buyers: number) {
+  const purchases = buyers * PURCHASES_A_BUYER;
   const cluster = await Cluster.start({ seed: 1, limits: { roundMsMax } });
   onTestFinished(() => cluster.shutDown());
   const runs = Array.from({ length: LINES }, (_, at) => ({ ...RUN, line: `line-${at}` }));
@@ -21,10 +22,11 @@ async function sale(roundMsMax: number) {
     groups.reduce((sum, group, at) => sum + leaders[at]!.replica(group)!.applied.index, 0);
   const entriesBefore = entries();
   const seats = new Set<string>();
+  const joins = vi.spyOn(ProposalRounds.prototype, 'join').mockClear();
   let asked = 0;
   let answered = 0;
   const buy = (): void => {
-    if (asked === PURCHASES) return;
+    if (asked === purchases) return;
     const at = asked % LINES;
     asked += 1;
     const command = pb.Command.encode(purchase(cluster.time.nowMs, `order-${asked}`, { run: runs[at]! }));
@@ -38,19 +40,26 @@ async function sale(roundMsMax: number) {
       buy();
     });
   };
-  for (let buyer = 0; buyer < BUYERS; buyer += 1) buy();
-  await cluster.until(() => answered === PURCHASES, 'all purchases are answered');
+  for (let buyer = 0; buyer < buyers; buyer += 1) buy();
+  await cluster.until(() => answered === purchases, 'all purchases are answered');
   await cluster.run(40);
   const behind = groups.filter(
     (group) => new Set(cluster.live().map((node) => node.replica(group)!.raft.commit)).size > 1,
   );
-  return { seats, entries: entries() - entriesBefore, behind };
+  const waits = joins.mock.results.filter(({ value }) => value === false).length;
+  return { seats, entries: entries() - entriesBefore, behind, waits };
 }
 
 it('sells the same seats in fewer entries, and followers learn of the last commit', async () => {
-  const [without, withRounds] = [await sale(0), await sale(100)];
-  expect(withRounds.seats.size).toBe(PURCHASES);
+  const [without, withRounds] = [await sale(0, 96), await sale(100, 96)];
+  expect(withRounds.seats.size).toBe(96 * PURCHASES_A_BUYER);
+  expect(withRounds.waits).toBeGreaterThan(0);
   expect(withRounds.seats).toEqual(without.seats);
   expect(withRounds.entries).toBeLessThan(0.8 * without.entries);
   expect(withRounds.behind).toEqual([]);
+});
+
+it('never makes a lone buyer wait for a round', async () => {
+  const { seats, waits } = await sale(100, 1);
+  expect([seats.size, waits]).toEqual([PURCHASES_A_BUYER, 0]);
 });
