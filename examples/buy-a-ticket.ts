@@ -1,5 +1,7 @@
-/** Buys a ticket in ten lines: node dist/examples/buy-a-ticket.js [seeds] [date]
- *  Expects the sample timetable (railkv timetable import examples/sample-feed --from today --days 7). */
+/**
+ * Searches for a train and buys a ticket: node dist/examples/buy-a-ticket.js [seeds] [date]
+ * It needs the sample timetable (railkv timetable import examples/sample-feed --from today --days 7).
+ */
 import { connect } from 'railkv/client';
 
 const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
@@ -9,7 +11,7 @@ const railkv = await connect({ seeds: seeds.split(','), caller: 'buy-a-ticket' }
 const { offers } = await railkv.tickets.search({ from: '北京南', to: '上海虹桥', date });
 const offer = offers.find(({ classes }) => classes.some((c) => c.class === 'second' && c.seatsLeft > 0));
 if (!offer) throw new Error(`nothing left in second class on ${date}`);
-const passenger = crypto.randomUUID(); // a pseudonym of the travel document
+const passenger = crypto.randomUUID(); // A pseudonym for the travel document.
 const order = await railkv.tickets.buy({ offer, class: 'second', passengers: [passenger] });
 const [ticket] = order.tickets;
 console.log(

@@ -1,22 +1,24 @@
-/** Holds seats while the buyer pays, sells them, and gives one back: node dist/examples/hold-and-pay.js [seeds] [date]
- *  Shows what to do when it is not known whether a purchase was done. Expects the sample timetable, as buy-a-ticket. */
+/**
+ * Holds seats while the buyer pays, confirms them, and refunds one: node dist/examples/hold-and-pay.js [seeds] [date]
+ * It also shows how to handle a purchase whose outcome is unknown. Like buy-a-ticket, it needs the sample timetable.
+ */
 import { connect, type Order, RailkvError } from 'railkv/client';
 
 const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
 const [seeds = '127.0.0.1:7201', date = tomorrow] = process.argv.slice(2);
 const railkv = await connect({ seeds: seeds.split(','), caller: 'hold-and-pay' });
 
-/** A purchase has three ends: done, refused, and not known yet. */
+/** A purchase has three possible outcomes: it succeeded, it was rejected, or it is not known yet. */
 async function hold(passengers: readonly string[]): Promise<Order> {
   const train = { train: 'G1', date, from: '北京南', to: '上海虹桥' };
   try {
     return await railkv.tickets.hold({ ...train, class: 'second', passengers, holdMs: 10 * 60_000 });
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'UNKNOWN') throw error;
-    // No leader answered within ten seconds. Keep the reference: it says, now or after a restart, what became of it.
+    // No leader responded within ten seconds. With the reference, settle finds out the outcome, immediately or after a restart.
     const settlement = await railkv.tickets.settle(error.metadata.reference ?? '', { timeoutMs: 60_000 });
     if (settlement.outcome === 'done' && settlement.order) return settlement.order;
-    throw error; // refused, or never done: then it never will be
+    throw error; // The hold was rejected or never ran, and it cannot run later.
   }
 }
 
@@ -30,7 +32,7 @@ console.log(`sold: ${seatsOf(sold)}`);
 const left = await railkv.tickets.refund(held.reference, { passengers: family.slice(1) });
 console.log(`after the refund: ${seatsOf(left)}`);
 
-// A session read: it shows what this client did, whichever replica answers.
+// This is a session read: it includes this client's own writes, whichever replica serves it.
 const order = await railkv.tickets.order(held.reference);
 console.log(`${order.reference}: ${order.tickets.map(({ state }) => state).join(', ')}`);
 await railkv.close();

@@ -1,5 +1,7 @@
-/** A railway of its own: registers a line, publishes one train on it, and shows what is on sale.
- *  node dist/examples/publish-a-run.js [seeds] */
+/**
+ * Acts as a railway: registers a line, publishes one train on it, and prints the seats on sale.
+ * node dist/examples/publish-a-run.js [seeds]
+ */
 import { connect, type RunPlan } from 'railkv/client';
 
 const [seeds = '127.0.0.1:7201'] = process.argv.slice(2);
@@ -19,7 +21,7 @@ const plan: RunPlan = {
   stops: stations.map(({ code, name }, at) => ({
     station: code,
     name,
-    arrivalS: (9 + at) * 3_600, // seconds since the day began
+    arrivalS: (9 + at) * 3_600, // Seconds since dayStartMs.
     departureS: (9 + at) * 3_600 + 120,
   })),
   coaches: [
@@ -29,13 +31,13 @@ const plan: RunPlan = {
   dayStartMs: Date.parse(`${tomorrow}T00:00:00+01:00`),
   timezone: 'Europe/Zurich',
 };
-await railkv.tickets.publish(plan); // safe to repeat: the same plan is no error
+await railkv.tickets.publish(plan); // Publishing the same plan again is not an error.
 
 const { offers } = await railkv.tickets.search({
   from: 'Luzern',
   to: 'Lugano',
   date: tomorrow,
-  read: 'session', // not older than the publication above
+  read: 'session', // The search must see the run that was just published.
 });
 for (const { run, classes } of offers) {
   const seats = classes.map((c) => `${c.class} ${c.seatsLeft} of ${c.seatsTotal}`).join(', ');

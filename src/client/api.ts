@@ -1,12 +1,4 @@
-/** The SDK's surface: what `connect` returns. Only documentation and types; the classes beside it do the work.
- *
- *  Every call rejects with a `RailkvError` whose `reason` is one of docs/errors.md. Common to all, and not repeated below:
- *  - UNREACHABLE, NO_LEADER, ACK_QUORUM_AWAY, SERVER_BUSY, RATE_LIMITED: not done, and time or the retry budget ran out;
- *  - DEADLINE_EXCEEDED: not done in time;
- *  - UNKNOWN (commands only): may have been done. `metadata.requestId` and `metadata.reference` (or `metadata.key`) are
- *    what `settle` takes, now or after a restart;
- *  - INVALID_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED: change the request.
- *  Only an AbortSignal's own reason is thrown as it is. */
+/** The types of the client that `connect` returns. This file holds only types and documentation. */
 import type { pb } from '../proto/index.js';
 import type {
   BuyerOption,
@@ -22,7 +14,7 @@ import type {
   GroupChangeProgress,
   NodeStatus,
   NodeTraffic,
-  RecoveryOrder,
+  RecoveryRequest,
   ReplicaChunk,
   Route,
   RoutesQuery,
@@ -63,156 +55,253 @@ import type {
   StationLines,
 } from './ticket-types.js';
 
+/**
+ * A connection to a railkv cluster. It routes, batches and retries calls, and is meant to be shared by the whole application.
+ *
+ * A failed call rejects with a `RailkvError` whose `reason` is listed in docs/errors.md. Any call can fail with these reasons:
+ * - UNREACHABLE, NO_LEADER, ACK_QUORUM_AWAY, SERVER_BUSY, RATE_LIMITED: the call had no effect, and the deadline or the retry
+ *   budget ran out.
+ * - DEADLINE_EXCEEDED: the call did not finish in time.
+ * - UNKNOWN (commands only): the command may or may not have run. To find out, pass `metadata.reference` (or `metadata.key` and
+ *   `metadata.requestId`) to `settle`, immediately or after a restart.
+ * - INVALID_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED: change the request or the credentials.
+ *
+ * The only other rejection is the reason of an AbortSignal, which is thrown unchanged.
+ */
 export interface RailkvClient {
+  /** Searches and publishes trains, and sells tickets without a payment. */
   readonly tickets: TicketsApi;
-  /** Tickets that are paid for, where the order service runs. */
+  /** Sells tickets at a price, through the order service. */
   readonly orders: OrdersApi;
-  /** For the services around the store. */
+  /** Records payments and notifications on orders, and consumes the outbox. It is meant for the services. */
   readonly ledger: LedgerApi;
-  /** Of the notification service. */
+  /** Lists and resends notifications, through the notification service. */
   readonly messages: MessagesApi;
-  /** Of the payment service, for operators. */
+  /** Retries refunds and reconciles payments, through the payment service. It is meant for operators. */
   readonly payments: PaymentsApi;
+  /** Reads and writes plain keys, which are independent of trains and orders. */
   readonly kv: KvApi;
+  /** Inspects nodes, routes and replicas, and changes individual Raft groups. */
   readonly cluster: ClusterApi;
+  /** Manages nodes, replica placement and cluster settings. */
   readonly operations: OperationsApi;
-  /** Ends streams and connections. Calls under way reject with SHUTTING_DOWN, or UNKNOWN where they may have been done. */
+  /**
+   * Closes all streams and connections. Calls in progress reject with SHUTTING_DOWN, or with UNKNOWN if they may have taken
+   * effect.
+   */
   close(): Promise<void>;
 }
 
+/** Searches and publishes trains, and sells tickets without a payment. A run is one train on one date of origin. */
 export interface TicketsApi {
-  /** What runs between two stations on a day, over every line that calls at both.
-   *  @throws RailkvError STATION_NOT_FOUND; or the first line's error when no line answered */
+  /**
+   * Finds the trains between two stations on a date, on every line that serves both stations.
+   * @throws RailkvError STATION_NOT_FOUND, or the first line's error if no line responded.
+   */
   search(request: SearchRequest): Promise<SearchResult>;
 
-  /** Buys outright: the order comes back sold.
-   *  @throws RailkvError SOLD_OUT, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, CLASS_NOT_FOUND, STATION_MISMATCH,
-   *    PASSENGER_HOLDS_TRAIN */
+  /**
+   * Buys seats without a hold, and returns the order in the state `sold`.
+   * @throws RailkvError SOLD_OUT, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, CLASS_NOT_FOUND, STATION_MISMATCH or
+   *   PASSENGER_HOLDS_TRAIN.
+   */
   buy(request: BuyRequest & CommandOptions & BuyerOption): Promise<Order>;
 
-  /** Takes seats until a deadline; `confirm` sells them, `cancel` gives them back. @throws RailkvError as `buy` */
+  /**
+   * Reserves seats for `holdMs` milliseconds. Call `confirm` to buy them or `cancel` to release them.
+   * @throws RailkvError with the same reasons as `buy`.
+   */
   hold(request: HoldRequest & CommandOptions & BuyerOption): Promise<Order>;
 
-  /** Sells what a hold keeps. @param reference the order's @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, NOT_A_HOLD */
+  /**
+   * Turns a hold into sold tickets.
+   * @param reference The order's reference.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD.
+   */
   confirm(reference: string, options?: CommandOptions & BuyerOption): Promise<Order>;
 
-  /** Ends a hold. @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD, ALREADY_CANCELLED */
+  /**
+   * Cancels a hold and releases its seats.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD or ALREADY_CANCELLED.
+   */
   cancel(reference: string, options?: CommandOptions & BuyerOption): Promise<Order>;
 
-  /** Ends sold tickets: all, or those of `passengers` (ids). @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED */
+  /**
+   * Cancels sold tickets and releases their seats.
+   * @param options.passengers The ids of the passengers whose tickets are cancelled. Defaults to all.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
+   */
   refund(
     reference: string,
     options?: CommandOptions & BuyerOption & { readonly passengers?: readonly string[] },
   ): Promise<Order>;
 
-  /** What became of a command that ended UNKNOWN. Afterwards it is certain: a command that never ran never will.
-   *  @param reference `metadata.reference` of the error; for a purchase that is the order reference
-   *  @throws RailkvError REQUEST_EXPIRED when asked so late that the answer, if there was one, is not kept any longer (never
-   *    for a purchase, whose order is): look at the order then */
+  /**
+   * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
+   * run.
+   * @param reference The error's `metadata.reference`. For a purchase, this is the order reference.
+   * @throws RailkvError REQUEST_EXPIRED if the command is so old that its result is no longer stored. Read the order in that
+   *   case. This never happens for a purchase, because its order is kept.
+   */
   settle(reference: string, options?: SettleOptions & BuyerOption): Promise<Settlement>;
 
-  /** An order by its reference. @throws RailkvError ORDER_NOT_FOUND */
+  /**
+   * Reads an order by its reference.
+   * @throws RailkvError ORDER_NOT_FOUND.
+   */
   order(reference: string, options?: ReadCallOptions & BuyerOption): Promise<Order>;
 
-  /** A run's plan and inventory. @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND */
+  /**
+   * Reads a run's stops, coaches and seat inventory.
+   * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
+   */
   run(run: RunKey, options?: ReadCallOptions): Promise<RunDetail>;
 
-  /** Runs of a line in (train, date) order, fetched page by page as the iteration goes. @param options.date only this day's.
-   *  `timeoutMs` bounds each page. @throws RailkvError LINE_NOT_FOUND */
+  /**
+   * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
+   * page.
+   * @param options.date Lists only the runs with this date of origin.
+   * @throws RailkvError LINE_NOT_FOUND.
+   */
   runs(line: string, options?: ReadCallOptions & { readonly date?: string }): AsyncIterable<RunSummary>;
 
-  /** All lines, by name of key. */
+  /** Lists all lines, sorted by their id (`line`). */
   lines(options?: CallOptions): Promise<readonly Line[]>;
 
-  /** Which lines call at each of these stations (codes or names). */
+  /** Looks up stations by code or name, and returns the lines that serve each. */
   stations(asked: readonly string[], options?: ReadCallOptions): Promise<readonly StationLines[]>;
 
-  /** For a railway: makes sure that each line has a group and its stations are in the catalogue. Safe to repeat. */
+  /**
+   * Registers lines: ensures that each has a Raft group, and adds its stations to the catalogue. It is idempotent, and meant for
+   * the railway.
+   */
   registerLines(lines: readonly LineRegistration[], options?: CallOptions): Promise<Registration>;
 
-  /** For a railway: publishes a run; its sale is then open. @throws RailkvError RUN_EXISTS, LINE_NOT_FOUND */
+  /**
+   * Publishes a run and opens its sale. It is meant for the railway.
+   * @throws RailkvError RUN_EXISTS or LINE_NOT_FOUND.
+   */
   publish(plan: RunPlan, options?: CommandOptions): Promise<void>;
 
-  /** For a railway: opens or closes the sale of a run. @throws RailkvError RUN_NOT_FOUND */
+  /**
+   * Opens or closes the sale of a run. It is meant for the railway.
+   * @throws RailkvError RUN_NOT_FOUND.
+   */
   setSale(run: RunKey, open: boolean, options?: CommandOptions): Promise<void>;
 }
 
+/** A replicated, ordered key-value store. A key has at most 256 bytes of UTF-8, and a value at most 64 KiB. */
 export interface KvApi {
-  /** @returns undefined when the key has no value */
+  /** Reads a key. Returns undefined if the key does not exist. */
   get(key: string, options?: ReadCallOptions): Promise<KvValue | undefined>;
 
+  /** Sets the value of a key. */
   put(key: string, value: KvInput, options?: CommandOptions): Promise<KvWritten>;
 
+  /** Deletes a key. Deleting a key that does not exist is not an error. */
   delete(key: string, options?: CommandOptions): Promise<KvDeleted>;
 
-  /** Pairs in key order, across ranges, fetched page by page as the iteration goes; each page is read at one log position,
-   *  the scan as a whole is not. `timeoutMs` bounds each page. */
+  /**
+   * Iterates over key-value pairs in key order, across groups. Pages are fetched on demand, and `timeoutMs` applies to each page.
+   * Each page is read at one log position, but the scan as a whole is not a snapshot.
+   */
   scan(options?: KvScanOptions): AsyncIterable<KvPair>;
 
-  /** Writes `value` if the key holds `expected`; a mismatch is a result, not an error. */
+  /** Atomically writes `value` if the key's current value is `expected`. A mismatch returns `swapped: false` instead of throwing. */
   compareAndSet(key: string, request: CompareAndSetRequest, options?: CommandOptions): Promise<KvSwapped>;
 
-  /** Subtracts when the decimal integer at `key` stays at or above the floor.
-   *  @throws RailkvError KEY_NOT_FOUND, NOT_A_NUMBER, BELOW_FLOOR */
+  /**
+   * Atomically subtracts from the decimal integer stored at `key`, unless the result would be below `floor`.
+   * @throws RailkvError KEY_NOT_FOUND, NOT_A_NUMBER or BELOW_FLOOR.
+   */
   decrement(key: string, request?: DecrementRequest & CommandOptions): Promise<KvCounter>;
 
-  /** What became of a command that ended UNKNOWN. Afterwards it is certain: a command that never ran never will.
-   *  @param key, @param requestId `metadata.key` and `metadata.requestId` of the error
-   *  @throws RailkvError REQUEST_EXPIRED when asked so late that the answer, if there was one, is not kept any longer: look
-   *    at the key then */
+  /**
+   * Finds out the outcome of a command that failed with UNKNOWN. The result is final: a command that has not run can no longer
+   * run.
+   * @param key The error's `metadata.key`.
+   * @param requestId The error's `metadata.requestId`.
+   * @throws RailkvError REQUEST_EXPIRED if the command is so old that its result is no longer stored. Read the key in that case.
+   */
   settle(key: string, requestId: string, options?: SettleOptions): Promise<KvSettlement>;
 }
 
+/**
+ * Inspects nodes, routes and replicas, and changes individual Raft groups. A `node` parameter is a node id or a client address
+ * (`host:port`).
+ */
 export interface ClusterApi {
-  /** The cluster as the placement driver knows it. */
+  /** Returns the cluster's id, nodes and defaults, as recorded by the placement driver. */
   describe(options?: CallOptions): Promise<Cluster>;
 
+  /** Lists the nodes of the cluster, without those that were removed. */
   nodes(options?: CallOptions): Promise<readonly ClusterNode[]>;
 
-  /** Routes of lines, keys or groups, or of everything, in key order, fetched page by page. `timeoutMs` bounds each page. */
+  /**
+   * Returns the routes of the given lines, keys or groups in key order, or all routes without a query. `timeoutMs` applies to
+   * each page that is fetched.
+   */
   routes(query?: RoutesQuery, options?: CallOptions): Promise<readonly Route[]>;
 
-  /** What one node says of itself; nobody else is asked. @param node a node id, or a client address `host:port`
-   *  @throws RailkvError UNREACHABLE when it does not answer, INVALID_REQUEST when the cluster has no such node */
+  /**
+   * Returns the status that one node reports about itself. The call never fails over to another node.
+   * @param options.groups Includes the status of each replica on the node.
+   * @throws RailkvError UNREACHABLE if the node does not respond, or INVALID_REQUEST if the cluster has no such node.
+   */
   nodeStatus(node: string, options?: CallOptions & { readonly groups?: boolean }): Promise<NodeStatus>;
 
-  /** Has one node read and check every row it keeps. @param options.groups only these */
+  /**
+   * Makes one node read and verify every row that it stores, and streams the progress.
+   * @param options.groups Verifies only these groups.
+   */
   scrub(
     node: string,
     options?: CallOptions & { readonly groups?: readonly number[] },
   ): AsyncIterable<ScrubProgress>;
 
-  /** What callers ask of one node and what they get. @param node as `nodeStatus` */
+  /** Returns one node's request counts and latencies, and its busiest lines, trains and callers. */
   nodeTraffic(node: string, options?: CallOptions): Promise<NodeTraffic>;
 
-  /** Every row of one replica at one index: what an audit compares. @param node as `nodeStatus`
-   *  @param options.minIndex refused when the replica has not applied it */
+  /**
+   * Streams every row of one replica as of one log index, so that an audit can compare replicas.
+   * @param options.minIndex The call fails if the replica has not applied this index.
+   */
   scanReplica(
     node: string,
     group: number,
     options?: CallOptions & { readonly minIndex?: number },
   ): AsyncIterable<ReplicaChunk>;
 
-  /** One replica as the node sends it, its rows undecoded: what a snapshot of the cluster is made of.
-   *  @param options.confirmed not older than anything acknowledged before the call */
+  /**
+   * Streams one replica as raw protobuf chunks. A cluster snapshot is made of these chunks.
+   * @param options.confirmed Makes the export linearizable: it includes every write that was acknowledged before the call.
+   */
   exportReplica(
     node: string,
     group: number,
     options?: CallOptions & { readonly confirmed?: boolean },
   ): AsyncIterable<pb.SnapshotChunk>;
 
-  /** Carries out one node's part of a recovery from lost quorum. @returns how many of its replicas were not so already
-   *  @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, CHANGE_PENDING */
-  recover(node: string, order: RecoveryOrder, options?: CallOptions): Promise<number>;
+  /**
+   * Carries out one node's part of a recovery from lost quorum.
+   * @returns The number of replicas that were changed, not counting those that were already in the planned state.
+   * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER or CHANGE_PENDING.
+   */
+  recover(node: string, request: RecoveryRequest, options?: CallOptions): Promise<number>;
 
-  /** Changes a group's members, ack quorum or leader, and waits until that is in effect; safe to repeat, also by somebody
-   *  else after this program died. Defaults to ten minutes: a new copy may be large.
-   *  @param options.wait false: returns once the group's leader has taken it up; it goes on by itself while it leads
-   *  @param options.dryRun only says what it would do, or why it is refused
-   *  @param options.onProgress each time there is something new to wait for
-   *  @param options.route as the caller knows it: saves a look-up of the group, and may be old
-   *  @throws RailkvError CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY,
-   *    ACK_QUORUM_INVALID, GROUP_NOT_FOUND, INVALID_REQUEST; DEADLINE_EXCEEDED while it goes on: ask again */
+  /**
+   * Changes a group's members, ack quorum or leader, or splits it, and waits until the change is in effect. The call is
+   * idempotent, so another process can repeat it after a crash. The default timeout is ten minutes, because a new replica may be
+   * large.
+   * @param options.wait If false, returns as soon as the leader has started the change. The change continues while that replica
+   *   leads.
+   * @param options.dryRun Only reports what the change would do, or why it would be rejected.
+   * @param options.onProgress Called whenever the change starts to wait for something new.
+   * @param options.route The group's route, if known. It saves a lookup and may be out of date.
+   * @throws RailkvError CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID,
+   *   GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep
+   *   waiting.
+   */
   changeGroup(
     group: number,
     change: GroupChange,

@@ -1,58 +1,78 @@
-/** What every call of the SDK takes: how long it may last, and how it is given up. */
+/** Options and result types that the SDK's calls share: timeouts, cancellation, read consistency and request ids. */
 
+/** Options that every call accepts. */
 export interface CallOptions {
-  /** One deadline over all attempts, ms from now. Commands default to 10,000, reads to 5,000. */
+  /** The time limit for the whole call, including retries, in milliseconds. Defaults to 10,000 for commands and 5,000 for reads. */
   readonly timeoutMs?: number;
-  /** Gives up early. A read rejects with the signal's reason; so does a command that was certainly not done. A command
-   *  that may have been done rejects with RailkvError UNKNOWN, whose metadata says how to settle it. */
+  /**
+   * Cancels the call. A read rejects with the signal's reason, and so does a command that certainly did not run. A command that
+   * may have run rejects with RailkvError UNKNOWN, whose metadata can be passed to `settle`.
+   */
   readonly signal?: AbortSignal;
 }
 
-/** - `stale`: any replica, in turn; the answer's `asOf.ageMs` says how old it may be.
- *  - `session`: any replica that has everything this client has seen.
- *  - `linearizable`: not older than anything acknowledged before the call began. */
+/**
+ * The consistency of a read.
+ * - `stale`: any replica responds, chosen round-robin. The result's `asOf.ageMs` says how out of date it may be.
+ * - `session`: the result includes everything that this client has already written or read.
+ * - `linearizable`: the result includes every write that was acknowledged before the call began.
+ */
 export type ReadLevel = 'stale' | 'session' | 'linearizable';
 
-/** Of what is about an order. */
+/** Lets a seller act on behalf of a buyer in a call that concerns an order. */
 export interface BuyerOption {
-  /** For sellers: whose order it is. It then belongs to that buyer, who finds it, and nobody else; the audit log says who sold.
-   *  The caller of a buyer, 1..64 printable ASCII characters; absent: the caller itself. Whose role is not seller or operator
-   *  is refused: PERMISSION_DENIED. */
+  /**
+   * The caller id of the buyer who owns the order (1 to 64 printable ASCII characters). Defaults to the caller itself. The order
+   * belongs to that buyer alone, and the audit log records the seller. A caller whose role may not act for others (as `seller`
+   * and `operator` may) gets PERMISSION_DENIED.
+   */
   readonly buyer?: string;
 }
 
+/** Options that every read accepts. */
 export interface ReadCallOptions extends CallOptions {
-  /** Searches and lists default to `stale`; one order, run or key to `session`. */
+  /** The read consistency. Defaults to `stale` for searches and lists, and to `session` for a single order, run or key. */
   readonly read?: ReadLevel;
 }
 
+/** Options that every command (write) accepts. */
 export interface CommandOptions extends CallOptions {
-  /** The command's identity: the same id with the same request is done once, however often it is sent. Made once for the
-   *  call when absent. Give your own to be able to repeat the call after a crash; it is then taken for a repetition, which
-   *  costs a log entry even where a first attempt is refused from memory. For a purchase it is the order's id.
-   *  1..64 printable ASCII characters. */
+  /**
+   * The idempotency key (1 to 64 printable ASCII characters). A command with the same id and content runs once, however often it
+   * is sent. For a purchase, it also becomes the order's id.
+   *
+   * By default the SDK generates one for each call. Pass your own to be able to repeat the call after a crash. The command is
+   * then treated as a possible retry, so even a rejection that could be served from memory costs a log entry.
+   */
   readonly requestId?: string;
 }
 
+/** Options of `tickets.settle` and `kv.settle`. */
 export interface SettleOptions extends CallOptions {
-  /** `metadata.notAfterMs` of the error, ms since the epoch. Needed only for a request id of your own, of anything but a
-   *  purchase: such answers are kept no longer than that, and without it a late question is answered "never". */
+  /**
+   * The error's `metadata.notAfterMs`: when the command expires, in milliseconds since the epoch. Pass it if you chose the
+   * request id of a command other than a purchase. The results of such commands are deleted after they expire, so without it a
+   * late `settle` would wrongly report `never`.
+   */
   readonly notAfterMs?: number;
 }
 
-/** How fresh a read is. */
+/** Describes how fresh the result of a read is. */
 export interface AsOf {
+  /** The id of the Raft group that served the read. */
   readonly group: number;
-  /** Log index of the group. */
+  /** The index in the group's log as of which the data was read. */
   readonly index: number;
-  /** How long ago the replica last knew it was up to date, ms. */
+  /** How long ago the replica last knew that it was up to date, in milliseconds. */
   readonly ageMs: number;
-  /** Who answered. */
+  /** The node that served the read. */
   readonly nodeId: string;
 }
 
-/** Where a command was logged. */
+/** The position of a command in the log of a Raft group. */
 export interface Position {
+  /** The id of the group. */
   readonly group: number;
+  /** The index of the log entry. */
   readonly index: number;
 }

@@ -1,5 +1,7 @@
-/** The unary calls of this client to one address that share a stream: Tickets.QueryStream to a node, Calls.Stream to a process of
- *  services. */
+/**
+ * Multiplexes this client's unary calls to one address over a shared stream: Tickets.QueryStream for a node, or Calls.Stream for
+ * a service process.
+ */
 import type { Clock } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
@@ -17,15 +19,15 @@ import { onAbort } from './on-abort.js';
 import { type Numbered, type SharedRequest, SharedStream } from './shared-stream.js';
 
 interface StreamedCall extends SharedRequest {
-  /** As the stream names it. */
+  /** The method's name on the stream, such as `Tickets/GetRun`. */
   readonly method: string;
   answered(response: Uint8Array): void;
 }
 
 export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Properties> {
-  /** @param carrier the streaming method */
+  /** @param streamMethod The streaming method that carries the calls. */
   constructor(
-    private readonly carrier: typeof TICKETS.queryStream,
+    private readonly streamMethod: typeof TICKETS.queryStream,
     transport: ClientTransport,
     clock: Clock,
     address: string,
@@ -34,7 +36,10 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Proper
     super(transport, clock, address, metadata);
   }
 
-  /** @throws as `ClientTransport.unary`; NOT_IMPLEMENTED also if the server lacks the stream, in which case nothing was done */
+  /**
+   * @throws The same errors as `ClientTransport.unary`. NOT_IMPLEMENTED can also mean that the server lacks the stream, in which
+   *   case the call had no effect.
+   */
   async call<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
@@ -47,15 +52,15 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Proper
         bytes: method.requestSerialize(request),
         expiresMs: this.clock.monotonicMs() + timeoutMs,
         answered: (bytes) => {
-          stopHearing();
+          stopListening();
           resolve(bytes);
         },
         failed: (error) => {
-          stopHearing();
+          stopListening();
           reject(error);
         },
       };
-      const stopHearing = onAbort(signal, () => {
+      const stopListening = onAbort(signal, () => {
         this.withdraw(call);
         reject(abortReason(signal));
       });
@@ -68,7 +73,7 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Proper
     events: StreamEvents<readonly pb.QueryReply.$Properties[]>,
   ): OutgoingStream<readonly Numbered<StreamedCall>[]> {
     return this.begin(
-      this.carrier,
+      this.streamMethod,
       events,
       (calls) => ({ queries: calls.map((call) => this.#encoded(call)) }),
       ({ replies }) => replies,
@@ -83,14 +88,14 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Proper
 
   protected tell(call: StreamedCall, { response, failure }: pb.QueryReply.$Properties): void {
     if (failure) call.failed(errorFromFailure(failure));
-    else call.answered(response ?? NOTHING);
+    else call.answered(response ?? EMPTY_RESPONSE);
   }
 
-  /** The same reasons as a unary call fails with. */
+  /** Uses the same reasons with which a unary call would fail. */
   protected unanswered(why: string, cause?: RailkvError): RailkvError {
     const reason = cause === undefined ? 'DEADLINE_EXCEEDED' : 'UNREACHABLE';
-    return new RailkvError(reason, `${this.address} was asked, and ${why}`, cause && { cause });
+    return new RailkvError(reason, `the request was sent to ${this.address}, but ${why}`, cause && { cause });
   }
 }
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_RESPONSE = new Uint8Array(0);

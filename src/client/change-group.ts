@@ -1,5 +1,7 @@
-/** Asks a group's leader for a change until it is done, whoever leads meanwhile. The leader does the work. The same request
- *  again joins it, or continues what an earlier leader left unfinished. */
+/**
+ * Requests a change of a group from its leader and polls until the change is done, across leader changes. The leader does the
+ * work. Repeating the request joins the change in progress, or resumes one that an earlier leader left unfinished.
+ */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { ADMIN } from '../proto/services.js';
@@ -18,13 +20,13 @@ export interface ChangeRequest {
   readonly wait?: boolean;
   readonly dryRun?: boolean;
   readonly onProgress?: (progress: GroupChangeProgress) => void;
-  /** The group's route, if the caller knows it; it may be old. */
+  /** The group's route, if the caller knows it. It may be out of date. */
   readonly route?: Route;
 }
 
 const POLL_MS = 200;
 const ATTEMPT_MS = 3_000;
-/** After so long without a leader, the change is given up. */
+/** The call fails if the group has no leader for this long. */
 const LEADERLESS_MS = 30_000;
 
 export async function changeGroup(
@@ -35,23 +37,23 @@ export async function changeGroup(
   const { group, deadline, dryRun = false } = request;
   context.routes.learnLeader(request.route ?? (await placement.routeOf(group, deadline)));
   const askingId = makeAskingId(context.env.random);
-  const message = { ...wireOf(request.change), group, dryRun, askingId };
-  let said = '';
+  const message = { ...changeToWire(request.change), group, dryRun, askingId };
+  let lastStatus = '';
   for (;;) {
     const isLast = deadline.remainingMs <= LEADERLESS_MS;
     const search = isLast ? deadline : deadline.lessBy(deadline.remainingMs - LEADERLESS_MS);
-    const progress = await askLeader(context, placement, message, search).catch((error: unknown) => {
-      throw isLast && mayAnswerElsewhere(error) ? unfinished(group, said) : error;
+    const progress = await callLeader(context, placement, message, search).catch((error: unknown) => {
+      throw isLast && isRetryable(error) ? unfinished(group, lastStatus) : error;
     });
-    if (progress.doing !== said) request.onProgress?.(progress);
-    said = progress.doing;
+    if (progress.doing !== lastStatus) request.onProgress?.(progress);
+    lastStatus = progress.doing;
     if (progress.done || request.wait === false || dryRun) return progress;
-    if (deadline.remainingMs <= POLL_MS) throw unfinished(group, said);
+    if (deadline.remainingMs <= POLL_MS) throw unfinished(group, lastStatus);
     await deadline.sleep(POLL_MS);
   }
 }
 
-function askLeader(
+function callLeader(
   context: ClientContext,
   placement: Placement,
   message: pb.ChangeGroupRequest.$Properties & { readonly group: number },
@@ -77,7 +79,7 @@ function askLeader(
           return progress;
         },
         learn: (error) => {
-          if (!mayAnswerElsewhere(error)) throw error;
+          if (!isRetryable(error)) throw error;
           leaders.learn(group, error, address);
           return false;
         },
@@ -86,9 +88,11 @@ function askLeader(
   });
 }
 
-/** Whether another node, or the same one later, may answer instead. All other errors go to the caller, who may then want
- *  another change. */
-function mayAnswerElsewhere(error: unknown): boolean {
+/**
+ * Returns true if another node, or the same node later, may succeed. All other errors go to the caller, which may then want to
+ * request a different change.
+ */
+function isRetryable(error: unknown): boolean {
   if (!(error instanceof RailkvError)) return false;
   return error.retry === 'elsewhere' || error.reason === 'NO_LEADER' || error.reason === 'DEADLINE_EXCEEDED';
 }
@@ -97,7 +101,7 @@ function unfinished(group: number, doing: string): RailkvError {
   const waitsFor = doing === '' ? '' : ` (${doing})`;
   return new RailkvError(
     'DEADLINE_EXCEEDED',
-    `group ${group} is not as asked yet${waitsFor}; it goes on by itself: ask again to wait on`,
+    `the change of group ${group} has not finished yet${waitsFor} and continues in the background: repeat the request to keep waiting`,
   );
 }
 
@@ -115,7 +119,7 @@ const votesFrom = (votes: pb.Voters.$Properties | null | undefined) => ({
   ackQuorum: votes?.ackQuorum ?? 0,
 });
 
-function wireOf(change: GroupChange): pb.ChangeGroupRequest.$Properties {
+function changeToWire(change: GroupChange): pb.ChangeGroupRequest.$Properties {
   const ackQuorum = 'ackQuorum' in change ? (change.ackQuorum ?? 0) : 0;
   switch (change.kind) {
     case 'setAckQuorum':

@@ -1,50 +1,54 @@
-/** How the SDK reaches nodes: three call shapes by client address. gRPC in grpc/, function calls in the simulator.
- *  An implementation never retries and never picks another node. */
+/**
+ * The interface through which the SDK calls nodes: unary calls, server streams and bidirectional streams. grpc/ implements it
+ * with gRPC, and the simulator with function calls. An implementation never retries and never picks another node.
+ */
 import type { RailkvError } from '../proto/errors.js';
 import type { Method } from '../proto/services.js';
 
-/** What travels beside the message of each call. */
+/** The metadata that is sent with each call. */
 export interface CallMetadata {
-  /** The identity request ids are scoped by; a client certificate overrules it. */
+  /** The identity that scopes request ids. A client certificate overrides it. */
   readonly caller: string;
-  /** Checked by the node when present: WRONG_CLUSTER. */
+  /** The expected cluster id. A node of another cluster rejects the call with WRONG_CLUSTER. */
   readonly cluster?: string;
 }
 
 export interface Attempt {
   readonly metadata: CallMetadata;
-  /** How long the call may last, ms from now; sent to the node. */
+  /** The timeout of this attempt in milliseconds, which is also sent to the node. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** One side of a stream both ways. */
+/** The sending side of a bidirectional stream. */
 export interface OutgoingStream<Request> {
-  /** Takes the message in any case. @returns false when no more should be written before `drained` */
+  /** Always accepts the message. Returns false if the caller should wait for `drained` before it writes more. */
   write(message: Request): boolean;
-  /** Nothing more will be written; answers may still come. */
+  /** Half-closes the stream. Responses may still arrive. */
   end(): void;
-  /** Ends it now, without `closed`. */
+  /** Aborts the stream immediately, without calling `closed`. */
   cancel(): void;
 }
 
-/** Never called synchronously from within `stream` or `write`. */
+/** The callbacks of a stream. They are never called synchronously from `stream` or `write`. */
 export interface StreamEvents<Response> {
-  /** Once, when the node was reached. Only what is written from then on may arrive there. */
+  /** Called once, when the node has been reached. Only messages written after this can arrive there. */
   opened(): void;
   message(message: Response): void;
   drained(): void;
-  /** Once; nothing comes after it. Without an error the node ended the stream in good order. */
+  /** Called once, as the last event. If there is no error, the node closed the stream cleanly. */
   closed(error: RailkvError | undefined): void;
 }
 
 export interface ClientTransport {
-  /** Whether a call may be another caller's than the one before, since the application is asked for a token at each. */
+  /** True if consecutive calls may belong to different callers, because the application supplies a token for each call. */
   readonly callersVary?: boolean;
 
-  /** @param address client address, `host:port`
-   *  @throws RailkvError as the node said; UNREACHABLE when it may never have heard; DEADLINE_EXCEEDED; the signal's reason
-   *    when that ended the call */
+  /**
+   * @param address The node's client address, as `host:port`.
+   * @throws RailkvError The node's error; UNREACHABLE if the request may not have arrived; or DEADLINE_EXCEEDED. If the signal
+   *   aborted the call, its reason is thrown instead.
+   */
   unary<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -52,7 +56,10 @@ export interface ClientTransport {
     attempt: Attempt,
   ): Promise<DR>;
 
-  /** Ending the iteration ends the call. @throws as `unary` */
+  /**
+   * Ending the iteration cancels the call.
+   * @throws The same errors as `unary`.
+   */
   serverStream<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -60,7 +67,10 @@ export interface ClientTransport {
     attempt: Attempt,
   ): AsyncIterable<DR>;
 
-  /** Opens at once; that it failed is told by `closed`. No deadline: it lasts until one side ends it. */
+  /**
+   * Returns immediately, and reports a failure to connect through `closed`. The stream has no deadline and lasts until one side
+   * ends it.
+   */
   stream<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -68,6 +78,6 @@ export interface ClientTransport {
     metadata: CallMetadata,
   ): OutgoingStream<Q>;
 
-  /** Ends every call and connection. */
+  /** Cancels every call and closes every connection. */
   close(): Promise<void>;
 }

@@ -1,5 +1,7 @@
-/** Protobuf messages of the cluster as plain values of the SDK. Bytes are copied: a decoded `bytes` field is a view into
- *  the whole message it came in. */
+/**
+ * Converts protobuf messages about the cluster to the SDK's plain types. Bytes are copied, because a decoded `bytes` field is a
+ * view that keeps the whole message in memory.
+ */
 
 import type { pb } from '../proto/index.js';
 import { salesFromWire } from '../proto/placement-names.js';
@@ -25,7 +27,7 @@ export function copyOf(bytes: Uint8Array | null | undefined): Uint8Array {
   return bytes === null || bytes === undefined || bytes.length === 0 ? NO_BYTES : Uint8Array.from(bytes);
 }
 
-/** NODE_STATE_REMOVED: such nodes are left out. */
+/** The value of NODE_STATE_REMOVED. Removed nodes are omitted from results. */
 const REMOVED = 3;
 
 export function clusterFrom(response: pb.GetClusterResponse.$Properties): Cluster {

@@ -1,4 +1,4 @@
-/** The cluster API: what the placement driver knows, and what single nodes say of themselves. */
+/** Implements `ClusterApi` with calls to the placement driver and to individual nodes. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { ADMIN } from '../proto/services.js';
@@ -13,7 +13,7 @@ import type {
   GroupChangeProgress,
   NodeStatus,
   NodeTraffic,
-  RecoveryOrder,
+  RecoveryRequest,
   ReplicaChunk,
   Route,
   RoutesQuery,
@@ -25,9 +25,9 @@ import type { Placement } from './placement.js';
 
 /** A scan reads a whole replica, which may be large. */
 const SCAN_TIMEOUT_MS = 10 * 60_000;
-/** A node may have to stop and change hundreds of replicas one after the other. */
+/** A node may have to stop and change hundreds of replicas, one after the other. */
 const RECOVER_TIMEOUT_MS = 2 * 60_000;
-/** A new copy may be large. */
+/** A new replica may be large and take long to copy. */
 const CHANGE_TIMEOUT_MS = 10 * 60_000;
 
 export class ClusterCalls implements ClusterApi {
@@ -49,10 +49,10 @@ export class ClusterCalls implements ClusterApi {
     const all = lines === undefined && keys === undefined && groups === undefined;
     const request = { lines: [...(lines ?? [])], keys: [...(keys ?? [])], groups: [...(groups ?? [])], all };
     const named = request.lines.length + request.keys.length + request.groups.length;
-    if (!all && named === 0) return []; // empty lists name nothing
+    if (!all && named === 0) return []; // An empty list selects nothing.
     const routes = await this.placement.routes(request, () => this.context.readDeadline(options));
     if (all || groups === undefined || lines !== undefined || keys !== undefined) return routes;
-    return routes.filter(({ group }) => groups.includes(group)); // an older node answers with all of them
+    return routes.filter(({ group }) => groups.includes(group)); // An older node returns all routes.
   }
 
   async nodeStatus(
@@ -66,9 +66,12 @@ export class ClusterCalls implements ClusterApi {
     const status = nodeStatusFrom(
       await this.context.transport.unary(address, ADMIN.nodeStatus, request, attempt),
     );
-    // The machine of a lost node may be another node by now, at the same address.
+    // The address of a lost node may have been reused by another node.
     if (node !== address && status.nodeId !== node)
-      throw new RailkvError('UNREACHABLE', `node ${status.nodeId} answers at ${address}, where ${node} was`);
+      throw new RailkvError(
+        'UNREACHABLE',
+        `node ${node} is no longer at ${address}: node ${status.nodeId} responds there`,
+      );
     return status;
   }
 
@@ -128,7 +131,7 @@ export class ClusterCalls implements ClusterApi {
     );
   }
 
-  async recover(node: string, order: RecoveryOrder, options: CallOptions = {}): Promise<number> {
+  async recover(node: string, order: RecoveryRequest, options: CallOptions = {}): Promise<number> {
     const deadline = this.context.readDeadline({ timeoutMs: RECOVER_TIMEOUT_MS, ...options });
     const address = await this.#address(node, deadline);
     const request = {

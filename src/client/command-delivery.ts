@@ -1,6 +1,8 @@
-/** Brings commands to whoever leads their group, attempt after attempt with the same bytes, to a certain end. If a command may have
- *  been done and time runs short, GetOutcome asks what became of it, which also makes sure that it never happens later; only if
- *  that stays open too is the outcome UNKNOWN. */
+/**
+ * Delivers a command to the leader of its group, and retries with identical bytes until the outcome is certain. If the command
+ * may have run and the deadline is near, GetOutcome asks for its outcome, which also prevents it from running later. The call
+ * fails with UNKNOWN only if that request fails too.
+ */
 import { fail } from '../env/invariant.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
@@ -16,16 +18,16 @@ import type { Router } from './router.js';
 import type { Session } from './session.js';
 import { refusalError, unknownError } from './unknown-outcome.js';
 
-/** A leader that does not answer this long is taken for gone; the same bytes then go to whoever leads next. */
+/** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */
 const ATTEMPT_MS = 3_000;
-/** Kept of the deadline for asking what became of a command, as a share and at most. */
+/** The fraction of the timeout that is reserved for GetOutcome, and the upper limit of that reserve. */
 const SETTLE_SHARE = 0.2;
 const SETTLE_MS_MAX = 2_000;
 
 export type Answer = pb.Answer.$Properties;
 
-/** Who hears how an attempt ended: one of the two, once. */
-interface Ending {
+/** Receives the result of an attempt. Exactly one of the two methods is called, once. */
+interface AttemptCallbacks {
   answered(answer: Answer): void;
   failed(error: Error): void;
 }
@@ -39,33 +41,37 @@ export class CommandDelivery {
     readonly session: Session,
   ) {}
 
-  /** Until it is certain what became of the command, or the time is over. Nearly all commands of a sale end well with their first
-   *  attempt, at a leader that is known: it costs one promise, since thousands wait at once, and all that each consists of is
-   *  copied by the garbage collector meanwhile.
-   *  @throws RailkvError UNKNOWN, or a failure that says it was not done */
+  /**
+   * Sends the command until its outcome is certain or the deadline passes.
+   *
+   * Nearly every command succeeds on its first attempt at a known leader, so that path allocates only one promise. This matters
+   * because thousands of commands wait concurrently, and the garbage collector copies every object that they keep alive.
+   * @throws RailkvError UNKNOWN, or an error that proves that the command did not run.
+   */
   deliver(command: Command, deadline: Deadline): Promise<Answer> {
     const route = this.router.known(command.subject.key);
-    const leader = route && this.context.leaders.worthAsking(route.group, NOBODY);
-    if (route === undefined || leader === undefined || deadline.ended) return this.#carry(command, deadline);
+    const leader = route && this.context.leaders.worthAsking(route.group, NONE_TRIED);
+    if (route === undefined || leader === undefined || deadline.ended)
+      return this.#retryAndSettle(command, deadline);
     const timeoutMs = Math.min(ATTEMPT_MS, deadline.remainingMs - settleMsOf(deadline));
-    const attempt = new CommandSent(this, command, route, leader, deadline.signal);
+    const attempt = new DeliveryAttempt(this, command, route, leader, deadline.signal);
     return new Promise((resolve, reject) => {
       attempt.begin(timeoutMs, {
         answered: resolve,
         failed: (error) => {
-          this.#carry(command, deadline, { error, destination: attempt }).then(resolve, reject);
+          this.#retryAndSettle(command, deadline, { error, destination: attempt }).then(resolve, reject);
         },
       });
     });
   }
 
-  /** @param first the attempt that failed already */
-  async #carry(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
+  /** @param first An attempt that has already failed. */
+  async #retryAndSettle(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
     try {
       const sendUntil = command.isStatement ? deadline : deadline.lessBy(settleMsOf(deadline));
       const answer = await this.#send(command, sendUntil, first);
       if (!command.maybeDone || answer.refusal?.reason !== 'REQUEST_EXPIRED') return answer;
-      // The attempt that came too late says nothing about the one before it.
+      // REQUEST_EXPIRED only means that this attempt was too late. An earlier one may still have run.
     } catch (error) {
       if (!command.maybeDone) throw error;
       if (command.isStatement || deadline.ended || !(error instanceof RailkvError))
@@ -78,18 +84,21 @@ export class CommandDelivery {
       throw unknownError(command, error);
     }
     if (settled.refusal?.reason === 'REQUEST_EXPIRED') throw unknownError(command, undefined);
-    return { ...settled, repeated: true }; // it is the answer that the id was given before
+    return { ...settled, repeated: true }; // This is the result that the request id already had.
   }
 
-  /** Asks what became of a command. @returns the answer that its id has */
+  /** Asks for the outcome of a command with GetOutcome, and returns the result that is recorded for its request id. */
   async settle({ subject, requestId, notAfterMs, buyer }: Asked, deadline: Deadline): Promise<Answer> {
     const getOutcome = { ...subject.outcomeOf, askedRequestId: requestId, askedNotAfterMs: notAfterMs };
     const { env } = this.context;
     const question = Command.of(env, subject, { getOutcome }, { buyer }, deadline.timeoutMs);
     const { asked, refusal } = await this.#send(question, deadline);
     if (asked) return asked;
-    // A question that was itself refused leaves the matter open.
-    throw refusalError(refusal ?? { reason: 'INTERNAL', message: 'no outcome came' }, question.requestId);
+    // If GetOutcome itself was rejected, the outcome of the command remains unknown.
+    throw refusalError(
+      refusal ?? { reason: 'INTERNAL', message: 'the response to GetOutcome has no outcome' },
+      question.requestId,
+    );
   }
 
   close(): void {
@@ -110,7 +119,7 @@ export class CommandDelivery {
     const { key } = command.subject;
     const { directory, leaders } = this.context;
     const to = (route: Route, address: string) =>
-      new CommandSent(this, command, route, address, deadline.signal);
+      new DeliveryAttempt(this, command, route, address, deadline.signal);
     return callUntilAnswered(
       this.context,
       deadline,
@@ -123,7 +132,7 @@ export class CommandDelivery {
           const located = await this.router.located(key, deadline);
           const address =
             leaders.worthAsking(located.route.group, tried) ?? directory.pick(located.addresses, tried);
-          if (address === undefined) fail('whoever is located has an address');
+          if (address === undefined) fail('a located route has no address');
           return to(located.route, address);
         },
       },
@@ -132,11 +141,11 @@ export class CommandDelivery {
   }
 }
 
-/** One attempt at a command, over the stream to one node. */
-class CommandSent implements Destination<Answer>, CommandAttempt {
+/** One attempt to deliver a command over the stream to one node. */
+class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
   expiresMs = 0;
-  #ending: Ending | undefined;
-  #stopHearing: (() => void) | undefined;
+  #callbacks: AttemptCallbacks | undefined;
+  #stopListening: (() => void) | undefined;
 
   constructor(
     private readonly delivery: CommandDelivery,
@@ -160,26 +169,26 @@ class CommandSent implements Destination<Answer>, CommandAttempt {
     return new Promise((answered, failed) => this.begin(timeoutMs, { answered, failed }));
   }
 
-  begin(timeoutMs: number, ending: Ending): void {
-    this.#ending = ending;
+  begin(timeoutMs: number, callbacks: AttemptCallbacks): void {
+    this.#callbacks = callbacks;
     this.expiresMs = this.delivery.context.env.clock.monotonicMs() + Math.max(1, timeoutMs);
     const stream = this.delivery.streamTo(this.address);
-    if (this.signal !== undefined) this.#stopHearing = onAbort(this.signal, () => this.#abort(stream));
+    if (this.signal !== undefined) this.#stopListening = onAbort(this.signal, () => this.#abort(stream));
     stream.submit(this);
   }
 
   answered(answer: Answer): void {
     const { context, session } = this.delivery;
-    this.#stopHearing?.();
+    this.#stopListening?.();
     session.saw(answer.position?.group ?? this.route.group, answer.position?.index ?? 0);
     context.directory.markWell(this.address);
     context.leaders.answered(this.route, this.address);
-    this.#ending?.answered(answer);
+    this.#callbacks?.answered(answer);
   }
 
   failed(error: Error): void {
-    this.#stopHearing?.();
-    this.#ending?.failed(error);
+    this.#stopListening?.();
+    this.#callbacks?.failed(error);
   }
 
   learn(error: RailkvError): boolean | Promise<boolean> {
@@ -191,11 +200,13 @@ class CommandSent implements Destination<Answer>, CommandAttempt {
     const reason = abortReason(this.signal);
     const notWritten = stream.withdraw(this);
     this.failed(
-      notWritten ? reason : new RailkvError('UNKNOWN', 'aborted after it was sent', { cause: reason }),
+      notWritten
+        ? reason
+        : new RailkvError('UNKNOWN', 'the command was aborted after it was sent', { cause: reason }),
     );
   }
 }
 
-const NOBODY: ReadonlySet<string> = new Set();
+const NONE_TRIED: ReadonlySet<string> = new Set();
 
 const settleMsOf = ({ timeoutMs }: Deadline): number => Math.min(SETTLE_MS_MAX, timeoutMs * SETTLE_SHARE);

@@ -1,4 +1,4 @@
-/** All commands of this client to one node, over one ExecuteStream. */
+/** Sends all of this client's commands for one node over a single ExecuteStream. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { TICKETS } from '../proto/services.js';
@@ -6,7 +6,7 @@ import { errorFromFailure } from '../proto/status-details.js';
 import type { OutgoingStream, StreamEvents } from './client-transport.js';
 import { type Numbered, type SharedRequest, SharedStream } from './shared-stream.js';
 
-/** One attempt to have a command executed. `failed` with an error whose `retry` is `same-id` when it may have been done. */
+/** One attempt to execute a command. If the command may have run, `failed` gets an error whose `retry` is `same-id`. */
 export interface CommandAttempt extends SharedRequest {
   readonly routed: pb.Routed.$Properties;
   answered(answer: pb.Answer.$Properties): void;
@@ -32,10 +32,17 @@ export class CommandStream extends SharedStream<CommandAttempt, pb.Outcome.$Prop
   protected tell(attempt: CommandAttempt, { answer, failure }: pb.Outcome.$Properties): void {
     if (failure) attempt.failed(errorFromFailure(failure));
     else if (answer) attempt.answered(answer);
-    else attempt.failed(new RailkvError('INTERNAL', 'the node sent an outcome that says nothing'));
+    else
+      attempt.failed(
+        new RailkvError('INTERNAL', 'the node sent an outcome with neither a result nor an error'),
+      );
   }
 
   protected unanswered(why: string, cause?: RailkvError): RailkvError {
-    return new RailkvError('UNKNOWN', `sent to ${this.address}, and ${why}`, cause && { cause });
+    return new RailkvError(
+      'UNKNOWN',
+      `the command was sent to ${this.address}, but ${why}`,
+      cause && { cause },
+    );
   }
 }

@@ -1,4 +1,4 @@
-/** A command: what is wanted, with the identity and the latest time that make it safe to send again. */
+/** An encoded command, with the request id and expiry time that make it safe to retry. */
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
 import { reportOf } from '../proto/order-reports.js';
@@ -9,9 +9,9 @@ import type { ClientEnv } from './options.js';
 import { makeOrderId, makeTimedId } from './request-id.js';
 import type { Subject } from './unknown-outcome.js';
 
-/** How much later than its deadline a command may still be executed: what the clocks of client and leader may differ. */
+/** How long after its deadline a command may still run. This allows for clock skew between the client and the leader. */
 const CLOCK_SLACK_MS = 60_000;
-/** The server takes no more than 15 minutes, by its own clock. */
+/** The server accepts an expiry at most 15 minutes ahead of its own clock. */
 export const NOT_AFTER_MS_MAX = 14 * 60_000;
 
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
@@ -20,18 +20,18 @@ export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs
 
 type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'>;
 
-/** What it takes to ask what became of a command. */
+/** The fields that GetOutcome needs to identify a command. */
 export interface Asked {
   readonly subject: Subject;
   readonly requestId: string;
-  /** Wall clock. */
+  /** When the command expires, in milliseconds since the epoch. */
   readonly notAfterMs: number;
-  /** Whose order it is; empty: the caller's own. */
+  /** The buyer who owns the order, or an empty string for the caller itself. */
   readonly buyer: string;
 }
 
 export class Command implements Asked {
-  /** Some attempt was sent and not answered: from here on, no failure says that the command was not done. */
+  /** True once an attempt was sent and got no response. From then on, no failure proves that the command did not run. */
   maybeDone = false;
 
   private constructor(
@@ -39,7 +39,7 @@ export class Command implements Asked {
     readonly requestId: string,
     readonly notAfterMs: number,
     readonly buyer: string,
-    /** Encoded once: every attempt sends these bytes. */
+    /** The command is encoded once, so that every attempt sends identical bytes. */
     readonly bytes: Uint8Array,
     /** The application may have sent this id before. */
     readonly repeated: boolean,
@@ -47,7 +47,10 @@ export class Command implements Asked {
     readonly needsRecord: boolean,
   ) {}
 
-  /** @param timeoutMs of the call  @throws RailkvError INVALID_REQUEST */
+  /**
+   * @param timeoutMs The timeout of the call, from which the command's expiry is derived.
+   * @throws RailkvError INVALID_REQUEST.
+   */
   static of(
     env: ClientEnv,
     subject: Subject,
@@ -58,22 +61,25 @@ export class Command implements Asked {
   ): Command {
     if (given !== undefined && !REQUEST_ID.test(given)) throw notPrintable('requestId');
     if (buyer !== '' && !CALLER_SHAPE.test(buyer)) throw notPrintable('buyer');
-    const lifeMs = Math.min(timeoutMs + CLOCK_SLACK_MS, NOT_AFTER_MS_MAX);
-    const notAfterMs = Math.max(Math.round(env.clock.wallMs() + lifeMs), notAfterMsMin);
-    const made = (): string =>
+    const validForMs = Math.min(timeoutMs + CLOCK_SLACK_MS, NOT_AFTER_MS_MAX);
+    const notAfterMs = Math.max(Math.round(env.clock.wallMs() + validForMs), notAfterMsMin);
+    const generateId = (): string =>
       body.purchase ? makeOrderId(env.random) : makeTimedId(env.random, notAfterMs);
-    const requestId = reportOf(body) ? '' : (given ?? made());
+    const requestId = reportOf(body) ? '' : (given ?? generateId());
     const bytes = pb.Command.encode({ requestId, notAfterMs, ...body }).finish();
     const repeated = given !== undefined;
     return new Command(subject, requestId, notAfterMs, buyer, bytes, repeated, repeated && !soleAttempt);
   }
 
-  /** Nobody keeps what became of it: it is said again until somebody answers. */
+  /**
+   * True for the idempotent payment and notification commands. They have no request id and no stored result, so they are simply
+   * retried until a response arrives.
+   */
   get isStatement(): boolean {
     return this.requestId === '';
   }
 
-  /** The same wish with another identity, which may run until later. */
+  /** Returns the same command with a new request id and a later expiry. */
   renewed(env: ClientEnv, timeoutMs: number, notAfterMsMin: number): Command {
     const { requestId: _id, notAfterMs: _time, ...body } = pb.Command.decode(this.bytes);
     return Command.of(env, this.subject, body, { buyer: this.buyer }, timeoutMs, notAfterMsMin);
@@ -81,4 +87,4 @@ export class Command implements Asked {
 }
 
 const notPrintable = (what: string): RailkvError =>
-  new RailkvError('INVALID_REQUEST', `${what} must be 1 to 64 printable ASCII characters, without blanks`);
+  new RailkvError('INVALID_REQUEST', `${what} must be 1 to 64 printable ASCII characters, without spaces`);

@@ -1,4 +1,7 @@
-/** Commands as the rest of the SDK gives them: from what is wanted to what the caller gets of the answer. */
+/**
+ * The entry point through which the SDK's APIs execute commands. It builds and delivers a command, and turns the response into a
+ * result or an error.
+ */
 import type { BuyerOption, CommandOptions, SettleOptions } from './call-options.js';
 import { Command, type CommandBody, NOT_AFTER_MS_MAX } from './command.js';
 import { type Answer, CommandDelivery } from './command-delivery.js';
@@ -8,12 +11,13 @@ import type { Router } from './router.js';
 import type { Session } from './session.js';
 import { refusalError, type Subject } from './unknown-outcome.js';
 
-const CLOCKS_DIFFER = `nothing was done: the cluster's clocks are over ${NOT_AFTER_MS_MAX / 60_000} minutes ahead of this machine's`;
+const CLOCKS_DIFFER = `the command did not run, because the cluster's clocks are over ${NOT_AFTER_MS_MAX / 60_000} minutes ahead of this machine's: synchronise the clocks`;
 
+/** Describes how the response to a command becomes the result of the call. */
 export interface Wanted<T> {
-  /** What the caller gets of the answer. */
+  /** Converts the response to the value that the caller gets. */
   result(answer: Answer): T;
-  /** Reasons of refusals that are a result too. */
+  /** Rejection reasons that are passed to `result` instead of being thrown. */
   readonly expected?: readonly string[];
 }
 
@@ -28,9 +32,11 @@ export class Commands {
     this.#delivery = new CommandDelivery(context, router, session);
   }
 
-  /** @param subject what the command is about: where it is routed, and how it is settled
-   *  @param deadline of a call that began before the command was known
-   *  @throws RailkvError with the refusal's reason; UNKNOWN; or a failure that says it was not done */
+  /**
+   * @param subject The run or key that the command concerns, which determines how it is routed and settled.
+   * @param deadline Pass it if the call began before the command was built.
+   * @throws RailkvError The reason of the rejection, UNKNOWN, or an error that proves that the command did not run.
+   */
   async execute<T>(
     subject: Subject,
     body: CommandBody,
@@ -43,7 +49,8 @@ export class Commands {
     let answer = await this.#delivery.deliver(command, deadline);
     const isLate = ({ refusal }: Answer): boolean => refusal?.reason === 'REQUEST_EXPIRED';
     if (isLate(answer) && !command.repeated && !command.maybeDone) {
-      // The group's time was set back, and it cannot know that nobody has sent this before. Or this machine's clock is behind.
+      // Either the group's time was set back, so that it cannot tell whether this id has already run, or this machine's clock is
+      // behind. The id is new and has certainly not run, so the command is sent once more with a later expiry.
       const laterThanMs = answer.refusal?.metadata?.laterThanMs ?? env.clock.wallMs() + NOT_AFTER_MS_MAX;
       command = command.renewed(env, deadline.timeoutMs, Number(laterThanMs) + 1);
       answer = await this.#delivery.deliver(command, deadline);
@@ -54,9 +61,11 @@ export class Commands {
     return result(answer);
   }
 
-  /** What became of a request id. Afterwards it is certain: what never ran never will.
-   *  @returns the answer that id has; its refusal is ABANDONED when it never ran, and REQUEST_EXPIRED when it cannot run any
-   *    more and its answer, if it had one, is not kept any longer */
+  /**
+   * Finds out the final outcome of a request id. A command that has not run can no longer run afterwards.
+   * @returns The result that is recorded for the id. Its rejection is ABANDONED if the command never ran, and REQUEST_EXPIRED if
+   *   the command has expired and its result, if it had one, is no longer stored.
+   */
   settle(subject: Subject, requestId: string, options: SettleOptions & BuyerOption): Promise<Answer> {
     const notAfterMs = options.notAfterMs ?? notAfterOf(requestId) ?? 0;
     const asked = { subject, requestId, notAfterMs, buyer: options.buyer ?? '' };

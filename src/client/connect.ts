@@ -1,4 +1,4 @@
-/** Makes a client over any transport and environment. `connect` in index.ts uses gRPC, the simulator its own. */
+/** Builds a client on any transport and environment. `connect` in index.ts passes gRPC, and the simulator passes its own. */
 import type { RailkvClient } from './api.js';
 import type { ClientTransport } from './client-transport.js';
 import { ClusterCalls } from './cluster.js';
@@ -22,9 +22,11 @@ import { ServiceCalls } from './service-calls.js';
 import { Session } from './session.js';
 import { Tickets } from './tickets.js';
 
-/** Resolves once one seed has answered; closes the transport when none does.
- *  @param routes where the client keeps what it knows of ranges
- *  @throws RailkvError INVALID_REQUEST, UNREACHABLE, WRONG_CLUSTER, UNAUTHENTICATED */
+/**
+ * Resolves once one seed has responded. Closes the transport if none does.
+ * @param routes The cache in which the client keeps its routes.
+ * @throws RailkvError INVALID_REQUEST, UNREACHABLE, WRONG_CLUSTER or UNAUTHENTICATED.
+ */
 export async function connectOver(
   transport: ClientTransport,
   env: ClientEnv,

@@ -1,4 +1,4 @@
-/** What the parts of one client share. */
+/** The state that all parts of one client share: transport, known nodes and routes, retry budget and default timeouts. */
 import { RailkvError } from '../proto/errors.js';
 import type { CallOptions } from './call-options.js';
 import type { CallMetadata, ClientTransport } from './client-transport.js';
@@ -25,7 +25,7 @@ export class ClientContext {
   readonly queries: Queries;
   readonly #commandTimeoutMs: number;
   readonly #readTimeoutMs: number;
-  /** What travels beside each call. Set by `joinCluster` alone. */
+  /** The metadata that is sent with each call. Only `joinCluster` changes it. */
   metadata: CallMetadata;
 
   constructor(
@@ -45,12 +45,18 @@ export class ClientContext {
     this.metadata = cluster === undefined ? { caller } : { caller, cluster };
   }
 
-  /** From the first answer on, every call names the cluster, so that a reused address is noticed.
-   *  @throws RailkvError WRONG_CLUSTER */
+  /**
+   * Pins the client to a cluster. Every later call carries the cluster id, so that an address that another cluster has reused is
+   * detected.
+   * @throws RailkvError WRONG_CLUSTER.
+   */
   joinCluster(cluster: string): void {
     const expected = this.metadata.cluster;
     if (expected !== undefined && expected !== cluster) {
-      throw new RailkvError('WRONG_CLUSTER', `this client is of cluster ${expected}, the node of ${cluster}`);
+      throw new RailkvError(
+        'WRONG_CLUSTER',
+        `this client expects cluster ${expected}, but the node belongs to cluster ${cluster}`,
+      );
     }
     this.metadata = { ...this.metadata, cluster };
   }
@@ -76,11 +82,11 @@ export class ClientContext {
   }
 }
 
-const CALLER = /^[\x21-\x7e]{1,64}$/; // it is sent as a header
+const CALLER = /^[\x21-\x7e]{1,64}$/; // The caller id is sent as an HTTP header.
 
 function checkOptions({ seeds, caller, nodesRefreshMs }: ConnectOptions): void {
   if (seeds.length === 0) {
-    throw new RailkvError('INVALID_REQUEST', 'no seeds: give the client address of at least one node');
+    throw new RailkvError('INVALID_REQUEST', 'no seeds: pass the client address of at least one node');
   }
   for (const seed of seeds) {
     if (!/^.+:\d+$/.test(seed)) {
@@ -90,13 +96,13 @@ function checkOptions({ seeds, caller, nodesRefreshMs }: ConnectOptions): void {
   if (nodesRefreshMs !== undefined && !(nodesRefreshMs >= NODES_REFRESH_MS_MIN)) {
     throw new RailkvError(
       'INVALID_REQUEST',
-      `nodesRefreshMs is ${nodesRefreshMs}: give at least ${NODES_REFRESH_MS_MIN}, or leave it out`,
+      `nodesRefreshMs is ${nodesRefreshMs}: pass at least ${NODES_REFRESH_MS_MIN}, or omit it`,
     );
   }
   if (!CALLER.test(caller)) {
     throw new RailkvError(
       'INVALID_REQUEST',
-      'caller must be 1 to 64 printable ASCII characters, without blanks',
+      'caller must be 1 to 64 printable ASCII characters, without spaces',
     );
   }
 }

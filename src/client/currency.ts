@@ -1,18 +1,18 @@
-/** Amounts of money: integers in the currency's smallest unit, as ISO 4217 has it, and as people read them. */
+/** Formats amounts of money, which are integers in the currency's smallest unit as defined by ISO 4217. */
 import currencies from 'currency-codes';
 import type { OrderChange } from './money-types.js';
 import type { Order } from './ticket-types.js';
 
-/** What ISO 4217 lists beside money: metals, and codes for tests. */
+/** Matches the ISO 4217 entries that are not currencies, such as precious metals and test codes. */
 const NO_MONEY = /^zz/i;
 
-/** How many digits the smallest unit is behind the point. @returns undefined: there is no such currency */
+/** Returns the currency's number of decimal places, or undefined if the currency is unknown. */
 export function currencyDigits(currency: string): number | undefined {
   const found = /^[A-Z]{3}$/.test(currency) ? currencies.code(currency) : undefined;
   return found === undefined || NO_MONEY.test(found.countries[0] ?? '') ? undefined : found.digits;
 }
 
-/** `CNY 553.00` of 55,300 fen. */
+/** Formats an amount in the currency's smallest unit for display. For example, `formatAmount(55300, 'CNY')` returns `CNY 553.00`. */
 export function formatAmount(amount: number, currency: string): string {
   const digits = currencyDigits(currency) ?? 0;
   const text = String(Math.abs(amount)).padStart(digits + 1, '0');
@@ -21,7 +21,10 @@ export function formatAmount(amount: number, currency: string): string {
   return `${currency} ${sign}${whole}${digits === 0 ? '' : `.${text.slice(-digits)}`}`;
 }
 
-/** Of a change's amount: money that comes back may have been paid in another currency than the order has. */
+/**
+ * Returns the currency of a change's amount. A refund may be for a payment that was made in a different currency than the
+ * order's.
+ */
 export function currencyOfChange({ kind, amount }: OrderChange, { money }: Pick<Order, 'money'>): string {
   const isOfOrder = kind === 'sold' || kind === 'refunded';
   const debt = isOfOrder ? undefined : money?.debts.find((each) => each.amount === amount);

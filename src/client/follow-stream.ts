@@ -1,5 +1,12 @@
-/** The stream over which one node gives out what orders owe that it leads. It is opened anew whenever it ends: at once where it
- *  had lasted, after longer and longer waits where it had not. */
+/**
+ * The stream on which one node dispatches the outbox tasks of the groups that it leads.
+ *
+ * Flow control is credit-based. The consumer grants credit (`room` on the wire), the node spends one credit for each task that it
+ * sends, and the consumer acknowledges each task by its number. Credit and task numbers are valid for one connection only.
+ *
+ * The stream reconnects whenever it closes: almost immediately if the node had accepted it, and with exponential backoff
+ * otherwise.
+ */
 import type { Timer } from '../env/env.js';
 import type { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
@@ -8,50 +15,51 @@ import { Backoff } from './backoff.js';
 import type { OutgoingStream } from './client-transport.js';
 import type { ClientContext } from './context.js';
 
-/** One that lasted so long had been accepted. */
-const LASTED_MS = 1_000;
-/** After a refusal that time alone does not mend. */
-const REFUSED_AGAIN_MS = 10_000;
+/** A connection that stayed open this long counts as accepted by the node. */
+const ACCEPTED_AFTER_MS = 1_000;
+/** The delay before reconnecting after an error that a retry is unlikely to fix, such as PERMISSION_DENIED. */
+const REJECTED_RETRY_MS = 10_000;
 
-/** An order as a node gave it. */
-export interface Given {
+/** Identifies one delivery of a task, so that it can be acknowledged on the connection on which it arrived. */
+export interface Delivery {
   readonly stream: FollowStream;
-  /** Which of the streams to that node. */
-  readonly life: number;
+  /** Counts the connections to the node. Acknowledgements for an earlier connection are dropped. */
+  readonly generation: number;
   readonly number: number;
 }
 
-export interface Follower {
-  /** What the first message of each stream says, but for the room. */
-  readonly introduction: pb.FollowRequest.$Properties;
-  /** A stream wants to be told how much room there is. */
+export interface StreamConsumer {
+  /** The fields that identify the consumer in the first message of each connection. */
+  readonly handshake: pb.FollowRequest.$Properties;
+  /** Called when a connection opens. It has no credit yet. */
   opened(): void;
-  received(order: pb.OwedOrder.$Properties, given: Given): void;
-  /** @param lasted it had been accepted before */
-  failed(node: string, error: RailkvError, lasted: boolean): void;
+  received(order: pb.OwedOrder.$Properties, delivery: Delivery): void;
+  /** @param wasAccepted True if the node had accepted the connection before it failed. */
+  failed(node: string, error: RailkvError, wasAccepted: boolean): void;
 }
 
 export class FollowStream {
-  /** How many more the node may send. */
-  room = 0;
-  /** Sent, and not done. */
-  inHand = 0;
-  #life = 0;
-  #out: OutgoingStream<pb.FollowRequest.$Properties> | undefined;
+  /** How many more tasks the node may send. */
+  credit = 0;
+  /** The number of tasks that were received and not yet acknowledged. */
+  unacknowledged = 0;
+  #generation = 0;
+  #stream: OutgoingStream<pb.FollowRequest.$Properties> | undefined;
   #isOpen = false;
-  #introduced = false;
-  #unsaid = { room: 0, done: [] as number[], leaving: false };
-  #saysSoon = false;
+  #handshakeSent = false;
+  /** The credit, acknowledgements and leave flag to send with the next message. */
+  #pending = { room: 0, done: [] as number[], leaving: false };
+  #flushScheduled = false;
   #openedMs = 0;
   #backoff: Backoff;
-  #again: Timer | undefined;
+  #reconnectTimer: Timer | undefined;
   #ended = false;
 
   constructor(
     private readonly context: ClientContext,
     readonly node: string,
     readonly address: string,
-    private readonly follower: Follower,
+    private readonly consumer: StreamConsumer,
   ) {
     this.#backoff = new Backoff(context.env.random);
     this.#open();
@@ -62,87 +70,90 @@ export class FollowStream {
   }
 
   #open(): void {
-    this.#life += 1;
-    const life = this.#life;
-    const ours = (act: () => void) => (): void => {
-      if (life === this.#life && !this.#ended) act();
+    this.#generation += 1;
+    const generation = this.#generation;
+    const ifCurrent = (act: () => void) => (): void => {
+      if (generation === this.#generation && !this.#ended) act();
     };
     const { transport, metadata, env } = this.context;
-    this.#out = transport.stream(
+    this.#stream = transport.stream(
       this.address,
       OWED.follow,
       {
-        opened: ours(() => {
+        opened: ifCurrent(() => {
           this.#isOpen = true;
           this.#openedMs = env.clock.monotonicMs();
-          this.follower.opened();
+          this.consumer.opened();
         }),
-        message: ({ orders }) => ours(() => this.#received(orders, life))(),
+        message: ({ orders }) => ifCurrent(() => this.#received(orders, generation))(),
         drained: () => {},
-        closed: (error) => ours(() => this.#closed(error))(),
+        closed: (error) => ifCurrent(() => this.#closed(error))(),
       },
       metadata,
     );
   }
 
-  #received(orders: readonly pb.OwedOrder.$Properties[], life: number): void {
+  #received(orders: readonly pb.OwedOrder.$Properties[], generation: number): void {
     for (const order of orders) {
-      this.room = Math.max(0, this.room - 1);
-      this.inHand += 1;
-      this.follower.received(order, { stream: this, life, number: order.number ?? 0 });
+      this.credit = Math.max(0, this.credit - 1);
+      this.unacknowledged += 1;
+      this.consumer.received(order, { stream: this, generation, number: order.number ?? 0 });
     }
   }
 
   #closed(error: RailkvError | undefined): void {
     const { clock } = this.context.env;
-    const lasted = this.#isOpen && clock.monotonicMs() - this.#openedMs >= LASTED_MS;
+    const wasAccepted = this.#isOpen && clock.monotonicMs() - this.#openedMs >= ACCEPTED_AFTER_MS;
     this.#isOpen = false;
-    this.#introduced = false;
-    this.#unsaid = { room: 0, done: [], leaving: false };
-    this.room = 0;
-    this.inHand = 0;
-    if (lasted) this.#backoff = new Backoff(this.context.env.random);
-    if (error !== undefined) this.follower.failed(this.node, error, lasted);
-    const refused = !lasted && error?.retry === 'never';
-    this.#again = clock.after(refused ? REFUSED_AGAIN_MS : this.#backoff.next(), () => this.#open());
+    this.#handshakeSent = false;
+    this.#pending = { room: 0, done: [], leaving: false };
+    this.credit = 0;
+    this.unacknowledged = 0;
+    if (wasAccepted) this.#backoff = new Backoff(this.context.env.random);
+    if (error !== undefined) this.consumer.failed(this.node, error, wasAccepted);
+    const rejected = !wasAccepted && error?.retry === 'never';
+    this.#reconnectTimer = clock.after(rejected ? REJECTED_RETRY_MS : this.#backoff.next(), () =>
+      this.#open(),
+    );
   }
 
-  offer(room: number): void {
-    this.room += room;
-    this.#unsaid.room += room;
-    this.#saySoon();
+  grantCredit(credit: number): void {
+    this.credit += credit;
+    this.#pending.room += credit;
+    this.#scheduleFlush();
   }
 
-  done({ life, number }: Given): void {
-    if (life !== this.#life || !this.#isOpen) return;
-    this.inHand -= 1;
-    this.#unsaid.done.push(number);
-    this.#saySoon();
+  acknowledge({ generation, number }: Delivery): void {
+    if (generation !== this.#generation || !this.#isOpen) return;
+    this.unacknowledged -= 1;
+    this.#pending.done.push(number);
+    this.#scheduleFlush();
   }
 
+  /** Asks the node to send no more tasks. */
   leave(): void {
-    this.#unsaid.leaving = true;
-    this.#saySoon();
+    this.#pending.leaving = true;
+    this.#scheduleFlush();
   }
 
-  /** What is said in one turn goes as one message. */
-  #saySoon(): void {
-    if (this.#saysSoon) return;
-    this.#saysSoon = true;
+  /** Combines everything that becomes pending in one turn of the event loop into one message. */
+  #scheduleFlush(): void {
+    if (this.#flushScheduled) return;
+    this.#flushScheduled = true;
     this.context.env.clock.soon(() => {
-      this.#saysSoon = false;
+      this.#flushScheduled = false;
       if (!this.#isOpen || this.#ended) return;
-      const unsaid = this.#unsaid;
-      this.#unsaid = { room: 0, done: [], leaving: false };
-      this.#out?.write(this.#introduced ? unsaid : { ...this.follower.introduction, ...unsaid });
-      this.#introduced = true;
+      const pending = this.#pending;
+      this.#pending = { room: 0, done: [], leaving: false };
+      this.#stream?.write(this.#handshakeSent ? pending : { ...this.consumer.handshake, ...pending });
+      this.#handshakeSent = true;
     });
   }
 
   end(): void {
     this.#ended = true;
     this.#isOpen = false;
-    this.#again?.cancel();
-    this.#out?.cancel();
+    this.#reconnectTimer?.cancel();
+    this.#stream?.cancel();
   }
 }

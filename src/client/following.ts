@@ -1,72 +1,78 @@
-/** Follows every node, and hands what orders owe to the application: each order once at a time, a bounded number at once. Nodes
- *  hold what waits; hardly anything does here, so that other followers can take it. */
+/**
+ * Consumes the outbox of every node and passes the tasks to the application's handler, with bounded concurrency and never the
+ * same task twice concurrently. Almost nothing is buffered here, because a task that waits on its node can go to another
+ * consumer.
+ */
 import { describe } from '../env/describe.js';
 import type { Timer } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import type { ClientContext } from './context.js';
-import { type Follower, FollowStream, type Given } from './follow-stream.js';
-import type { Following, FollowOptions, OwedOrder } from './ledger-api.js';
+import { type Delivery, FollowStream, type StreamConsumer } from './follow-stream.js';
+import type { OutboxTask, SubscribeOptions, Subscription } from './ledger-api.js';
 import { closedError } from './lifetime.js';
 import { KINDS, owedFrom } from './owed-results.js';
 import { makeAskingId } from './request-id.js';
 
-/** How often the known nodes are compared with those that are followed. */
-const LOOK_MS = 1_000;
-/** What has waited here for so long is not begun: by the time it ends, the node may have given it to somebody else. */
+/** How often the open streams are compared with the list of known nodes. */
+const NODE_CHECK_INTERVAL_MS = 1_000;
+/** A task that has waited here this long is skipped, because the node might redeliver it to another consumer before it finishes. */
 const WAIT_MS_MAX = 20_000;
 
-interface Taken {
+interface LocalTask {
   readonly key: string;
-  readonly owed: OwedOrder;
+  readonly owed: OutboxTask;
   readonly sinceMs: number;
-  /** Two nodes give the same order where one of them has just lost the lead. */
-  readonly given: Given[];
+  /** A task can have several deliveries, because two nodes may both send it just after a leader change. */
+  readonly deliveries: Delivery[];
 }
 
-export class OwedFollower implements Following, Follower {
-  readonly introduction: pb.FollowRequest.$Properties;
+export class OutboxConsumer implements Subscription, StreamConsumer {
+  readonly handshake: pb.FollowRequest.$Properties;
   readonly #streams = new Map<string, FollowStream>();
-  /** Waiting or under way, by kind, buyer and reference. */
-  readonly #taken = new Map<string, Taken>();
-  #waiting: Taken[] = [];
-  #underWay = 0;
-  /** By node, why it was not followed last. */
-  readonly #troubles = new Map<string, string>();
-  #look: Timer | undefined;
+  /** The waiting and running tasks, keyed by kind, buyer and order reference. */
+  readonly #tasks = new Map<string, LocalTask>();
+  #waiting: LocalTask[] = [];
+  #running = 0;
+  /** The reason of each node's last stream failure, so that a repeated failure is reported only once. */
+  readonly #lastErrorReasons = new Map<string, string>();
+  #nodeCheckTimer: Timer | undefined;
   #stopping = false;
   #ended: () => void = () => {};
   readonly #end = new Promise<void>((resolve) => {
     this.#ended = resolve;
   });
-  readonly #stopHearing: () => void;
+  readonly #stopListening: () => void;
 
   /** @throws RailkvError INVALID_REQUEST, SHUTTING_DOWN */
   constructor(
     private readonly context: ClientContext,
-    private readonly options: FollowOptions,
-    private readonly take: (owed: OwedOrder) => Promise<void>,
+    private readonly options: SubscribeOptions,
+    private readonly handler: (owed: OutboxTask) => Promise<void>,
   ) {
-    const { atOnce, kinds, address = '' } = options;
-    if (!(Number.isInteger(atOnce) && atOnce >= 1))
-      throw new RailkvError('INVALID_REQUEST', `atOnce is ${atOnce}: give a whole number from 1 on`);
+    const { concurrency, kinds, address = '' } = options;
+    if (!(Number.isInteger(concurrency) && concurrency >= 1))
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `concurrency (atOnce) is ${concurrency}: pass an integer of at least 1`,
+      );
     if (kinds.length === 0 && address === '')
       throw new RailkvError(
         'INVALID_REQUEST',
-        'kinds is empty: name what to look after, or where buyers are served',
+        'kinds is empty and address is not set: pass the kinds of tasks to receive, or an address to advertise',
       );
     if (context.lifetime.closed) throw closedError();
-    this.introduction = {
+    this.handshake = {
       kinds: kinds.map((kind) => KINDS[kind]),
       address,
       name: makeAskingId(context.env.random),
     };
-    this.#stopHearing = context.lifetime.onClose(() => void this.stop());
-    this.#lookAtNodes();
+    this.#stopListening = context.lifetime.onClose(() => void this.stop());
+    this.#syncStreams();
   }
 
-  /** Nodes come and go, and may come back elsewhere. */
-  #lookAtNodes(): void {
+  /** Keeps one stream to each known node. Nodes join, leave and change their addresses. */
+  #syncStreams(): void {
     const { directory, env } = this.context;
     for (const [node, stream] of this.#streams) {
       if (directory.addressOf(node) === stream.address) continue;
@@ -76,86 +82,89 @@ export class OwedFollower implements Following, Follower {
     for (const [node, address] of directory.nodes)
       if (!this.#streams.has(node))
         this.#streams.set(node, new FollowStream(this.context, node, address, this));
-    this.#look = env.clock.after(LOOK_MS, () => this.#lookAtNodes());
+    this.#nodeCheckTimer = env.clock.after(NODE_CHECK_INTERVAL_MS, () => this.#syncStreams());
   }
 
   opened(): void {
-    this.#offerRoom();
+    this.#grantCredit();
   }
 
-  failed(node: string, error: RailkvError, lasted: boolean): void {
-    if (lasted) this.#troubles.delete(node);
-    if (this.#troubles.get(node) === error.reason) return;
-    this.#troubles.set(node, error.reason);
-    this.options.trouble?.(node, error);
+  failed(node: string, error: RailkvError, wasAccepted: boolean): void {
+    if (wasAccepted) this.#lastErrorReasons.delete(node);
+    if (this.#lastErrorReasons.get(node) === error.reason) return;
+    this.#lastErrorReasons.set(node, error.reason);
+    this.options.onError?.(node, error);
   }
 
-  received(order: pb.OwedOrder.$Properties, given: Given): void {
-    if (this.#stopping) return; // the end of the stream gives it to somebody else
+  received(order: pb.OutboxTask.$Properties, delivery: Delivery): void {
+    if (this.#stopping) return; // The node redelivers the task to another consumer when this stream ends.
     const key = `${order.kind} ${order.buyer} ${order.order?.reference}`;
-    const known = this.#taken.get(key);
+    const known = this.#tasks.get(key);
     if (known !== undefined) {
-      known.given.push(given);
+      known.deliveries.push(delivery);
       return;
     }
-    let owed: OwedOrder;
+    let owed: OutboxTask;
     try {
       owed = owedFrom(order);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      this.failed(given.stream.node, error, false); // the node is of a newer version
-      given.stream.done(given);
+      this.failed(delivery.stream.node, error, false); // The node runs a newer version.
+      delivery.stream.acknowledge(delivery);
       return;
     }
-    const taken = { key, owed, sinceMs: this.context.env.clock.monotonicMs(), given: [given] };
-    this.#taken.set(key, taken);
-    this.#waiting.push(taken);
-    this.#begin();
+    const task = { key, owed, sinceMs: this.context.env.clock.monotonicMs(), deliveries: [delivery] };
+    this.#tasks.set(key, task);
+    this.#waiting.push(task);
+    this.#startWaiting();
   }
 
-  #begin(): void {
+  #startWaiting(): void {
     const oldestMs = this.context.env.clock.monotonicMs() - WAIT_MS_MAX;
-    while (this.#underWay < this.options.atOnce) {
+    while (this.#running < this.options.concurrency) {
       const next = this.#waiting.shift();
       if (next === undefined) break;
       if (next.sinceMs >= oldestMs) void this.#run(next);
-      else this.#done(next);
+      else this.#acknowledge(next);
     }
-    this.#offerRoom();
+    this.#grantCredit();
   }
 
-  async #run(taken: Taken): Promise<void> {
-    this.#underWay += 1;
+  async #run(task: LocalTask): Promise<void> {
+    this.#running += 1;
     try {
-      await this.take(taken.owed);
+      await this.handler(task.owed);
     } catch (error) {
-      const { reference } = taken.owed.order;
-      this.context.env.log.debug({ reference, error: describe(error) }, 'an order goes on owing');
+      const { reference } = task.owed.order;
+      this.context.env.log.debug({ reference, error: describe(error) }, 'outbox task handler failed');
     }
-    this.#underWay -= 1;
-    this.#done(taken);
-    if (!this.#stopping) this.#begin();
-    else if (this.#underWay === 0) this.#finish();
+    this.#running -= 1;
+    this.#acknowledge(task);
+    if (!this.#stopping) this.#startWaiting();
+    else if (this.#running === 0) this.#finish();
   }
 
-  #done({ key, given }: Taken): void {
-    this.#taken.delete(key);
-    for (const each of given) each.stream.done(each);
+  #acknowledge({ key, deliveries }: LocalTask): void {
+    this.#tasks.delete(key);
+    for (const delivery of deliveries) delivery.stream.acknowledge(delivery);
   }
 
-  /** Each node may always send a few, and one at least; whoever does is offered more, as long as there is room at all. So a node
-   *  that leads the one hot train can use nearly all of it. */
-  #offerRoom(): void {
+  /**
+   * Tops up each stream to a small share of credit while the handler has free capacity. An idle stream always gets at least one
+   * credit. Only a node that spends its credit gets more, so the node that leads a single hot train can use nearly all the
+   * capacity.
+   */
+  #grantCredit(): void {
     if (this.#stopping) return;
     const open = [...this.#streams.values()].filter(({ isOpen }) => isOpen);
-    const each = Math.max(1, Math.floor(this.options.atOnce / (2 * Math.max(1, this.#streams.size))));
-    let free = this.options.atOnce - this.#underWay - this.#waiting.length;
-    for (const { room } of open) free -= room;
+    const share = Math.max(1, Math.floor(this.options.concurrency / (2 * Math.max(1, this.#streams.size))));
+    let free = this.options.concurrency - this.#running - this.#waiting.length;
+    for (const { credit } of open) free -= credit;
     for (const stream of open) {
-      const idle = stream.room === 0 && stream.inHand === 0;
-      const more = Math.max(Math.min(each - stream.room, free), idle ? 1 : 0);
+      const idle = stream.credit === 0 && stream.unacknowledged === 0;
+      const more = Math.max(Math.min(share - stream.credit, free), idle ? 1 : 0);
       if (more <= 0) continue;
-      stream.offer(more);
+      stream.grantCredit(more);
       free -= more;
     }
   }
@@ -163,11 +172,11 @@ export class OwedFollower implements Following, Follower {
   stop(): Promise<void> {
     if (this.#stopping) return this.#end;
     this.#stopping = true;
-    this.#stopHearing();
-    this.#look?.cancel();
+    this.#stopListening();
+    this.#nodeCheckTimer?.cancel();
     this.#waiting = [];
     for (const stream of this.#streams.values()) stream.leave();
-    if (this.#underWay === 0 || this.context.lifetime.closed) this.#finish();
+    if (this.#running === 0 || this.context.lifetime.closed) this.#finish();
     return this.#end;
   }
 

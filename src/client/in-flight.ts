@@ -1,11 +1,13 @@
-/** Requests on one stream that were written and are not answered yet, each at a place of its own. A Map in their place would cost
- *  more than all else: its tables are linked, and one that has grown old keeps those after it, with whatever was answered long
- *  ago, from being collected. */
+/**
+ * The requests that were written to one stream and have no response yet, stored in array slots indexed by sequence number. A Map
+ * would be the largest cost on this path: V8 links a Map's old hash tables to their successors, so one table in the old
+ * generation keeps all later tables, and their long-completed requests, from being collected.
+ */
 
-/** Some log entries' worth of a busy node. The rest waits. */
+/** Enough for several log entries of a busy node. Further requests wait in the stream's queue. */
 export const IN_FLIGHT_MAX = 4_096;
 
-/** A message as it was written; what surrounds its requests is not counted. */
+/** A message that was written to the stream. `bytes` counts only its requests, without their envelopes. */
 export interface WrittenBatch {
   readonly writtenMs: number;
   requests: number;
@@ -19,7 +21,7 @@ export interface Written<Request> {
 }
 
 export class InFlight<Request extends object> {
-  // Places are taken in order, from 1 on, and these grow with them: a stream that carries little costs little.
+  // Slots are used in order, starting at 1, so the arrays stay small on a stream with little traffic.
   readonly #requests: (Request | undefined)[] = [undefined];
   readonly #batches: (WrittenBatch | undefined)[] = [undefined];
   readonly #sequences = [0];
@@ -30,27 +32,30 @@ export class InFlight<Request extends object> {
     return this.#size;
   }
 
-  /** There has to be room. @returns its sequence, above all before it: those whose place is taken are left out */
+  /**
+   * Adds a request and returns its sequence number. Numbers increase, and skip those whose slot is still occupied. The caller
+   * must ensure that `size` is below IN_FLIGHT_MAX.
+   */
   add(request: Request, batch: WrittenBatch): number {
-    let place: number;
+    let slot: number;
     do {
       this.#lastSequence += 1;
-      place = this.#lastSequence % IN_FLIGHT_MAX;
-    } while (this.#requests[place] !== undefined);
-    this.#requests[place] = request;
-    this.#batches[place] = batch;
-    this.#sequences[place] = this.#lastSequence;
+      slot = this.#lastSequence % IN_FLIGHT_MAX;
+    } while (this.#requests[slot] !== undefined);
+    this.#requests[slot] = request;
+    this.#batches[slot] = batch;
+    this.#sequences[slot] = this.#lastSequence;
     this.#size += 1;
     return this.#lastSequence;
   }
 
-  /** @returns undefined for what was answered or given up before */
+  /** Removes and returns a request. Returns undefined if it has already completed or was abandoned. */
   take(sequence: number): Request | undefined {
-    const place = sequence % IN_FLIGHT_MAX;
-    const request = this.#requests[place];
-    if (request === undefined || this.#sequences[place] !== sequence) return undefined;
-    this.#requests[place] = undefined;
-    this.#batches[place] = undefined;
+    const slot = sequence % IN_FLIGHT_MAX;
+    const request = this.#requests[slot];
+    if (request === undefined || this.#sequences[slot] !== sequence) return undefined;
+    this.#requests[slot] = undefined;
+    this.#batches[slot] = undefined;
     this.#size -= 1;
     return request;
   }
@@ -62,10 +67,10 @@ export class InFlight<Request extends object> {
 
   all(): readonly Written<Request>[] {
     const all: Written<Request>[] = [];
-    for (let place = 0; all.length < this.#size; place += 1) {
-      const request = this.#requests[place];
-      const batch = this.#batches[place];
-      if (request && batch) all.push({ sequence: this.#sequences[place] ?? 0, request, batch });
+    for (let slot = 0; all.length < this.#size; slot += 1) {
+      const request = this.#requests[slot];
+      const batch = this.#batches[slot];
+      if (request && batch) all.push({ sequence: this.#sequences[slot] ?? 0, request, batch });
     }
     return all;
   }

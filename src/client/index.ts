@@ -1,4 +1,4 @@
-/** railkv/client: what an application imports. */
+/** The entry point of the SDK, which applications import as `railkv/client`. */
 import type { RailkvClient } from './api.js';
 import { connectOver } from './connect.js';
 import { GrpcTransport } from './grpc/grpc-transport.js';
@@ -21,10 +21,12 @@ export type * from './orders-api.js';
 export type * from './payments-api.js';
 export type * from './ticket-types.js';
 
-/** Connects to a cluster over gRPC. Resolves once one seed has answered.
- *  @param options.tls absent: plain text
- *  @throws RailkvError UNREACHABLE when no seed answers within `readTimeoutMs`, WRONG_CLUSTER, UNAUTHENTICATED,
- *    TOKEN_EXPIRED, TLS_REQUIRED; INVALID_REQUEST when the certificates are none, or a token is given without TLS */
+/**
+ * Connects to a cluster over gRPC, and resolves once one seed has responded. Without `options.tls`, the connection is not
+ * encrypted.
+ * @throws RailkvError UNREACHABLE if no seed responds within `readTimeoutMs`; WRONG_CLUSTER, UNAUTHENTICATED, TOKEN_EXPIRED or
+ *   TLS_REQUIRED; INVALID_REQUEST if the certificates are invalid or a token is given without TLS.
+ */
 export async function connect(options: ConnectOptions & SecurityOptions): Promise<RailkvClient> {
   return await connectOver(new GrpcTransport(options), nodeEnv(), options);
 }

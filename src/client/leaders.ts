@@ -1,5 +1,7 @@
-/** Who leads each group, as far as this client knows from answers and errors. Everything that only a leader answers is sent by
- *  this. */
+/**
+ * Tracks the leader of each group, as learned from responses and errors. Every request that only a leader can serve is routed
+ * with it.
+ */
 import type { RailkvError } from '../proto/errors.js';
 import { readLeaderHint } from '../proto/leader-hint.js';
 import type { Route } from './cluster-types.js';
@@ -12,13 +14,16 @@ export class Leaders {
     private readonly routes: RouteCache,
   ) {}
 
-  /** @returns undefined where the leader, or its client address, is not known */
+  /** Returns undefined if the leader or its client address is unknown. */
   addressOf(group: number): string | undefined {
     const node = this.routes.leaders.get(group);
     return node === undefined ? undefined : this.directory.addressOf(node);
   }
 
-  /** The leader's address, unless it was `tried` or did not answer lately: then whoever else may know is worth asking. */
+  /**
+   * Returns the leader's address, unless it was already `tried` or was recently unreachable. The caller should then try another
+   * replica, which may know of a new leader.
+   */
   worthAsking(group: number, tried: ReadonlySet<string>): string | undefined {
     const address = this.addressOf(group);
     return address === undefined || tried.has(address) || this.directory.isAway(address)
@@ -26,25 +31,25 @@ export class Leaders {
       : address;
   }
 
-  /** The node at `address` answered what only a leader answers. */
+  /** Records that the node at `address` served a request that only the leader can serve. */
   answered({ group, replicas }: Pick<Route, 'group' | 'replicas'>, address: string): void {
     if (this.addressOf(group) === address) return;
     const replica = replicas.find(({ nodeId }) => this.directory.addressOf(nodeId) === address);
     if (replica !== undefined) this.routes.leaders.set(group, replica.nodeId);
   }
 
-  /** Takes from a failed attempt what it says of the leader. */
+  /** Updates the group's leader from the error of a failed attempt. */
   learn(group: number, error: RailkvError, address: string): void {
     const hint = readLeaderHint(error.metadata);
     if (hint !== undefined) this.directory.learnHint(hint);
-    // A node that does not answer, stops or is damaged will not lead for long.
+    // A node that is unreachable, shutting down or corrupt will not remain the leader for long.
     const gone = error.retry === 'elsewhere' || error.reason === 'UNKNOWN';
     if (hint !== undefined) this.routes.leaders.set(group, hint.nodeId);
     else if (error.reason === 'NOT_LEADER' || error.reason === 'NO_LEADER') this.routes.leaders.delete(group);
     else if (gone) this.lost(group, address);
   }
 
-  /** The node at `address` does not lead the group any more, if it did. */
+  /** Forgets the group's leader if it is the node at `address`. */
   lost(group: number, address: string): void {
     if (this.addressOf(group) === address) this.routes.leaders.delete(group);
   }

@@ -1,22 +1,23 @@
-/** The ledger API over commands: each says what became of an order's money or of what its buyer is told. */
+/** Implements `LedgerApi`: commands that record payments, refunds and notifications on an order, and access to the outbox. */
 import { RailkvError } from '../proto/errors.js';
 import { OWED } from '../proto/services.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import type { ClientContext } from './context.js';
-import { OwedFollower } from './following.js';
+import { OutboxConsumer } from './following.js';
 import type {
-  Following,
   FollowOptions,
   HoldOptions,
   LedgerApi,
-  MoneyBack,
-  MoneyRefund,
-  OwedList,
-  OwedOptions,
-  OwedOrder,
-  PaidMoney,
+  ListOutboxOptions,
+  NotificationResult,
+  OutboxList,
+  OutboxTask,
   Price,
-  ToldResult,
+  ReceivedPayment,
+  RefundRequest,
+  RefundResult,
+  SubscribeOptions,
+  Subscription,
 } from './ledger-api.js';
 import { amountOf, numberOf } from './money-results.js';
 import type { OrderCommands, OrderOptions } from './order-commands.js';
@@ -24,7 +25,7 @@ import { KINDS, listFrom } from './owed-results.js';
 import type { Placement } from './placement.js';
 import type { HoldRequest, Order } from './ticket-types.js';
 
-const LISTED = 100;
+const DEFAULT_LIST_LIMIT = 100;
 
 export class Ledger implements LedgerApi {
   constructor(
@@ -57,7 +58,7 @@ export class Ledger implements LedgerApi {
 
   paid(
     reference: string,
-    { payment, amount, currency }: PaidMoney,
+    { payment, amount, currency }: ReceivedPayment,
     options: OrderOptions = {},
   ): Promise<Order> {
     return this.orders.change(
@@ -73,7 +74,7 @@ export class Ledger implements LedgerApi {
 
   refund(
     reference: string,
-    { owed, passengers = [] }: MoneyRefund,
+    { owed, passengers = [] }: RefundRequest,
     options: OrderOptions = {},
   ): Promise<Order> {
     return this.orders.change(
@@ -83,9 +84,9 @@ export class Ledger implements LedgerApi {
     );
   }
 
-  moneyBack(
+  recordRefund(
     reference: string,
-    { debt, refund = '', failure = '' }: MoneyBack,
+    { debt, refund = '', failure = '' }: RefundResult,
     options: OrderOptions = {},
   ): Promise<Order> {
     return this.orders.change(
@@ -95,9 +96,9 @@ export class Ledger implements LedgerApi {
     );
   }
 
-  told(
+  recordNotification(
     reference: string,
-    { revision, failure = '' }: ToldResult,
+    { revision, failure = '' }: NotificationResult,
     options: OrderOptions = {},
   ): Promise<Order> {
     return this.orders.change(
@@ -107,12 +108,17 @@ export class Ledger implements LedgerApi {
     );
   }
 
-  follow(options: FollowOptions, take: (owed: OwedOrder) => Promise<void>): Following {
-    return new OwedFollower(this.context, options, take);
+  subscribe(options: SubscribeOptions, handler: (task: OutboxTask) => Promise<void>): Subscription {
+    return new OutboxConsumer(this.context, options, handler);
   }
 
-  /** Asks every node: each knows of the groups that it leads. */
-  async owed({ kinds = [], givenUp = false, limit = LISTED, ...call }: OwedOptions = {}): Promise<OwedList> {
+  /** Queries every node, because each one knows only the outbox of the groups that it leads. */
+  async listOutbox({
+    kinds = [],
+    givenUp = false,
+    limit = DEFAULT_LIST_LIMIT,
+    ...call
+  }: ListOutboxOptions = {}): Promise<OutboxList> {
     const { directory, transport } = this.context;
     const deadline = this.context.readDeadline(call);
     const [only, other] = kinds;
@@ -134,5 +140,23 @@ export class Ledger implements LedgerApi {
       answers,
       limit,
     );
+  }
+
+  moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order> {
+    return this.recordRefund(reference, result, options);
+  }
+
+  told(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order> {
+    return this.recordNotification(reference, result, options);
+  }
+
+  follow(options: FollowOptions, handler: (task: OutboxTask) => Promise<void>): Subscription {
+    const { kinds, atOnce, address = '' } = options;
+    const onError = (node: string, error: RailkvError): void => options.trouble?.(node, error);
+    return this.subscribe({ kinds, concurrency: atOnce, address, onError }, handler);
+  }
+
+  owed(options?: ListOutboxOptions): Promise<OutboxList> {
+    return this.listOutbox(options);
   }
 }

@@ -1,13 +1,15 @@
-/** Whether the client is open, with listeners for its end. It is not an AbortSignal, because thousands of calls may listen at
- *  once, and Node warns of more than ten listeners of a signal. */
+/**
+ * Tracks whether the client is open, and notifies listeners when it closes. It is not an AbortSignal, because thousands of calls
+ * may listen concurrently, and Node warns when a signal has more than ten listeners.
+ */
 import { RailkvError } from '../proto/errors.js';
 
 export class Lifetime {
-  /** Set by `close` alone. */
+  /** Only `close` sets this. */
   closed = false;
   readonly #listeners = new Set<() => void>();
 
-  /** @returns how to stop listening */
+  /** Registers a listener, and returns a function that removes it. */
   onClose(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

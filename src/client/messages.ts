@@ -1,4 +1,4 @@
-/** The messages API over the notification service. */
+/** Implements `MessagesApi` with calls to the notification service. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { NOTIFICATIONS } from '../proto/services.js';
@@ -11,8 +11,8 @@ export class Messages implements MessagesApi {
 
   async list(options: ListMessagesOptions = {}): Promise<readonly OrderMessage[]> {
     const { reference = '', buyer = '', limit = 0 } = options;
-    const asked = { reference, buyer, limit };
-    const { messages } = await this.services.ask(NOTIFICATIONS.listMessages, asked, options);
+    const request = { reference, buyer, limit };
+    const { messages } = await this.services.ask(NOTIFICATIONS.listMessages, request, options);
     return messages.map(messageFrom);
   }
 
@@ -27,7 +27,10 @@ const STATES: readonly OrderMessage['state'][] = ['waiting', 'told', 'given up',
 function messageFrom(message: pb.Message.$Properties): OrderMessage {
   const state = STATES.find((each) => each === message.state);
   if (state === undefined)
-    throw new RailkvError('INTERNAL', `this client does not know the state of a message: ${message.state}`);
+    throw new RailkvError(
+      'INTERNAL',
+      `the service returned the unknown notification state ${message.state}: upgrade this client`,
+    );
   return {
     id: message.id ?? '',
     reference: message.reference ?? '',

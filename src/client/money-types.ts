@@ -1,46 +1,64 @@
-/** What an order says of its money and of what its buyer was told. Amounts are in the currency's smallest unit. */
+/** Types for an order's payment, refunds and change history. Amounts are integers in the currency's smallest unit. */
 
+/** The price, payment and refunds of an order. Amounts are integers in the currency's smallest unit. */
 export interface OrderMoney {
-  /** ISO 4217, e.g. `CNY`. */
+  /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
-  /** A ticket each, in the order of `tickets`. */
+  /** The fare of each ticket, in the order of `tickets`. */
   readonly fares: readonly number[];
-  /** As the provider calls it; absent: none was opened yet. */
+  /** The provider's id of the payment. Absent until a payment is opened. */
   readonly payment?: string;
-  /** docs/orders.md says what leads from one to the other. */
+  /**
+   * The payment state: `due` (no payment opened yet), `open`, `closing` (must be closed at the provider), `paid` or `unpaid`.
+   * docs/orders.md shows the transitions.
+   */
   readonly state: 'due' | 'open' | 'closing' | 'paid' | 'unpaid';
+  /** The total amount received in the order's currency. */
   readonly paid: number;
-  /** What is owed back, or was. */
-  readonly debts: readonly OrderDebt[];
+  /** The order's refund records: pending, completed and failed. */
+  readonly debts: readonly RefundRecord[];
 }
 
-export interface OrderDebt {
-  /** Within the order, from 1. */
+/** An amount that must be refunded, or has been. */
+export interface RefundRecord {
+  /** The record's number within the order, starting at 1. */
   readonly number: number;
-  /** What it was paid with. */
+  /** The provider's id of the payment that is refunded. */
   readonly payment: string;
+  /** The amount to refund, in the currency's smallest unit. */
   readonly amount: number;
-  /** Of a payment that was not made in the order's currency; absent: it was. */
+  /** The currency of the refund. Present only if it differs from the order's currency. */
   readonly currency?: string;
+  /** The refund state: `owed` (pending), `back` (paid out) or `failed` (needs an operator). */
   readonly state: 'owed' | 'back' | 'failed';
-  /** As the provider calls it. */
+  /** The provider's id of the refund. */
   readonly refund?: string;
+  /** Why the refund failed. */
   readonly failure?: string;
 }
 
-/** The n-th of an order is its revision n. */
+/** Alias of `RefundRecord`. */
+export type OrderDebt = RefundRecord;
+
+/** One entry of an order's change history. The n-th entry is revision n of the order. */
 export interface OrderChange {
-  /** `held`, `sold`, ...: docs/orders.md. */
+  /** The kind of change, such as `held` or `sold`. docs/orders.md lists them all. */
   readonly kind: string;
+  /** When the change happened, in milliseconds since the epoch. */
   readonly atMs: number;
-  /** Where it is about money. */
+  /** The amount, if the change involves money. */
   readonly amount?: number;
-  /** Whose tickets, where not all. */
+  /** The ids of the affected passengers. Absent if the change affects all of them. */
   readonly passengers?: readonly string[];
 }
 
-/** What nobody tries to tell the buyer any more. */
-export interface Untold {
+/** A notification whose delivery was given up. */
+export interface FailedNotification {
+  /** The revision of the order that was not delivered. */
   readonly revision: number;
+  /** Why delivery was given up. */
   readonly failure: string;
 }
+
+/** Alias of `FailedNotification`. */
+export type Untold = FailedNotification;

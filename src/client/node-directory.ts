@@ -1,13 +1,18 @@
-/** The nodes that the client knows, with their client addresses and whether they answered lately. Seeds are never forgotten,
- *  since the application named them. */
+/**
+ * The nodes that the client knows, with their client addresses and recent failures. Seeds are never forgotten, because the
+ * application configured them.
+ */
 import { fail } from '../env/invariant.js';
 import type { LeaderHint } from '../proto/leader-hint.js';
 import type { ClientEnv } from './options.js';
 
-/** Long enough to spare a dead node most calls, short enough to notice its return. */
-const AWAY_MS = 1_000;
-/** A node that did not answer is the second choice for so long, where any node will do. */
-const DOUBTED_MS = 30_000;
+/**
+ * How long an unreachable node is avoided: long enough to keep most calls away from a dead node, and short enough to notice its
+ * return.
+ */
+const UNAVAILABLE_MS = 1_000;
+/** How long an unreachable node has lower priority for calls that any node can serve. */
+const SUSPECT_MS = 30_000;
 
 export interface KnownNode {
   readonly nodeId: string;
@@ -17,8 +22,8 @@ export interface KnownNode {
 
 export class NodeDirectory {
   readonly #addresses = new Map<string, string>();
-  /** By address, when the node did not answer: monotonic ms. */
-  readonly #silent = new Map<string, number>();
+  /** When each address last failed to respond, in monotonic milliseconds. */
+  readonly #failedAtMs = new Map<string, number>();
   #placement: readonly string[] = [];
   #revision = 0;
   #turn: number;
@@ -31,29 +36,34 @@ export class NodeDirectory {
     this.#turn = Math.floor(env.random.next() * 1_024);
   }
 
-  /** Replaces the known nodes. An older answer, from a node that is behind or cut off, only adds nodes that are not known: a
-   *  wrong address costs one attempt, while a missing one may leave no way to the cluster.
-   *  @param revision of group 0, which never falls, not even by a recovery */
+  /**
+   * Replaces the known nodes. A list with an older revision, from a lagging or partitioned node, only adds unknown nodes. It is
+   * still used because a wrong address costs one attempt, whereas a missing one may leave the cluster unreachable.
+   * @param revision The revision of group 0, which never decreases, even after a recovery.
+   */
   learnNodes(nodes: readonly KnownNode[], revision: number): void {
-    const asked = nodes.filter(({ clientAddress }) => clientAddress !== '');
+    const addressable = nodes.filter(({ clientAddress }) => clientAddress !== '');
     if (revision < this.#revision) {
-      for (const { nodeId, clientAddress } of asked)
+      for (const { nodeId, clientAddress } of addressable)
         if (!this.#addresses.has(nodeId)) this.#addresses.set(nodeId, clientAddress);
       return;
     }
     this.#revision = revision;
     this.#addresses.clear();
-    for (const { nodeId, clientAddress } of asked) this.#addresses.set(nodeId, clientAddress);
-    this.#placement = asked.filter(({ placement }) => placement).map(({ clientAddress }) => clientAddress);
+    for (const { nodeId, clientAddress } of addressable) this.#addresses.set(nodeId, clientAddress);
+    this.#placement = addressable
+      .filter(({ placement }) => placement)
+      .map(({ clientAddress }) => clientAddress);
     const candidates = new Set(this.everybody());
-    for (const address of this.#silent.keys()) if (!candidates.has(address)) this.#silent.delete(address);
+    for (const address of this.#failedAtMs.keys())
+      if (!candidates.has(address)) this.#failedAtMs.delete(address);
   }
 
   learnHint(hint: LeaderHint): void {
     if (hint.address !== undefined) this.#addresses.set(hint.nodeId, hint.address);
   }
 
-  /** Client addresses by node id. */
+  /** The client addresses by node id. */
   get nodes(): ReadonlyMap<string, string> {
     return this.#addresses;
   }
@@ -62,44 +72,46 @@ export class NodeDirectory {
     return this.#addresses.get(nodeId);
   }
 
-  /** Of those nodes whose address is known. */
+  /** Returns the addresses of the given nodes, skipping nodes whose address is unknown. */
   addressesOf(nodes: readonly { readonly nodeId: string }[]): readonly string[] {
     return nodes.flatMap(({ nodeId }) => this.#addresses.get(nodeId) ?? []);
   }
 
-  /** Whether none of these nodes answers, as far as is known. */
+  /** Returns true if all of these nodes were recently unreachable or have no known address. */
   areAway(nodes: readonly { readonly nodeId: string }[]): boolean {
     return this.addressesOf(nodes).every((address) => this.isAway(address));
   }
 
-  /** Every address, nodes before seeds, each once. */
+  /** Returns every address without duplicates, nodes first and then seeds. */
   everybody(): readonly string[] {
     return [...new Set([...this.#addresses.values(), ...this.seeds])];
   }
 
-  /** Nodes that carry the placement driver; empty while not known. */
+  /** Returns the addresses of the nodes that host the placement driver, or an empty list while they are unknown. */
   placementNodes(): readonly string[] {
     return this.#placement;
   }
 
   markAway(address: string): void {
-    this.#silent.set(address, this.env.clock.monotonicMs());
+    this.#failedAtMs.set(address, this.env.clock.monotonicMs());
   }
 
   markWell(address: string): void {
-    this.#silent.delete(address);
+    this.#failedAtMs.delete(address);
   }
 
   isAway(address: string): boolean {
-    return this.#silentWithin(address, AWAY_MS);
+    return this.#failedWithin(address, UNAVAILABLE_MS);
   }
 
-  #silentWithin(address: string, ms: number): boolean {
-    return (this.#silent.get(address) ?? Number.NEGATIVE_INFINITY) + ms > this.env.clock.monotonicMs();
+  #failedWithin(address: string, ms: number): boolean {
+    return (this.#failedAtMs.get(address) ?? Number.NEGATIVE_INFINITY) + ms > this.env.clock.monotonicMs();
   }
 
-  /** The best of `candidates`: one neither tried nor away, else one not tried, else any. Equal ones take turns, unless
-   *  `inOrder` says that the first is the better one. */
+  /**
+   * Picks the best candidate: an untried, available one if possible, otherwise an untried one, otherwise any. Ties are broken
+   * round-robin, or by position in the list if `inOrder` is set.
+   */
   pick(candidates: readonly string[], tried: ReadonlySet<string>, inOrder = false): string | undefined {
     if (candidates.length === 0) return undefined;
     const ordered = inOrder ? candidates : rotated(candidates, this.#nextTurn());
@@ -107,18 +119,22 @@ export class NodeDirectory {
     return fresh.find((address) => !this.isAway(address)) ?? fresh[0] ?? ordered[0];
   }
 
-  /** One of `candidates`, as long as any of them answers. If none does, they may all be gone; then any other node says which
-   *  ones replaced them. */
+  /**
+   * Picks one of `candidates` while any of them is available. Otherwise they may all have been removed, so it picks any other
+   * node, which can report their replacements.
+   */
   pickAmong(candidates: readonly string[], tried: ReadonlySet<string>): string {
     const answering = candidates.some((address) => !this.isAway(address));
-    const address = answering ? this.pick(candidates, tried) : this.#pickAnybody(tried);
-    return address ?? fail('a client has at least one seed');
+    const address = answering ? this.pick(candidates, tried) : this.#pickAny(tried);
+    return address ?? fail('the client has no seed address');
   }
 
-  /** Any node that can describe the cluster. Known nodes come first; once one did not answer, seeds that are no known nodes do,
-   *  because a DNS name may stand for new nodes by now. Nodes that have been silent for long are tried rarely.
-   *  @returns undefined without a seed */
-  #pickAnybody(tried: ReadonlySet<string>): string | undefined {
+  /**
+   * Picks any node that can describe the cluster. Known nodes are preferred. After one attempt has failed, seeds that are not
+   * known nodes are preferred, because a DNS name may resolve to new nodes by now. Nodes that failed recently are tried last.
+   * @returns undefined only if there is no seed.
+   */
+  #pickAny(tried: ReadonlySet<string>): string | undefined {
     const nodes = [...new Set(this.#addresses.values())];
     const others = this.seeds.filter((seed) => !nodes.includes(seed));
     const [first, second] = tried.size === 0 ? [nodes, others] : [others, nodes];
@@ -126,7 +142,7 @@ export class NodeDirectory {
     const ordered = [...rotated(first, turn), ...rotated(second, turn)];
     const fresh = ordered.filter((address) => !tried.has(address));
     return (
-      fresh.find((address) => !this.#silentWithin(address, DOUBTED_MS)) ??
+      fresh.find((address) => !this.#failedWithin(address, SUSPECT_MS)) ??
       fresh.find((address) => !this.isAway(address)) ??
       fresh[0] ??
       ordered[0]

@@ -1,35 +1,40 @@
-/** Listens for the abort of a signal on behalf of many calls. An application may give one signal to a thousand calls, and Node
- *  warns of more than ten listeners, so each signal gets a single one. */
+/**
+ * Shares one abort listener per AbortSignal among many calls. An application may pass one signal to a thousand calls, and Node
+ * warns when a signal has more than ten listeners.
+ */
 
-interface Heard {
+interface Registration {
   readonly calls: Set<() => void>;
   readonly listener: () => void;
 }
 
-const HEARD = new WeakMap<AbortSignal, Heard>();
+const REGISTRATIONS = new WeakMap<AbortSignal, Registration>();
 
-/** @param signal not aborted yet, else nothing is heard @returns how to stop listening */
-export function onAbort(signal: AbortSignal | undefined, act: () => void): () => void {
+/**
+ * Calls `callback` when the signal aborts, and returns a function that unregisters it.
+ * @param signal It must not have aborted yet, or the callback is never called.
+ */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
   if (signal === undefined) return () => {};
-  const call = (): void => act(); // a function of its own, so that `act` may be registered twice
-  const heard = HEARD.get(signal) ?? hear(signal);
-  heard.calls.add(call);
+  const call = (): void => callback(); // The wrapper allows the same callback to be registered twice.
+  const registration = REGISTRATIONS.get(signal) ?? register(signal);
+  registration.calls.add(call);
   return () => {
-    heard.calls.delete(call);
-    if (heard.calls.size > 0 || HEARD.get(signal) !== heard) return;
-    HEARD.delete(signal);
-    signal.removeEventListener('abort', heard.listener);
+    registration.calls.delete(call);
+    if (registration.calls.size > 0 || REGISTRATIONS.get(signal) !== registration) return;
+    REGISTRATIONS.delete(signal);
+    signal.removeEventListener('abort', registration.listener);
   };
 }
 
-function hear(signal: AbortSignal): Heard {
+function register(signal: AbortSignal): Registration {
   const calls = new Set<() => void>();
   const listener = (): void => {
-    HEARD.delete(signal);
+    REGISTRATIONS.delete(signal);
     for (const call of [...calls]) if (calls.delete(call)) call();
   };
-  const heard = { calls, listener };
-  HEARD.set(signal, heard);
+  const registration = { calls, listener };
+  REGISTRATIONS.set(signal, registration);
   signal.addEventListener('abort', listener, { once: true });
-  return heard;
+  return registration;
 }

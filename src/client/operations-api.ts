@@ -1,49 +1,75 @@
-/** What operators of a cluster ask of its placement driver: nodes' lives, what is being moved and why, maintenance and
- *  settings. Served by the leader of group 0, which calls find by themselves. Only documentation and types.
- *
- *  Answers are the wire's own messages (proto/railkv/v1/placement.proto says what each field is); within
- *  a nested message a field that is absent is 0, false or empty. */
+/** Types of the operations API, with which administrators manage nodes, replica placement, maintenance mode and settings. */
 import type { pb } from '../proto/index.js';
 import type { CallOptions } from './call-options.js';
 
-export type NodePicture = pb.NodePicture.$Properties;
+/** A node's descriptor, with its liveness, disk space and replica counts as the placement driver sees them. */
+export type NodeInfo = pb.NodePicture.$Properties;
+/** Alias of `NodeInfo`. */
+export type NodePicture = NodeInfo;
+/** A multi-step placement operation, such as moving a replica or draining a node. The term "operator" comes from TiKV's PD. */
 export type PlacementOperator = pb.Operator.$Properties;
 
-/** A node that wants to be a member. */
+/** Describes a node that wants to join the cluster. */
 export interface JoiningNode {
+  /** The id of the node. */
   readonly nodeId: string;
-  /** host:port, each: where the others find it. */
+  /** The `host:port` at which the node serves other nodes. */
   readonly peerAddress: string;
+  /** The `host:port` at which the node serves clients. */
   readonly clientAddress: string;
+  /** The node's labels, such as `zone` and `host`. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Of its software. */
+  /** The version of railkv that the node runs. */
   readonly version: string;
-  /** Drawn once by the node, and the same in each try. */
+  /** The idempotency key of the join. The node generates it once and sends it with every attempt. */
   readonly joinId: string;
 }
 
+/** Options for draining or decommissioning a node, and for reverting either. */
 export interface NodeChangeOptions extends CallOptions {
-  /** Only says what it would do, or why it is refused. */
+  /** Only reports what the change would do, or why it would be rejected. */
   readonly dryRun?: boolean;
-  /** For people; kept with the operator. */
+  /** A human-readable reason, which is stored with the placement operator. */
   readonly reason?: string;
-  /** Of a decommission: the disk is lost for good, and copies are replaced at once. Refused for a node that is heard. */
+  /**
+   * For a decommission: declares the node's disk permanently lost, so that its replicas are replaced immediately. Rejected if the
+   * node is reachable.
+   */
   readonly lost?: boolean;
 }
 
+/**
+ * Manages nodes, replica placement, maintenance mode and settings. Calls are routed to the leader of the placement driver (group
+ * 0).
+ *
+ * Results are protobuf messages, whose fields are documented in proto/railkv/v1/placement.proto. In a nested message, an absent
+ * field means 0, false or empty.
+ */
 export interface OperationsApi {
-  /** @param options.removed removed ones too */
+  /**
+   * Lists the nodes with their state and load.
+   * @param options.removed Includes nodes that were removed.
+   */
   nodes(options?: CallOptions & { readonly removed?: boolean }): Promise<pb.ListNodesResponse>;
 
-  /** One node, what is being moved to and from it, and what its groups would lose with it.
-   *  @throws RailkvError NODE_NOT_FOUND */
+  /**
+   * Returns one node, the placement operators that involve it, and the effect that its loss would have on the quorums of its
+   * groups.
+   * @throws RailkvError NODE_NOT_FOUND.
+   */
   node(node: string, options?: CallOptions): Promise<pb.GetNodeResponse>;
 
-  /** Makes a new node known, before it keeps anything; the same `joinId` again gets the same answer.
-   *  @throws RailkvError NODE_EXISTS, NODE_REMOVED, ADDRESS_IN_USE, WRONG_CLUSTER, INVALID_REQUEST */
+  /**
+   * Registers a new node before it stores any data. The call is idempotent for the same `joinId`.
+   * @throws RailkvError NODE_EXISTS, NODE_REMOVED, ADDRESS_IN_USE, WRONG_CLUSTER or INVALID_REQUEST.
+   */
   join(clusterId: string, node: JoiningNode, options?: CallOptions): Promise<pb.JoinClusterResponse>;
 
-  /** @param remove keys to take away @throws RailkvError NODE_NOT_FOUND, NODE_REMOVED, INVALID_REQUEST */
+  /**
+   * Sets labels on a node.
+   * @param remove The keys of the labels to remove.
+   * @throws RailkvError NODE_NOT_FOUND, NODE_REMOVED or INVALID_REQUEST.
+   */
   setLabels(
     node: string,
     labels: Readonly<Record<string, string>>,
@@ -51,51 +77,82 @@ export interface OperationsApi {
     options?: CallOptions,
   ): Promise<pb.SetNodeLabelsResponse>;
 
-  /** Takes the node's leaders away and gives it nothing new: before a restart. Returns once it is written down; the operator
-   *  in the answer says how far it is. Safe to repeat. @throws RailkvError NODE_NOT_FOUND, NODE_REMOVED,
-   *  NODE_STATE_CONFLICT, NOT_ENOUGH_NODES */
+  /**
+   * Prepares a node for a restart: transfers its leaderships away and assigns it nothing new. The call is idempotent and returns
+   * once the drain is recorded. Poll `operator` with the result's `operatorId` for progress.
+   * @throws RailkvError NODE_NOT_FOUND, NODE_REMOVED, NODE_STATE_CONFLICT or NOT_ENOUGH_NODES.
+   */
   drain(node: string, options?: NodeChangeOptions): Promise<pb.ChangeNodeResponse>;
 
-  /** Takes a drain back. @throws as `drain` */
+  /**
+   * Ends a drain, so that the node can lead groups again.
+   * @throws RailkvError with the same reasons as `drain`.
+   */
   undrain(node: string, options?: NodeChangeOptions): Promise<pb.ChangeNodeResponse>;
 
-  /** Moves all that the node carries elsewhere, then removes it for good. @throws as `drain` */
+  /**
+   * Moves all replicas off a node, and then removes the node permanently.
+   * @throws RailkvError with the same reasons as `drain`.
+   */
   decommission(node: string, options?: NodeChangeOptions): Promise<pb.ChangeNodeResponse>;
 
-  /** Takes a decommission back while the node is not removed yet. @throws as `drain` */
+  /**
+   * Cancels a decommission, provided that the node has not been removed yet.
+   * @throws RailkvError with the same reasons as `drain`.
+   */
   recommission(node: string, options?: NodeChangeOptions): Promise<pb.ChangeNodeResponse>;
 
+  /** Lists the running placement operators, or the finished ones. */
   operators(
     filter?: {
-      /** Those that have ended, newest first, instead of those that run. */
+      /** Lists finished operators, newest first, instead of running ones. */
       readonly history?: boolean;
+      /** Lists only the operators of this group. */
       readonly group?: number;
+      /** Lists only the operators that involve this node. */
       readonly node?: string;
+      /** The maximum number of operators, up to 1,000. Defaults to 100. */
       readonly limit?: number;
     },
     options?: CallOptions,
   ): Promise<pb.ListOperatorsResponse>;
 
-  /** @throws RailkvError OPERATOR_NOT_FOUND */
+  /**
+   * Returns one placement operator.
+   * @throws RailkvError OPERATOR_NOT_FOUND.
+   */
   operator(id: number, options?: CallOptions): Promise<PlacementOperator>;
 
-  /** Begins nothing more of it. @throws RailkvError OPERATOR_NOT_FOUND */
+  /**
+   * Cancels a placement operator, so that none of its remaining steps start.
+   * @throws RailkvError OPERATOR_NOT_FOUND.
+   */
   cancelOperator(id: number, options?: CallOptions): Promise<pb.CancelOperatorResponse>;
 
-  /** @param maintenance.repairs lost copies are replaced all the same */
+  /**
+   * Turns maintenance mode on or off. In maintenance mode the placement driver does not move replicas by itself.
+   * @param maintenance.repairs Keeps replacing lost replicas during maintenance.
+   */
   setMaintenance(
     maintenance: { readonly on: boolean; readonly repairs?: boolean; readonly reason?: string },
     options?: CallOptions,
   ): Promise<pb.SetMaintenanceResponse>;
 
+  /** Returns the placement settings. */
   settings(options?: CallOptions): Promise<pb.PlacementSettings.$Properties>;
 
-  /** What is left out stays as it is. @throws RailkvError INVALID_REQUEST */
+  /**
+   * Changes the placement settings. Omitted fields keep their values.
+   * @throws RailkvError INVALID_REQUEST.
+   */
   setSettings(
     settings: pb.PlacementSettings.$Properties,
     options?: CallOptions,
   ): Promise<pb.PlacementSettings.$Properties>;
 
-  /** Why a group is where it is: what each checker says of it. @throws RailkvError NO_SUCH_GROUP */
+  /**
+   * Explains a group's placement by returning the verdict of each placement checker.
+   * @throws RailkvError NO_SUCH_GROUP.
+   */
   explainGroup(group: number, options?: CallOptions): Promise<pb.ExplainGroupResponse>;
 }

@@ -1,4 +1,4 @@
-/** The operations API: each call is one question to whoever leads group 0. */
+/** Implements `OperationsApi`. Each method is one call to the leader of group 0. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { type Method, PLACEMENT } from '../proto/services.js';
@@ -14,16 +14,16 @@ export class Operations implements OperationsApi {
   ) {}
 
   nodes(options: CallOptions & { readonly removed?: boolean } = {}): Promise<pb.ListNodesResponse> {
-    return this.#ask(PLACEMENT.listNodes, { removed: options.removed ?? false }, options);
+    return this.#call(PLACEMENT.listNodes, { removed: options.removed ?? false }, options);
   }
 
   node(nodeId: string, options: CallOptions = {}): Promise<pb.GetNodeResponse> {
-    return this.#ask(PLACEMENT.getNode, { nodeId }, options);
+    return this.#call(PLACEMENT.getNode, { nodeId }, options);
   }
 
   join(clusterId: string, node: JoiningNode, options: CallOptions = {}): Promise<pb.JoinClusterResponse> {
     const labels = { ...node.labels };
-    return this.#ask(PLACEMENT.joinCluster, { clusterId, node: { ...node, labels } }, options);
+    return this.#call(PLACEMENT.joinCluster, { clusterId, node: { ...node, labels } }, options);
   }
 
   setLabels(
@@ -32,7 +32,7 @@ export class Operations implements OperationsApi {
     remove: readonly string[] = [],
     options: CallOptions = {},
   ): Promise<pb.SetNodeLabelsResponse> {
-    return this.#ask(
+    return this.#call(
       PLACEMENT.setNodeLabels,
       { nodeId, labels: { ...labels }, remove: [...remove] },
       options,
@@ -61,39 +61,39 @@ export class Operations implements OperationsApi {
   ): Promise<pb.ListOperatorsResponse> {
     const { history = false, group, node = '', limit = 0 } = filter;
     const request = { history, group: group ?? 0, byGroup: group !== undefined, nodeId: node, limit };
-    return this.#ask(PLACEMENT.listOperators, request, options);
+    return this.#call(PLACEMENT.listOperators, request, options);
   }
 
   async operator(operatorId: number, options: CallOptions = {}): Promise<PlacementOperator> {
-    const { operator } = await this.#ask(PLACEMENT.getOperator, { operatorId }, options);
+    const { operator } = await this.#call(PLACEMENT.getOperator, { operatorId }, options);
     if (!operator) throw new RailkvError('OPERATOR_NOT_FOUND', `there is no operator ${operatorId}`);
     return operator;
   }
 
   cancelOperator(operatorId: number, options: CallOptions = {}): Promise<pb.CancelOperatorResponse> {
-    return this.#ask(PLACEMENT.cancelOperator, { operatorId }, options);
+    return this.#call(PLACEMENT.cancelOperator, { operatorId }, options);
   }
 
   setMaintenance(
     maintenance: Parameters<OperationsApi['setMaintenance']>[0],
     options: CallOptions = {},
   ): Promise<pb.SetMaintenanceResponse> {
-    return this.#ask(PLACEMENT.setMaintenance, { ...maintenance }, options);
+    return this.#call(PLACEMENT.setMaintenance, { ...maintenance }, options);
   }
 
   async settings(options: CallOptions = {}): Promise<pb.PlacementSettings.$Properties> {
-    return present((await this.#ask(PLACEMENT.getSettings, {}, options)).settings);
+    return requireSettings((await this.#call(PLACEMENT.getSettings, {}, options)).settings);
   }
 
   async setSettings(
     settings: pb.PlacementSettings.$Properties,
     options: CallOptions = {},
   ): Promise<pb.PlacementSettings.$Properties> {
-    return present((await this.#ask(PLACEMENT.setSettings, { settings }, options)).settings);
+    return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 
   explainGroup(group: number, options: CallOptions = {}): Promise<pb.ExplainGroupResponse> {
-    return this.#ask(PLACEMENT.explainGroup, { group }, options);
+    return this.#call(PLACEMENT.explainGroup, { group }, options);
   }
 
   #change(
@@ -102,10 +102,10 @@ export class Operations implements OperationsApi {
     options: NodeChangeOptions,
   ): Promise<pb.ChangeNodeResponse> {
     const { dryRun = false, reason = '', lost = false } = options;
-    return this.#ask(method, { nodeId, dryRun, reason, lost }, options);
+    return this.#call(method, { nodeId, dryRun, reason, lost }, options);
   }
 
-  #ask<Q, DQ extends Q, R, DR extends R>(
+  #call<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
     options: CallOptions,
@@ -114,9 +114,9 @@ export class Operations implements OperationsApi {
   }
 }
 
-function present(
+function requireSettings(
   settings: pb.PlacementSettings.$Properties | null | undefined,
 ): pb.PlacementSettings.$Properties {
   if (settings) return settings;
-  throw new RailkvError('INTERNAL', 'the answer holds no settings');
+  throw new RailkvError('INTERNAL', 'the response contains no settings');
 }

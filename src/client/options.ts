@@ -1,43 +1,64 @@
 /** Options of `connect`, and the default deadlines and intervals. */
 import type { Env } from '../env/env.js';
 
+/** Options of `connect`. */
 export interface ConnectOptions {
-  /** Client addresses, `host:port`: those of some nodes, or a DNS name whose records are those of the cluster's nodes. Enough
-   *  when one answers. A name is looked up anew whenever nobody answers any more at what it stood for, so it alone finds
-   *  a cluster of which every node was replaced while this client could not look. */
+  /**
+   * Client addresses (`host:port`) of some nodes, or a DNS name that resolves to the cluster's nodes. One reachable seed is
+   * enough. A DNS name is resolved again whenever none of its addresses responds, so only a DNS name can find a cluster whose
+   * nodes were all replaced while this client was disconnected.
+   */
   readonly seeds: readonly string[];
-  /** Who calls: request ids and orders are scoped by it. A client certificate or token overrules it. */
+  /**
+   * The caller's id (1 to 64 printable ASCII characters), which scopes request ids and orders. A client certificate or token
+   * overrides it.
+   */
   readonly caller: string;
-  /** Refuses every other cluster; absent: the cluster of the first node that answers. */
+  /**
+   * The expected cluster id. Other clusters are rejected with WRONG_CLUSTER. Defaults to the cluster of the first node that
+   * responds.
+   */
   readonly cluster?: string;
-  /** Default deadlines over all attempts, ms. */
+  /** The default timeout of a command, including retries, in milliseconds. Defaults to 10,000. */
   readonly commandTimeoutMs?: number;
+  /** The default timeout of a read, including retries, in milliseconds. Defaults to 5,000. */
   readonly readTimeoutMs?: number;
-  /** How often the open client asks anew which nodes there are, ms; each time up to a quarter sooner or later. At least 1,000. */
+  /**
+   * How often the client refreshes its list of nodes, in milliseconds, with 25% jitter. Defaults to 30,000, and must be at least
+   * 1,000.
+   */
   readonly nodesRefreshMs?: number;
 }
 
 /** The parts of the environment the SDK needs; the simulator passes its own. */
 export type ClientEnv = Pick<Env, 'clock' | 'random' | 'log'>;
 
-/** PEM texts. With `key` and `certificate` the client proves who it is. */
+/** TLS certificates and keys, in PEM format. With `key` and `certificate`, the client authenticates by mutual TLS. */
 export interface TlsOptions {
+  /** The certificate of the cluster's CA. */
   readonly ca: string | Uint8Array;
+  /** The client's private key. */
   readonly key?: string | Uint8Array;
+  /** The client's certificate. */
   readonly certificate?: string | Uint8Array;
 }
 
-/** How a client reaches a secure cluster, and says who it is there. */
+/** Options for connecting to a cluster that requires TLS and authentication. */
 export interface SecurityOptions {
-  /** Absent: plain text. A function gives the present one, asked for each call: where it gives another object than before, connections from
-   *  then on use that, and those that are open end with their calls. */
+  /**
+   * Enables TLS. To rotate certificates, pass a function, which is called for each request. When it returns a different object,
+   * new connections use that object, and existing connections close after their calls finish.
+   */
   readonly tls?: TlsOptions | (() => TlsOptions);
-  /** Instead of a client certificate: a signed token, or a function that gives the present one, asked for each call. */
+  /**
+   * A signed token to authenticate with instead of a client certificate, or a function that returns the current token for each
+   * request.
+   */
   readonly token?: string | (() => string);
 }
 
 export const COMMAND_TIMEOUT_MS = 10_000;
 export const READ_TIMEOUT_MS = 5_000;
-/** One small question: a thousand idle clients ask a cluster 33 of them a second. PD's clients look every minute. */
+/** A refresh is one small request, so a thousand idle clients send 33 requests per second. PD's clients refresh every minute. */
 export const NODES_REFRESH_MS = 30_000;
 export const NODES_REFRESH_MS_MIN = 1_000;

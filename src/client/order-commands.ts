@@ -1,4 +1,4 @@
-/** Commands that make and change orders: what is sold with a price, and what without, goes the same way. */
+/** Builds the commands that create and change orders. Orders with and without a price share this code. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { parseOrderReference } from '../proto/order-reference.js';
@@ -20,7 +20,9 @@ const NEW_ORDER: Wanted<Order> = {
   result: ({ order, repeated, requestId }) => {
     if (repeated !== true) return orderFrom(order);
     const metadata = { requestId: requestId ?? '', reference: order?.reference ?? '' };
-    throw new RailkvError('REQUEST_ID_REUSED', `${metadata.reference} was placed before`, { metadata });
+    throw new RailkvError('REQUEST_ID_REUSED', `order ${metadata.reference} was already placed`, {
+      metadata,
+    });
   },
 };
 
@@ -31,7 +33,10 @@ export class OrderCommands {
     private readonly search: Search,
   ) {}
 
-  /** @param holdMs 0: outright  @param price absent: it has none */
+  /**
+   * @param holdMs How long the seats are held, or 0 to buy them immediately.
+   * @param price Omit it for an order without a price.
+   */
   async purchase(
     request: BuyRequest & OrderOptions & HoldOptions,
     holdMs: number,
@@ -55,7 +60,10 @@ export class OrderCommands {
     return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
   }
 
-  /** @throws RailkvError RUN_NOT_FOUND; INVALID_REQUEST when several trains are called so */
+  /**
+   * Returns the request's offer, or searches for its train.
+   * @throws RailkvError RUN_NOT_FOUND, or INVALID_REQUEST if several trains have that number.
+   */
   async tripOf(request: TripChoice & CallOptions, timeoutMs: number): Promise<Trip> {
     return 'offer' in request ? request.offer : await this.#find(request, timeoutMs);
   }
@@ -83,19 +91,19 @@ export class OrderCommands {
       timeoutMs,
       ...(signal && { signal }),
     });
-    const meant = trainsCalled(offers, train, ({ run }) => run.train);
-    const [offer] = meant;
-    const names = new Set(meant.map(({ run }) => `${run.train} of line ${run.line}`));
+    const matches = trainsCalled(offers, train, ({ run }) => run.train);
+    const [offer] = matches;
+    const names = new Set(matches.map(({ run }) => `${run.train} of line ${run.line}`));
     if (names.size > 1)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `${names.size} trains are called ${train}: ${[...names].join(', ')}; buy one of the offers of search`,
+        `${names.size} trains are called ${train}: ${[...names].join(', ')}; search first, and buy one of the offers`,
         { metadata: { field: 'train' } },
       );
     if (offer !== undefined) return offer;
-    const [silent] = unanswered;
-    if (silent !== undefined) {
-      throw new RailkvError('UNREACHABLE', `line ${silent.line} did not answer: ${silent.message}`);
+    const [failedLine] = unanswered;
+    if (failedLine !== undefined) {
+      throw new RailkvError('UNREACHABLE', `line ${failedLine.line} did not respond: ${failedLine.message}`);
     }
     throw new RailkvError('RUN_NOT_FOUND', `no train ${train} runs from ${from} to ${to} on ${date}`, {
       metadata: { train, date, from, to },
@@ -108,7 +116,10 @@ export function passengerOf(passenger: Passenger | string): pb.Passenger.$Proper
   return { passengerId: passenger.id, preference: passenger.preference ?? '' };
 }
 
-/** @throws RailkvError INVALID_REQUEST */
+/**
+ * Parses an order reference.
+ * @throws RailkvError INVALID_REQUEST.
+ */
 export function addressed(reference: string): { readonly run: RunKey; readonly orderId: string } {
   const address = parseOrderReference(reference);
   if (address === undefined) {

@@ -1,5 +1,7 @@
-/** What a client knows about earlier attempts with an order's key. The service may answer SOLD_OUT without a log entry only if no
- *  earlier attempt can still take a seat (KeyUse in orders.proto). */
+/**
+ * Tracks earlier attempts with an order's idempotency key. The service may return SOLD_OUT without a log entry only if no earlier
+ * attempt can still take a seat (see KeyUse in orders.proto).
+ */
 import { pb } from '../proto/index.js';
 import { isOrderId } from './request-id.js';
 
@@ -7,12 +9,14 @@ import { isOrderId } from './request-id.js';
 const OPEN_KEYS_MAX = 10_000;
 
 export class OrderKeys {
-  /** By key of the application: the calls that are in progress or ended with UNKNOWN. */
+  /** For each key that the application passed, the number of calls that are in progress or ended with UNKNOWN. */
   readonly #open = new Map<string, number>();
 
-  /** Begins a call with a key that the application gave. A key that an SDK made can only come from an earlier call, as a rule from
-   *  its UNKNOWN error, and perhaps in another process.
-   *  @param isRetry the application says that it repeats a call */
+  /**
+   * Registers a call with a key that the application passed. A key in the SDK's own format counts as open, because it can only
+   * come from an earlier call, usually from its UNKNOWN error and perhaps in another process.
+   * @param isRetry True if the application declared the call a retry.
+   */
   begin(key: string, isRetry: boolean): pb.KeyUse {
     const open = this.#open.get(key) ?? 0;
     this.#open.set(key, open + 1);

@@ -1,129 +1,179 @@
-/** Tickets that are paid for, through the order service: what they cost, orders that wait for money, and what comes back. Amounts are
- *  in the currency's smallest unit; `formatAmount` writes them for people.
- *
- *  Calls find the service by themselves, and reject with SERVICES_AWAY where none is. */
+/** Types of the orders API, which sells tickets at a price through the order and payment services. */
 import type { BuyerOption, CallOptions } from './call-options.js';
 import type { BuyRequest, Order, Trip } from './ticket-types.js';
 
+/**
+ * Sells tickets at a price: fares, orders, payments and refunds. Amounts are integers in the currency's smallest unit, and
+ * `formatAmount` formats them for display. Calls discover the services automatically, and reject with SERVICES_AWAY if none is
+ * running.
+ */
 export interface OrdersApi {
-  /** Whether tickets have a price here, because an order service is there. */
+  /** Returns true if an order service is running, which means that tickets are sold at a price. */
   available(options?: CallOptions): Promise<boolean>;
 
-  /** What a passenger pays, for each trip in turn. Any `Offer` of a search is a trip. */
+  /** Returns the fares per passenger for each trip, in the order of `trips`. Any `Offer` from a search is a valid trip. */
   fares(trips: readonly Trip[], options?: CallOptions): Promise<readonly TripFares[]>;
 
-  /** Takes seats, and holds them until they are paid or the time to pay is over.
-   *  @throws RailkvError as `tickets.buy`; NO_FARE, PRICE_CHANGED, ORDER_LIMIT; UNKNOWN when it may have been placed: the same
-   *    call with `metadata.requestId` as its key finds it */
+  /**
+   * Places an order, which holds seats until it is paid or its payment deadline passes.
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, or a reason of `tickets.buy`. After UNKNOWN the order may exist:
+   *   repeat the call with the error's `metadata.requestId` as `key` to find out.
+   */
   place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder>;
 
-  /** Where an order can be paid: the same payment however often it is asked for.
-   *  @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, NOT_A_HOLD */
-  pay(reference: string, options?: CallOptions & BuyerOption): Promise<PaymentWay>;
+  /**
+   * Returns the payment link of an order. The call is idempotent: it always returns the same payment.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED or NOT_A_HOLD.
+   */
+  pay(reference: string, options?: CallOptions & BuyerOption): Promise<PaymentLink>;
 
-  /** As of now: a payment that is open is looked at first. @throws RailkvError ORDER_NOT_FOUND */
+  /**
+   * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
+   * @throws RailkvError ORDER_NOT_FOUND.
+   */
   get(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
 
-  /** A buyer's orders, the newest first. */
+  /** Returns one page of a buyer's orders, newest first. */
   list(options?: ListOrdersOptions): Promise<OrderPage>;
 
-  /** Ends an order that waits for money. @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD, ALREADY_CANCELLED */
+  /**
+   * Cancels an order that has not been paid.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD or ALREADY_CANCELLED.
+   */
   cancel(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
 
-  /** What comes back for tickets: all, or those of `passengers`. @throws RailkvError NOT_SOLD, ALREADY_REFUNDED, DEPARTED */
+  /**
+   * Calculates the refund that cancelling the tickets would yield now. It changes nothing.
+   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or DEPARTED.
+   */
   quoteRefund(reference: string, options?: RefundOptions): Promise<RefundQuote>;
 
-  /** Gives tickets back for what was quoted. @throws RailkvError as `quoteRefund`; PRICE_CHANGED when it is another amount now */
+  /**
+   * Cancels tickets and refunds the amount that `quoteRefund` returned.
+   * @throws RailkvError PRICE_CHANGED if the amount has changed since the quote, or a reason of `quoteRefund`.
+   */
   refund(reference: string, quote: Pick<RefundQuote, 'back'>, options?: RefundOptions): Promise<PlacedOrder>;
 
-  /** Where the buyer is told of its orders. */
+  /** Returns the contact details to which the buyer's notifications are sent. */
   contact(options?: CallOptions & BuyerOption): Promise<OrderContact>;
 
-  /** Takes the place of what was set before. The answer has the webhook's secret, once, where this call made one.
-   *  @throws RailkvError INVALID_REQUEST */
+  /**
+   * Replaces the buyer's contact details. If the call generates a webhook secret, the result contains it. It is never returned
+   * again.
+   * @throws RailkvError INVALID_REQUEST.
+   */
   setContact(contact: Partial<OrderContact>, options?: CallOptions & BuyerOption): Promise<OrderContact>;
 }
 
+/** The fares of one trip. */
 export interface TripFares {
-  /** ISO 4217, e.g. `CNY`. */
+  /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
-  /** Without those that are not for sale at a price. */
+  /** The fare per passenger for each class. Classes without a fare are omitted. */
   readonly classes: readonly { readonly class: string; readonly amount: number }[];
 }
 
+/** Options of `orders.place`. */
 export interface PlaceOptions extends CallOptions, BuyerOption {
-  /** The order's id, 1..64 printable ASCII characters: the same key again is the same order. Made for the call when absent; give your
-   *  own to be able to repeat it after a crash. */
+  /**
+   * The idempotency key, which becomes the order's id (1 to 64 printable ASCII characters). The same key always yields the same
+   * order. By default the SDK generates one. Pass your own to be able to repeat the call after a crash.
+   */
   readonly key?: string;
-  /** Set it when you repeat a key of your own that another client may still be placing, as after a crash. SOLD_OUT is then final for
-   *  the key: the earlier attempt cannot take a seat that is freed later. A client recognises its own retries without it. */
+  /**
+   * Set it when you repeat a key of your own that another client may still be placing, for example after a crash. SOLD_OUT is
+   * then final for the key: the earlier attempt cannot take a seat that is freed later. A client recognises its own retries
+   * without it.
+   */
   readonly retry?: boolean;
-  /** What the buyer was shown for all together: at another price nothing is ordered. */
+  /** The total price that the buyer was shown. If the current price differs, the call fails with PRICE_CHANGED. */
   readonly price?: number;
-  /** The seats wait no longer for the money than this. The railway may say less; absent: as long as it says. */
+  /**
+   * The maximum time to hold the seats for payment, in milliseconds. The railway's own limit applies if it is shorter or this is
+   * absent.
+   */
   readonly holdMs?: number;
 }
 
+/** An order with its price and payment deadline. */
 export interface PlacedOrder {
+  /** The order and its tickets. */
   readonly order: Order;
-  /** Of all tickets together, as it was when the order was placed. */
+  /** The total price of all tickets when the order was placed. */
   readonly price: number;
-  /** Absent: there is nothing to pay any more. */
+  /** The payment deadline, in milliseconds since the epoch. Absent if there is nothing left to pay. */
   readonly payByMs?: number;
 }
 
-export interface PaymentWay {
-  /** As the provider calls it. */
+/** A payment at the provider, with the page on which the buyer completes it. */
+export interface PaymentLink {
+  /** The provider's id of the payment. */
   readonly payment: string;
-  /** Where a person pays. */
+  /** The URL of the provider's checkout page. */
   readonly url: string;
+  /** The amount to pay, in the currency's smallest unit. */
   readonly amount: number;
+  /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
+  /** The state at the provider: `open`, `pending` (submitted, and the bank is deciding), `paid` or `closed`. */
   readonly state: string;
 }
 
+/** Alias of `PaymentLink`. */
+export type PaymentWay = PaymentLink;
+
+/** Options of `orders.list`. */
 export interface ListOrdersOptions extends CallOptions, BuyerOption {
-  /** At most 100; 20 when absent. */
+  /** The page size, up to 100. Defaults to 20. */
   readonly limit?: number;
-  /** `next` of the page before. */
+  /** The pagination cursor: `next` of the previous page. */
   readonly before?: number;
 }
 
+/** One page of a buyer's orders. */
 export interface OrderPage {
+  /** The orders, newest first. */
   readonly orders: readonly PlacedOrder[];
-  /** References of orders that could not be read now. */
+  /** The references of this page's orders that could not be read at the moment. */
   readonly unanswered: readonly string[];
-  /** Absent: this is the last page. */
+  /** The cursor to pass as `before` for the next page. Absent on the last page. */
   readonly next?: number;
 }
 
+/** Options of `orders.quoteRefund` and `orders.refund`. */
 export interface RefundOptions extends CallOptions, BuyerOption {
-  /** Ids; absent: all. */
+  /** The ids of the passengers whose tickets are refunded. Defaults to all passengers. */
   readonly passengers?: readonly string[];
 }
 
+/** The refund that cancelling tickets would yield. Amounts are in the currency's smallest unit. */
 export interface RefundQuote {
-  /** For these tickets. */
+  /** The amount that was paid for these tickets. */
   readonly paid: number;
+  /** The cancellation fee. */
   readonly fee: number;
+  /** The amount that is refunded: `paid` minus `fee`. */
   readonly back: number;
-  /** Empty: the order has no price. */
+  /** The ISO 4217 currency code. Empty if the order has no price. */
   readonly currency: string;
-  /** Why so much, for people. */
+  /** A human-readable explanation of the fee. */
   readonly rule: string;
-  /** Later it is less. */
+  /** When the quote expires, in milliseconds since the epoch. The refund is smaller after that. */
   readonly goodUntilMs?: number;
 }
 
+/** The contact details to which a buyer's notifications are sent. */
 export interface OrderContact {
+  /** The e-mail address for notifications. */
   readonly email?: string;
-  /** An https address. */
+  /** The https URL that receives notifications. */
   readonly webhook?: string;
-  /** Of the webhook's signatures, `whsec_...`. */
+  /** The secret with which webhook requests are signed (`whsec_...`). */
   readonly secret?: string;
+  /** The language of e-mails, such as `zh` or `en`. */
   readonly language?: string;
-  /** The webhook wanted to hear no more then: it gets nothing until it is set again. */
+  /** When the webhook responded with 410 Gone, in milliseconds since the epoch. It receives nothing until it is set again. */
   readonly webhookGoneMs?: number;
-  /** The services have no mail server yet: mail waits until they do. */
+  /** True if no mail server is configured for the services. E-mails are queued until one is. */
   readonly mailWaits?: true;
 }

@@ -1,4 +1,4 @@
-/** The orders API over the order and the payment service. */
+/** Implements `OrdersApi` with calls to the order and payment services. */
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
 import { formatOrderReference } from '../proto/order-reference.js';
@@ -12,7 +12,7 @@ import type {
   OrderContact,
   OrderPage,
   OrdersApi,
-  PaymentWay,
+  PaymentLink,
   PlacedOrder,
   PlaceOptions,
   RefundOptions,
@@ -24,7 +24,7 @@ import type { ServiceCalls } from './service-calls.js';
 import { orderFrom } from './ticket-results.js';
 import type { BuyRequest, Trip } from './ticket-types.js';
 
-/** As many as the service takes at a time. */
+/** The service's limit on journeys per Fares request. */
 const TRIPS_MAX = 256;
 
 export class Orders implements OrdersApi {
@@ -80,40 +80,40 @@ export class Orders implements OrdersApi {
     };
     const isGiven = request.key !== undefined;
     const keyUse = isGiven ? this.#keys.begin(key, request.retry === true) : pb.KeyUse.KEY_USE_NEW;
-    const asked = { key, keyUse, buyer: request.buyer ?? '', purchase, price: request.price ?? 0 };
+    const message = { key, keyUse, buyer: request.buyer ?? '', purchase, price: request.price ?? 0 };
     const call = { ...request, timeoutMs: deadline.remainingMs };
-    let isOpen = false;
+    let maybeDone = false;
     const failed = (error: RailkvError): void => {
-      isOpen ||= mayBeDone(error);
-      if (isOpen) asked.keyUse = pb.KeyUse.KEY_USE_OPEN;
-      else if (asked.keyUse === pb.KeyUse.KEY_USE_NEW) asked.keyUse = pb.KeyUse.KEY_USE_SETTLED;
+      maybeDone ||= mayBeDone(error);
+      if (maybeDone) message.keyUse = pb.KeyUse.KEY_USE_OPEN;
+      else if (message.keyUse === pb.KeyUse.KEY_USE_NEW) message.keyUse = pb.KeyUse.KEY_USE_SETTLED;
     };
     try {
-      const placed = placedFrom(await this.services.ask(ORDERS.place, asked, call, failed));
+      const placed = placedFrom(await this.services.ask(ORDERS.place, message, call, failed));
       if (isGiven) this.#keys.settle(key);
       return placed;
     } catch (error) {
-      if (error instanceof RailkvError && isCertain(error, isOpen)) {
+      if (error instanceof RailkvError && isCertain(error, maybeDone)) {
         if (isGiven) this.#keys.settle(key);
         throw error;
       }
       const reference = formatOrderReference({ ...run, orderId: key });
       throw new RailkvError(
         'UNKNOWN',
-        `whether ${reference} was placed is not known yet: look at it, or place it again with the same key`,
+        `order ${reference} may or may not have been placed: read the order, or place it again with the same key`,
         { metadata: { requestId: key, reference }, cause: error },
       );
     }
   }
 
-  async pay(reference: string, options: CallOptions & BuyerOption = {}): Promise<PaymentWay> {
-    const way = await this.services.ask(PAYMENTS.begin, namedBy(reference, options), options);
-    const { payment, url, amount, currency, state } = way;
+  async pay(reference: string, options: CallOptions & BuyerOption = {}): Promise<PaymentLink> {
+    const link = await this.services.ask(PAYMENTS.begin, orderRequest(reference, options), options);
+    const { payment, url, amount, currency, state } = link;
     return { payment, url, amount, currency, state };
   }
 
   async get(reference: string, options: CallOptions & BuyerOption = {}): Promise<PlacedOrder> {
-    return placedFrom(await this.services.ask(ORDERS.get, namedBy(reference, options), options));
+    return placedFrom(await this.services.ask(ORDERS.get, orderRequest(reference, options), options));
   }
 
   async list(options: ListOrdersOptions = {}): Promise<OrderPage> {
@@ -127,14 +127,14 @@ export class Orders implements OrdersApi {
   }
 
   cancel(reference: string, options: CallOptions & BuyerOption = {}): Promise<PlacedOrder> {
-    return this.#once('ALREADY_CANCELLED', reference, options, (failed) =>
-      this.services.ask(ORDERS.cancel, namedBy(reference, options), options, failed),
+    return this.#atMostOnce('ALREADY_CANCELLED', reference, options, (failed) =>
+      this.services.ask(ORDERS.cancel, orderRequest(reference, options), options, failed),
     );
   }
 
   async quoteRefund(reference: string, options: RefundOptions = {}): Promise<RefundQuote> {
-    const asked = { ...namedBy(reference, options), passengerIds: [...(options.passengers ?? [])] };
-    const quote = await this.services.ask(ORDERS.quoteRefund, asked, options);
+    const message = { ...orderRequest(reference, options), passengerIds: [...(options.passengers ?? [])] };
+    const quote = await this.services.ask(ORDERS.quoteRefund, message, options);
     const { paid, fee, back, currency, rule, goodUntilMs } = quote;
     return { paid, fee, back, currency, rule, ...(goodUntilMs > 0 && { goodUntilMs }) };
   }
@@ -144,9 +144,13 @@ export class Orders implements OrdersApi {
     { back }: Pick<RefundQuote, 'back'>,
     options: RefundOptions = {},
   ): Promise<PlacedOrder> {
-    const asked = { ...namedBy(reference, options), passengerIds: [...(options.passengers ?? [])], back };
-    return this.#once('ALREADY_REFUNDED', reference, options, (failed) =>
-      this.services.ask(ORDERS.refund, asked, options, failed),
+    const message = {
+      ...orderRequest(reference, options),
+      passengerIds: [...(options.passengers ?? [])],
+      back,
+    };
+    return this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
+      this.services.ask(ORDERS.refund, message, options, failed),
     );
   }
 
@@ -160,46 +164,55 @@ export class Orders implements OrdersApi {
     options: CallOptions & BuyerOption = {},
   ): Promise<OrderContact> {
     const { email = '', webhook = '', secret = '', language = '' } = contact;
-    const asked = { buyer: options.buyer ?? '', email, webhook, secret, language };
-    return contactFrom(await this.services.ask(ORDERS.setContact, asked, options));
+    const message = { buyer: options.buyer ?? '', email, webhook, secret, language };
+    return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
   }
 
-  /** An attempt whose answer was lost may have done it: then the next one is refused, and nothing is wrong. */
-  async #once(
-    already: string,
+  /**
+   * Cancels or refunds with retries. If an attempt took effect but its response was lost, the retry is rejected with
+   * `alreadyDoneReason`. That counts as success.
+   */
+  async #atMostOnce(
+    alreadyDoneReason: string,
     reference: string,
     options: CallOptions & BuyerOption,
     ask: (failed: (error: RailkvError) => void) => Promise<pb.PlacedOrder>,
   ): Promise<PlacedOrder> {
-    let isOpen = false;
+    let maybeDone = false;
     try {
-      return placedFrom(await ask((error) => (isOpen ||= mayBeDone(error))));
+      return placedFrom(await ask((error) => (maybeDone ||= mayBeDone(error))));
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (isOpen && error.reason === already) return this.get(reference, options);
-      if (isCertain(error, isOpen)) throw error;
+      if (maybeDone && error.reason === alreadyDoneReason) return this.get(reference, options);
+      if (isCertain(error, maybeDone)) throw error;
       throw new RailkvError(
         'UNKNOWN',
-        `whether it was done is not known yet: look at ${reference}, or ask again, which does it once at most`,
+        `the change to order ${reference} may or may not have been applied: read the order, or repeat the call, which takes effect at most once`,
         { metadata: { reference }, cause: error },
       );
     }
   }
 }
 
-/** Whether the service may have done what was asked, though this attempt failed. */
+/** Returns true if the service may have carried out the request although this attempt failed. */
 const mayBeDone = ({ reason }: RailkvError): boolean =>
   reason === 'UNREACHABLE' || reason === 'DEADLINE_EXCEEDED' || reason === 'UNKNOWN' || reason === 'INTERNAL';
 
-/** Whether the last error of a call proves that nothing was done. A rejected token proves nothing about an earlier attempt.
- *  @param isOpen an earlier attempt may have been done */
-function isCertain(error: RailkvError, isOpen: boolean): boolean {
+/**
+ * Returns true if the last error of a call proves that the call had no effect. A rejected token proves nothing about an earlier
+ * attempt.
+ * @param maybeDone True if an earlier attempt may have taken effect.
+ */
+function isCertain(error: RailkvError, maybeDone: boolean): boolean {
   if (mayBeDone(error)) return false;
   const isAboutCaller = error.reason === 'TOKEN_EXPIRED' || error.reason === 'UNAUTHENTICATED';
-  return !isOpen || (error.retry === 'never' && !isAboutCaller);
+  return !maybeDone || (error.retry === 'never' && !isAboutCaller);
 }
 
-const namedBy = (reference: string, { buyer = '' }: BuyerOption): { reference: string; buyer: string } => ({
+const orderRequest = (
+  reference: string,
+  { buyer = '' }: BuyerOption,
+): { reference: string; buyer: string } => ({
   reference,
   buyer,
 });

@@ -1,15 +1,15 @@
-/** What orders owe, from the wire. */
+/** Converts outbox tasks and lists from protobuf messages to SDK types. */
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
-import type { OwedKind, OwedList, OwedOrder } from './ledger-api.js';
+import type { OutboxKind, OutboxList, OutboxTask } from './ledger-api.js';
 import { orderFrom } from './ticket-results.js';
 
-export const KINDS: Readonly<Record<OwedKind, pb.OwedKind>> = {
+export const KINDS: Readonly<Record<OutboxKind, pb.OwedKind>> = {
   money: pb.OwedKind.OWED_KIND_MONEY,
   messages: pb.OwedKind.OWED_KIND_MESSAGES,
 };
 
-export function owedFrom({ kind, buyer, order, sinceMs, again }: pb.OwedOrder.$Properties): OwedOrder {
+export function owedFrom({ kind, buyer, order, sinceMs, again }: pb.OwedOrder.$Properties): OutboxTask {
   return {
     kind: kind === KINDS.money ? 'money' : 'messages',
     buyer: buyer ?? '',
@@ -19,18 +19,21 @@ export function owedFrom({ kind, buyer, order, sinceMs, again }: pb.OwedOrder.$P
   };
 }
 
-/** Answers of several nodes as one. A node that does not answer is named: as a rule others lead its groups by now.
- *  @throws RailkvError the first node's, when none answered, or that of one which refused the question */
+/**
+ * Merges the responses of several nodes. An unavailable node is only listed in `unanswered`, because other nodes have usually
+ * taken over its groups.
+ * @throws RailkvError The first node's error if no node responded, or the error of any node that rejected the request.
+ */
 export function listFrom(
   nodes: readonly string[],
   answers: readonly PromiseSettledResult<pb.ListOwedResponse>[],
   limit: number,
-): OwedList {
+): OutboxList {
   const lists: pb.ListOwedResponse[] = [];
   const unanswered: string[] = [];
   for (const [at, answer] of answers.entries()) {
     if (answer.status === 'fulfilled') lists.push(answer.value);
-    else if (isAway(answer.reason)) unanswered.push(nodes[at] ?? '');
+    else if (isUnavailable(answer.reason)) unanswered.push(nodes[at] ?? '');
     else throw answer.reason;
   }
   const [first] = answers;
@@ -48,5 +51,5 @@ export function listFrom(
   };
 }
 
-const isAway = (error: unknown): boolean =>
+const isUnavailable = (error: unknown): boolean =>
   error instanceof RailkvError && (error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED');

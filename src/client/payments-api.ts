@@ -1,37 +1,56 @@
-/** Money between orders and the provider, as operators look after it. Buyers pay by `orders`. */
+/** Types of the payments API, with which operators retry refunds and reconcile payments. Buyers pay through `orders`. */
 import type { BuyerOption, CallOptions } from './call-options.js';
 import type { Order } from './ticket-types.js';
 
+/** Operator calls of the payment service. */
 export interface PaymentsApi {
-  /** Sends money anew that failed to go back. The order says whether it did this time.
-   *  @throws RailkvError ORDER_NOT_FOUND; INVALID_REQUEST when nothing has failed */
-  payBackAgain(reference: string, options?: CallOptions & BuyerOption): Promise<Order>;
+  /**
+   * Retries the failed refunds of an order. The `money.debts` of the returned order show whether they succeeded.
+   * @throws RailkvError ORDER_NOT_FOUND, or INVALID_REQUEST if the order has no failed refund.
+   */
+  retryRefunds(reference: string, options?: CallOptions & BuyerOption): Promise<Order>;
 
-  /** Compares the provider's payments with the orders, and mends what differs. It may be left and begun anew at any time. */
-  reconcile(options?: ReconcileOptions): AsyncIterable<Reconciled>;
+  /**
+   * Compares the provider's payments with the orders and fixes the differences. It is safe to stop and restart at any time. The
+   * default timeout is one hour.
+   */
+  reconcile(options?: ReconcileOptions): AsyncIterable<ReconcileProgress>;
+
+  /** Alias of `retryRefunds`. */
+  payBackAgain(reference: string, options?: CallOptions & BuyerOption): Promise<Order>;
 }
 
+/** Options of `payments.reconcile`. */
 export interface ReconcileOptions extends CallOptions {
-  /** Payments that were made or changed from then on; absent: all. */
+  /** Compares only payments that were created or changed at or after this time, in milliseconds since the epoch. Defaults to all. */
   readonly sinceMs?: number;
+  /** Reports the differences without fixing them. */
+  readonly dryRun?: boolean;
+  /** Alias of `dryRun`. Nothing is fixed if either is true. */
   readonly onlyLook?: boolean;
 }
 
-export interface Reconciled {
-  /** Payments so far. */
+/** One progress report of `payments.reconcile`. */
+export interface ReconcileProgress {
+  /** The number of payments compared so far. */
   readonly compared: number;
-  /** Found since the answer before. */
+  /** The differences found since the previous report. */
   readonly differences: readonly PaymentDifference[];
 }
 
+/** A mismatch between a payment at the provider and its order. */
 export interface PaymentDifference {
-  /** Of the order; it may not be there. */
+  /** The reference of the payment's order. That order may not exist. */
   readonly reference: string;
-  /** As the provider calls it. */
+  /** The provider's id of the payment. */
   readonly payment: string;
-  /** For people. */
+  /** A human-readable description of the mismatch. */
   readonly what: string;
+  /** True if reconciliation fixed the mismatch. */
   readonly mended: boolean;
-  /** What would be done about it, where it was only to look; absent: a person has to. */
+  /** In a dry run, the fix that would be applied. Absent if an operator must fix the mismatch manually. */
   readonly remedy?: string;
 }
+
+/** Alias of `ReconcileProgress`. */
+export type Reconciled = ReconcileProgress;

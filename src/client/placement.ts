@@ -1,4 +1,4 @@
-/** Calls to the placement driver. Any node answers reads; writes go to the leader of group 0. */
+/** Calls the placement driver. Any node serves reads, and writes go to the leader of group 0. */
 
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
@@ -11,7 +11,7 @@ import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
 import { callUntilAnswered, mayPass } from './retrying.js';
 
-/** Nodes answer reads from memory: a node that takes longer is not well. */
+/** Nodes serve these reads from memory, so a node that takes longer is unhealthy. */
 const READ_ATTEMPT_MS = 1_500;
 /** Creating groups takes several log entries. */
 const WRITE_ATTEMPT_MS = 10_000;
@@ -19,22 +19,25 @@ const WRITE_ATTEMPT_MS = 10_000;
 /** A route takes about 100 bytes. */
 const ROUTES_PER_PAGE = 1_000;
 
-/** Answers of group 0 say which of its revisions they show. */
+/** A response that states which revision of group 0 it reflects. */
 interface Revised {
   readonly revision: number;
 }
 
 export class Placement {
-  /** The newest revision that this client has written: a node that does not show it yet is not believed. */
+  /** The newest revision that this client has written. Responses from nodes that are behind it are rejected (read-your-writes). */
   #revisionSeen = 0;
   #cluster: Promise<Cluster> | undefined;
-  /** As last asked for. */
+  /** The cluster level as last read. */
   #level = 0;
 
   constructor(private readonly context: ClientContext) {}
 
-  /** @param among only these addresses, while any of them answers; empty: every node
-   *  @param revision of group 0 that the answer has to show at least */
+  /**
+   * Reads from any node, with retries.
+   * @param among Uses only these addresses while any of them is available. An empty list allows every node.
+   * @param revision The minimum revision of group 0 that the response must reflect.
+   */
   read<Q, DQ extends Q, R, DR extends R & Revised>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
@@ -60,8 +63,11 @@ export class Placement {
     });
   }
 
-  /** Routes in key order, page after page: a cluster may have more of them than a message can hold. No page shows less than the
-   *  one before, whoever answers it. @param deadline of each page */
+  /**
+   * Fetches routes in key order, in pages, because a cluster may have more routes than fit in a message. No page is older than
+   * the previous one, whichever node serves it.
+   * @param deadline Returns the deadline for each page.
+   */
   async routes(asked: pb.GetRoutesRequest.$Properties, deadline: () => Deadline): Promise<readonly Route[]> {
     const routes = new Map<number, Route>();
     let pageStart: Uint8Array = new Uint8Array(0);
@@ -69,29 +75,31 @@ export class Placement {
     for (;;) {
       const request = { ...asked, limit: ROUTES_PER_PAGE, pageStart };
       const page = await this.read(PLACEMENT.getRoutes, request, deadline(), [], revision);
-      // A range may come twice, when groups changed between two pages.
+      // A range may appear twice if groups changed between two pages.
       for (const route of page.routes)
         if (!routes.has(route.group ?? 0)) routes.set(route.group ?? 0, routeFrom(route));
       if (page.next.length === 0) return [...routes.values()];
       if (compareKeys(page.next, pageStart) <= 0)
-        throw new RailkvError('INTERNAL', 'a page of routes ends before it begins');
+        throw new RailkvError('INTERNAL', 'the node returned a page of routes whose cursor does not advance');
       ({ next: pageStart, revision } = page);
     }
   }
 
-  /** @throws RailkvError GROUP_NOT_FOUND when the cluster has no such group */
+  /** @throws RailkvError GROUP_NOT_FOUND if the cluster has no such group. */
   async routeOf(group: number, deadline: Deadline): Promise<Route> {
     const routes = await this.routes({ groups: [group] }, () => deadline);
-    const route = routes.find((each) => each.group === group); // an older node answers with all it has
+    const route = routes.find((each) => each.group === group); // An older node returns all routes.
     if (route !== undefined) return route;
     throw new RailkvError(
       'GROUP_NOT_FOUND',
-      `the cluster has no group ${group}: railkv group list shows them`,
+      `the cluster has no group ${group}: list the groups with railkv group list`,
     );
   }
 
-  /** Client addresses of a group's nodes. Asked for anew where one is not known, or none of them answers: a node may be back
-   *  elsewhere. */
+  /**
+   * Returns the client addresses of a group's nodes. It refreshes the node list first if an address is unknown or none of the
+   * nodes responds, because a node may have restarted at another address.
+   */
   async addressesOf({ replicas }: Route, deadline: Deadline): Promise<readonly string[]> {
     const { directory } = this.context;
     const known = directory.addressesOf(replicas);
@@ -99,13 +107,16 @@ export class Placement {
     try {
       await this.cluster(deadline);
     } catch (error) {
-      // Nobody answers now, so the known addresses are used.
+      // No node responds at the moment, so fall back to the known addresses.
       if (!mayPass(error, deadline)) throw error;
     }
     return directory.addressesOf(replicas);
   }
 
-  /** Only for what is safe to repeat: an attempt whose outcome is unknown is simply made again. */
+  /**
+   * Sends a write to the leader of group 0. The write must be idempotent, because an attempt with an unknown outcome is simply
+   * retried.
+   */
   async write<Q, DQ extends Q, R, DR extends R & Revised>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
@@ -116,7 +127,7 @@ export class Placement {
     return response;
   }
 
-  /** Asks the leader of group 0. Only for what is safe to repeat. */
+  /** Calls the leader of group 0. The request must be idempotent. */
   ask<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
@@ -134,7 +145,7 @@ export class Placement {
           send: (attempt) => transport.unary(address, method, request, attempt),
           learn: (error) => {
             leaders.learn(PLACEMENT_GROUP, error, address);
-            // The leader may be cut off, and would then give this answer for ever.
+            // This leader may be partitioned from its group, in which case it would return this error forever.
             if (error.reason === 'ACK_QUORUM_AWAY') leaders.lost(PLACEMENT_GROUP, address);
             return false;
           },
@@ -143,20 +154,26 @@ export class Placement {
     });
   }
 
-  /** A leader of an older version would do what it knows of a command, and leave out the rest.
-   *  @param what it cannot keep  @throws RailkvError VERSION_TOO_OLD */
+  /**
+   * Ensures that the cluster has reached a level. An older leader would execute the fields of a command that it knows and
+   * silently drop the rest.
+   * @param what Describes the feature for the error message.
+   * @throws RailkvError VERSION_TOO_OLD.
+   */
   async needLevel(needed: number, what: string, deadline: Deadline): Promise<void> {
-    if (this.#level >= needed) return; // it never falls
+    if (this.#level >= needed) return; // The level never decreases.
     this.#level = levelFromWire((await this.read(PLACEMENT.getCluster, {}, deadline)).level);
     if (this.#level >= needed) return;
     throw new RailkvError(
       'VERSION_TOO_OLD',
-      `${what}, which the cluster cannot keep at level ${this.#level}: upgrade every node (railkv status shows their versions)`,
+      `${what}, which the cluster cannot store at level ${this.#level}: upgrade every node (railkv status shows their versions)`,
     );
   }
 
-  /** Learns the nodes and the cluster id. Calls that want this at the same time share one question. @throws RailkvError
-   *  WRONG_CLUSTER */
+  /**
+   * Fetches the cluster's id and nodes, and updates the node directory. Concurrent callers share one request.
+   * @throws RailkvError WRONG_CLUSTER.
+   */
   cluster(deadline: Deadline): Promise<Cluster> {
     this.#cluster ??= this.#loadCluster().finally(() => {
       this.#cluster = undefined;
@@ -176,12 +193,12 @@ export class Placement {
     if (revision < atLeast)
       throw new RailkvError(
         'READ_TOO_OLD',
-        `the node shows placement revision ${revision}, another ${atLeast}`,
+        `the node is at placement revision ${revision}, but another node already returned ${atLeast}`,
       );
     if (revision >= this.#revisionSeen) return;
     throw new RailkvError(
       'READ_TOO_OLD',
-      `the node shows placement revision ${revision}; this client wrote ${this.#revisionSeen}`,
+      `the node is at placement revision ${revision}, but this client already wrote ${this.#revisionSeen}`,
     );
   }
 }

@@ -1,4 +1,4 @@
-/** Unary queries: over the stream that all of them to a node share, where the node has one, and else as a call each. */
+/** Sends unary queries over the shared stream to a node if the node supports one, and as individual calls otherwise. */
 import type { Clock } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import { type Method, PERSONAL_QUERIES, QUERIES, TICKETS } from '../proto/services.js';
@@ -7,7 +7,7 @@ import type { Attempt, CallMetadata, ClientTransport } from './client-transport.
 import { isOutlived } from './shared-stream.js';
 
 export class Queries {
-  /** To the nodes that said that they have one. */
+  /** The streams to the nodes that have advertised QueryStream, by address. */
   readonly #streams = new Map<string, CallStream>();
 
   constructor(
@@ -16,7 +16,7 @@ export class Queries {
     private readonly metadata: () => CallMetadata,
   ) {}
 
-  /** @throws as `ClientTransport.unary` */
+  /** @throws The same errors as `ClientTransport.unary`. */
   async ask<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -32,19 +32,19 @@ export class Queries {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason === 'NOT_IMPLEMENTED')
-        this.#streams.delete(address); // an older program runs there now
-      else if (!isOutlived(error)) throw error; // a call of its own shows a new token
+        this.#streams.delete(address); // The node now runs an older version.
+      else if (!isOutlived(error)) throw error; // A unary call presents a fresh token.
     }
     const timeoutMs = Math.max(1, endMs - this.clock.monotonicMs());
     return this.transport.unary(address, method, request, { ...attempt, timeoutMs });
   }
 
-  /** A stream is one caller's: who opened it. */
+  /** A stream belongs to the caller that opened it, so caller-specific queries cannot use it if the token may change. */
   #mayShare(path: string): boolean {
     return QUERIES.has(path) && !(this.transport.callersVary === true && PERSONAL_QUERIES.has(path));
   }
 
-  /** A node said so. */
+  /** Records that a node has advertised QueryStream. */
   hasStream(address: string): void {
     if (this.#streams.has(address)) return;
     const { transport, clock, metadata } = this;

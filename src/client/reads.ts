@@ -1,4 +1,4 @@
-/** Reads of one group at a time, at the level asked for, from whichever replica may answer. */
+/** Reads from one group at the requested consistency level, choosing a replica that can serve it. */
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
 import type { Method } from '../proto/services.js';
@@ -10,22 +10,22 @@ import { callUntilAnswered } from './retrying.js';
 import type { Located, Router } from './router.js';
 import type { Session } from './session.js';
 
-/** A replica that takes longer is not well, or has to catch up too much. */
+/** A replica that takes longer is unhealthy or too far behind. */
 const ATTEMPT_MS = 1_500;
 
-/** What every read of a group says beside its own fields. */
+/** The routing and consistency fields that every read request has. */
 export interface GroupRead {
   readonly routed: pb.Routed.$Properties;
   readonly read: pb.ReadOptions.$Properties;
 }
 
-interface Dated {
+interface WithAsOf {
   readonly asOf?: pb.AsOf.$Properties | null;
 }
 
 export interface Answered<R> {
   readonly response: R;
-  /** The range that answered, as of then. */
+  /** The route by which the read was served. */
   readonly route: Route;
 }
 
@@ -36,8 +36,11 @@ export class Reads {
     private readonly session: Session,
   ) {}
 
-  /** Asks the group that holds `key`. @param request the message, given its routing */
-  async at<Q, DQ extends Q, R, DR extends R & Dated>(
+  /**
+   * Reads from the group that holds `key`.
+   * @param request Builds the request message from its routing and consistency fields.
+   */
+  async at<Q, DQ extends Q, R, DR extends R & WithAsOf>(
     key: Uint8Array,
     level: ReadLevel,
     deadline: Deadline,
@@ -51,15 +54,16 @@ export class Reads {
       choose: async (tried) => {
         const located = await this.router.located(key, deadline);
         const { route } = located;
-        const asked = level === 'session' && this.session.isBefore(route) ? 'linearizable' : level;
-        const address = this.#replica(located, asked, attempts > 0, tried);
+        const effectiveLevel =
+          level === 'session' && this.session.isBefore(route) ? 'linearizable' : level;
+        const address = this.#replica(located, effectiveLevel, attempts > 0, tried);
         attempts += 1;
         const { group, epoch } = route;
-        const index = asked === 'session' ? this.session.seen(group) : 0;
+        const index = effectiveLevel === 'session' ? this.session.seen(group) : 0;
         const minPosition = index > 0 ? { group, index } : null;
         const message = request({
           routed: { group, epoch },
-          read: { level: LEVELS[asked], minPosition },
+          read: { level: LEVELS[effectiveLevel], minPosition },
         });
         return {
           address,
@@ -77,22 +81,24 @@ export class Reads {
     return answered;
   }
 
-  /** The replica to ask: each in turn. A linearizable read goes to the leader first, where it costs least; so does a session
-   *  read that a follower could not answer yet. */
+  /**
+   * Chooses a replica round-robin. A linearizable read goes to the leader first, because it is cheapest there. So does the retry
+   * of a session read, because a follower may have been too far behind.
+   */
   #replica(
     { route, addresses }: Located,
     level: ReadLevel,
-    again: boolean,
+    isRetry: boolean,
     tried: ReadonlySet<string>,
   ): string {
     const { directory, leaders } = this.context;
-    const leaderFirst = level === 'linearizable' || (level === 'session' && again);
+    const leaderFirst = level === 'linearizable' || (level === 'session' && isRetry);
     const leader = leaderFirst ? leaders.addressOf(route.group) : undefined;
     const known = leader !== undefined && !directory.isAway(leader);
     const ordered = known ? [leader, ...addresses.filter((address) => address !== leader)] : addresses;
     const address = directory.pick(ordered, tried, known);
     if (address === undefined)
-      throw new RailkvError('UNREACHABLE', `group ${route.group} has no replica to ask`);
+      throw new RailkvError('UNREACHABLE', `group ${route.group} has no replica with a known address`);
     return address;
   }
 }

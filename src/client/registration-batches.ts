@@ -1,18 +1,20 @@
-/** Splits line registrations into messages that the placement driver accepts. A line with too many stations comes in several
- *  parts: the driver adds their stations up. */
+/**
+ * Splits line registrations into messages that the placement driver accepts. A line with too many stations is sent in several
+ * parts, whose stations the driver merges.
+ */
 import type { pb } from '../proto/index.js';
 import type { LineRegistration, Station } from './ticket-types.js';
 
-/** One message of the placement driver takes no more. */
+/** The placement driver's limit on lines per message. */
 const LINES_MAX = 256;
-/** A node takes messages of 1 MiB unless it is told otherwise (limits.clientMessage), and 16 KiB at the least. */
+/** A node accepts messages of 1 MiB by default. `limits.clientMessage` can lower that to 16 KiB. */
 const BYTES_MAX = 256 * 1_024;
 
 type Entry = pb.LineCatalogueEntry.$Properties & { readonly stations: pb.Station.$Properties[] };
 
 export function* registrationBatches(lines: readonly LineRegistration[]): Generator<readonly Entry[]> {
-  /** Stations whose further names are in an earlier part. */
-  const said = new Set<string>();
+  /** The stations whose alternative names have already been sent. */
+  const sentStations = new Set<string>();
   let batch: Entry[] = [];
   let bytes = 0;
   for (const { line, name, stations } of lines) {
@@ -24,7 +26,7 @@ export function* registrationBatches(lines: readonly LineRegistration[]): Genera
     batch.push(entry);
     bytes += sizeOf(line, name);
     for (const station of stations) {
-      const sent = stationToWire(station, said.has(station.code));
+      const sent = stationToWire(station, sentStations.has(station.code));
       const size = sizeOf(station.code, station.name, ...(sent.also ?? []));
       if (bytes + size > BYTES_MAX && entry.stations.length > 0) {
         yield batch;
@@ -33,7 +35,7 @@ export function* registrationBatches(lines: readonly LineRegistration[]): Genera
       }
       entry.stations.push(sent);
       bytes += size;
-      said.add(station.code);
+      sentStations.add(station.code);
     }
   }
   if (batch.length > 0) yield batch;
@@ -42,6 +44,6 @@ export function* registrationBatches(lines: readonly LineRegistration[]): Genera
 const stationToWire = ({ code, name, also = [] }: Station, isKnown: boolean): pb.Station.$Properties =>
   isKnown || also.length === 0 ? { code, name } : { code, name, also: [...also] };
 
-/** At most three bytes of UTF-8 for each code unit, and what frames them. */
+/** An upper bound on the encoded size: three bytes of UTF-8 per UTF-16 code unit, plus framing. */
 const sizeOf = (...texts: readonly string[]): number =>
   texts.reduce((sum, text) => sum + 3 * text.length + 4, 8);

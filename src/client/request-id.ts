@@ -1,31 +1,35 @@
-/** Identities of commands: random, made once, and short enough to be read from an order reference.
+/**
+ * Generates request ids. They are random, and short enough to be readable in an order reference.
  *
- *  An order keeps its id as long as it lives. Of every other command the answer is kept only until its notAfter, and who
- *  asks later must not be told that it never ran; so those ids carry that time. */
+ * An order keeps its id for its whole life. The result of any other command is stored only until the command expires (notAfter),
+ * and a later `settle` must not report that it never ran. The ids of those commands therefore embed their expiry time.
+ */
 import type { Random } from '../env/env.js';
 
-/** Crockford's base 32: nothing that is mistaken for something else. */
+/** Crockford's base 32, which has no easily confused characters. */
 const ALPHABET = '0123456789abcdefghjkmnpqrstvwxyz';
-/** 35 bits of seconds: enough for a thousand years. */
+/** Seven characters hold 35 bits of seconds, which is enough for a thousand years. */
 const TIME_CHARACTERS = 7;
 const ORDER_ID = /^[0-9a-hjkmnp-tv-z]{24}$/;
 const TIMED = /^[0-9a-hjkmnp-tv-z]{7}-[0-9a-hjkmnp-tv-z]{16}$/;
 
-/** @returns 24 characters, 120 bits: for a purchase, whose id is the order's */
+/** Returns the id of a purchase, which also becomes the order's id: 24 characters with 120 random bits. */
 export function makeOrderId(random: Random): string {
   return randomText(random, 24);
 }
 
-/** Whether an id has the form that `makeOrderId` gives. */
+/** Returns true if an id has the format that `makeOrderId` generates. */
 export const isOrderId = (id: string): boolean => ORDER_ID.test(id);
 
-/** For one caller of `changeGroup`, who asks again and again until the change is done. */
+/** Returns a random id for one `changeGroup` call across all its polls, or for one outbox consumer across all its streams. */
 export function makeAskingId(random: Random): string {
   return randomText(random, 24);
 }
 
-/** @param notAfterMs ms since the epoch, rounded up to a second
- *  @returns 24 characters: the time, a dash, and 80 random bits */
+/**
+ * Returns a 24-character id that consists of the expiry time, a dash and 80 random bits.
+ * @param notAfterMs The expiry in milliseconds since the epoch. It is rounded up to a whole second.
+ */
 export function makeTimedId(random: Random, notAfterMs: number): string {
   let seconds = Math.ceil(notAfterMs / 1_000);
   let time = '';
@@ -36,7 +40,7 @@ export function makeTimedId(random: Random, notAfterMs: number): string {
   return `${time}-${randomText(random, 16)}`;
 }
 
-/** The time a `makeTimedId` carries, ms since the epoch; undefined for every other id. */
+/** Returns the expiry embedded in an id from `makeTimedId`, in milliseconds since the epoch, or undefined for any other id. */
 export function notAfterOf(requestId: string): number | undefined {
   if (!TIMED.test(requestId)) return undefined;
   let seconds = 0;
@@ -46,7 +50,10 @@ export function notAfterOf(requestId: string): number | undefined {
   return seconds * 1_000;
 }
 
-/** Six characters of each number that is drawn. Made in one piece: a text that was joined is copied again when it is encoded. */
+/**
+ * Takes six characters from each random number. The string is built in one call, because a concatenated string would be copied
+ * again when it is encoded.
+ */
 function randomText(random: Random, length: number): string {
   const codes = new Array<number>(length);
   for (let at = 0, bits = 0; at < length; at += 1, bits >>>= 5) {

@@ -1,5 +1,7 @@
-/** A token bucket over all calls of a client: a retry costs one token; each call earns a quarter, and time earns some, so that
- *  a client of few calls still gets through a failover. Spent, it keeps retries from multiplying an overload. */
+/**
+ * A token bucket that limits the retries of one client, so that they do not amplify an overload. A retry costs one token and each
+ * call earns a quarter. Tokens also accrue over time, so that a client that makes few calls still gets through a failover.
+ */
 import type { Clock } from '../env/env.js';
 
 const TOKENS_MAX = 200;
@@ -14,12 +16,12 @@ export class RetryBudget {
     this.#asOfMs = clock.monotonicMs();
   }
 
-  /** A call began. */
+  /** Credits the budget for a new call. */
   deposit(): void {
     this.#tokens = Math.min(TOKENS_MAX, this.#tokens + TOKENS_PER_CALL);
   }
 
-  /** @returns whether a retry may be made */
+  /** Takes one token for a retry. Returns false if the budget is spent. */
   take(): boolean {
     this.#refill();
     if (this.#tokens < 1) return false;

@@ -1,39 +1,50 @@
-/** One call over many attempts. Every decision comes from the table of reasons (src/proto/errors.ts): fail, go elsewhere at
- *  once, or wait first. Within one round no address is tried twice; a wait begins the next round. */
+/**
+ * The retry loop of a call. The error table (src/proto/errors.ts) decides whether a failed attempt ends the call, is retried
+ * immediately at another node, or is retried after a backoff. Attempts are grouped into rounds: a round tries no address twice,
+ * and each backoff starts a new round.
+ */
 import { ERRORS, RailkvError } from '../proto/errors.js';
 import { Backoff } from './backoff.js';
 import type { Attempt } from './client-transport.js';
 import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
 
-/** Where one attempt goes. */
+/** The target of one attempt. */
 export interface Destination<R> {
   readonly address: string;
-  /** @throws RailkvError; anything else ends the call */
+  /** @throws RailkvError, which may be retried. Any other error ends the call. */
   send(attempt: Attempt): Promise<R>;
-  /** Takes what an error says of routes and leaders, or what others say of them because of it. What it throws ends the call.
-   *  @returns whether the picture changed, so that somebody is worth asking at once */
+  /**
+   * Updates routes and leaders from the error, which may involve querying other nodes. If it throws, the call ends.
+   * @returns True if the routing information changed, so that an immediate retry is worthwhile.
+   */
   learn(error: RailkvError): boolean | Promise<boolean>;
 }
 
 export interface CallPlan<R> {
-  /** An attempt at a node that does not answer is given up after this, ms; the next one there after twice as long. */
+  /**
+   * The timeout of the first attempt at a node, in milliseconds. It doubles for that node after each timeout, up to four times
+   * this value.
+   */
   readonly attemptTimeoutMs: number;
-  /** Where to next; prefers an address not `tried` in this round. */
+  /** Chooses the next destination, preferring an address that was not `tried` in this round. */
   choose(tried: ReadonlySet<string>): Promise<Destination<R>>;
 }
 
-/** An attempt that was made before others were thought of. */
+/** A failed attempt, which may have been made on a fast path before the retry loop started. */
 export interface FailedAttempt {
   readonly error: unknown;
   readonly destination: Pick<Destination<unknown>, 'address' | 'learn'>;
 }
 
 const RESOURCE_EXHAUSTED = 8;
-const PATIENCE_MAX = 4;
+const TIMEOUT_FACTOR_MAX = 4;
 
-/** @param first the attempt that failed already
- *  @throws RailkvError the last attempt's, when the deadline, the retry budget or the table ends the call */
+/**
+ * Retries a call until it succeeds.
+ * @param first An attempt that has already failed.
+ * @throws RailkvError The last attempt's error, if it is not retryable or the deadline or retry budget runs out.
+ */
 export async function callUntilAnswered<R>(
   context: ClientContext,
   deadline: Deadline,
@@ -45,7 +56,7 @@ export async function callUntilAnswered<R>(
   for (;;) {
     const destination = await rounds.begin(plan);
     try {
-      const timeoutMs = plan.attemptTimeoutMs * rounds.patienceWith(destination.address);
+      const timeoutMs = plan.attemptTimeoutMs * rounds.timeoutFactor(destination.address);
       const answer = await destination.send(deadline.attempt(context.metadata, timeoutMs));
       context.directory.markWell(destination.address);
       return answer;
@@ -55,22 +66,28 @@ export async function callUntilAnswered<R>(
   }
 }
 
-/** What was not learned by the end of the call changes nothing. */
-async function inTime(deadline: Deadline, changed: boolean | Promise<boolean>): Promise<boolean> {
+/** Waits for the result of `learn`. If it does not arrive before the deadline, the routing counts as unchanged. */
+async function changedBeforeDeadline(
+  deadline: Deadline,
+  changed: boolean | Promise<boolean>,
+): Promise<boolean> {
   return typeof changed === 'boolean' ? changed : await deadline.wait(changed).catch(() => false);
 }
 
-/** An attempt that took too long says that this node does not answer. */
+/**
+ * Converts an attempt's timeout to UNREACHABLE, because it only shows that this node does not respond and the call may have time
+ * left.
+ */
 function attemptError(error: RailkvError, address: string): RailkvError {
   if (error.reason !== 'DEADLINE_EXCEEDED') return error;
-  return new RailkvError('UNREACHABLE', `${address} did not answer in time`, { cause: error });
+  return new RailkvError('UNREACHABLE', `${address} did not respond in time`, { cause: error });
 }
 
-/** Rounds of attempts, with waits between them. */
+/** Tracks the rounds of one call and the backoff between them. */
 class Rounds {
   readonly #tried = new Set<string>();
-  /** Of those who did not answer in time: they may only be slow, and would be too late again. */
-  #patience: Map<string, number> | undefined;
+  /** The timeout multiplier of each address that timed out. The node may only be slow, and would miss the same timeout again. */
+  #timeoutFactors: Map<string, number> | undefined;
   #backoff: Backoff | undefined;
   #last: RailkvError | undefined;
   #waitFirst = false;
@@ -80,11 +97,11 @@ class Rounds {
     private readonly deadline: Deadline,
   ) {}
 
-  patienceWith(address: string): number {
-    return this.#patience?.get(address) ?? 1;
+  timeoutFactor(address: string): number {
+    return this.#timeoutFactors?.get(address) ?? 1;
   }
 
-  /** The next destination, after a wait when one is due. */
+  /** Returns the next destination, after a backoff if one is due. */
   async begin<R>(plan: CallPlan<R>): Promise<Destination<R>> {
     this.deadline.throwIfEnded();
     for (;;) {
@@ -96,23 +113,23 @@ class Rounds {
     }
   }
 
-  /** @throws the error, when the table says that trying again is no use */
+  /** Records a failed attempt, and rethrows its error if it is not retryable. */
   async failed({ error: thrown, destination }: FailedAttempt): Promise<void> {
     const { address } = destination;
     if (!(thrown instanceof RailkvError)) throw thrown;
     if (thrown.reason === 'DEADLINE_EXCEEDED') {
-      this.#patience ??= new Map();
-      this.#patience.set(address, Math.min(PATIENCE_MAX, 2 * this.patienceWith(address)));
+      this.#timeoutFactors ??= new Map();
+      this.#timeoutFactors.set(address, Math.min(TIMEOUT_FACTOR_MAX, 2 * this.timeoutFactor(address)));
     }
     const error = attemptError(thrown, address);
     if (error.reason === 'UNREACHABLE') this.context.directory.markAway(address);
-    // Also where the call is over: the next one would ask the same node in vain.
-    const changed = await inTime(this.deadline, destination.learn(error));
-    this.#note(this.deadline.remainingMs > 1 ? error : thrown, address, changed);
+    // Learn from the error even if this call is over, so that the next call does not try the same node in vain.
+    const changed = await changedBeforeDeadline(this.deadline, destination.learn(error));
+    this.#applyRetryPolicy(this.deadline.remainingMs > 1 ? error : thrown, address, changed);
   }
 
-  /** @throws RailkvError `error` when the table says that trying again is no use */
-  #note(error: RailkvError, address: string, changed: boolean): void {
+  /** @throws RailkvError `error`, if the error table says that it is not retryable. */
+  #applyRetryPolicy(error: RailkvError, address: string, changed: boolean): void {
     this.#last = error;
     switch (error.retry) {
       case 'never':
@@ -130,7 +147,10 @@ class Rounds {
     }
   }
 
-  /** @throws RailkvError the last one, when the wait would outlast the deadline or add to an overload */
+  /**
+   * Backs off before the next round.
+   * @throws RailkvError The last error, if the delay would pass the deadline or a retry would add to an overload.
+   */
   async #wait(): Promise<void> {
     const last = this.#last ?? this.deadline.exceeded();
     const affordable = this.context.budget.take();
@@ -146,7 +166,10 @@ class Rounds {
   }
 }
 
-/** Whether asking again may help. A question's own time may be over while the call that needs the answer still has some. */
+/**
+ * Returns true if the error may be transient. A lookup's own timeout counts as transient while the call that needs it has time
+ * left.
+ */
 export function mayPass(error: unknown, deadline: Deadline): error is RailkvError {
   if (!(error instanceof RailkvError)) return false;
   return error.retry !== 'never' || (error.reason === 'DEADLINE_EXCEEDED' && deadline.remainingMs > 0);

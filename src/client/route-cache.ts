@@ -1,19 +1,21 @@
-/** Which group holds which keys, and who leads it, as far as this client knows. Pure. After client-go's region cache: an older epoch never
- *  replaces a newer one, and a newer route drops whatever it overlaps. */
+/**
+ * Caches which group holds which keys, and which node leads it. It follows the region cache of TiKV's client-go: an older epoch
+ * never replaces a newer one, and a newer route evicts every route that it overlaps.
+ */
 import { compareEpochs } from '../proto/epoch.js';
 import { RangeMap } from '../proto/range-map.js';
 import type { Route } from './cluster-types.js';
 
 interface CachedRoute {
   readonly route: Route;
-  /** Monotonic ms; later than this it is asked for again. */
+  /** When the route must be looked up again, in monotonic milliseconds. */
   readonly expiresMs: number;
 }
 
 export interface Insertion {
-  /** Whether the cache knows something now that it did not. */
+  /** True if the route was new to the cache. */
   readonly changed: boolean;
-  /** Groups whose ranges the new route took over, in part or whole, its own excepted. */
+  /** The other groups whose ranges the new route took over, in whole or in part. */
   readonly tookFrom: readonly number[];
 }
 
@@ -21,16 +23,16 @@ const UNCHANGED: Insertion = { changed: false, tookFrom: [] };
 
 export class RouteCache {
   readonly #routes = new RangeMap<CachedRoute>();
-  /** The nodes that are believed to lead, by group; also of groups whose range is not known, as that of the placement driver. */
+  /** The presumed leader's node id for each group, including groups without a cached range, such as the placement driver. */
   readonly leaders = new Map<number, string>();
 
-  /** @returns the route whose range holds `key`, unless it expired */
+  /** Returns the route whose range contains `key`, unless it has expired. */
   lookup(key: Uint8Array, nowMs: number): Route | undefined {
     const cached = this.#routes.find(key);
     return cached !== undefined && nowMs < cached.expiresMs ? cached.route : undefined;
   }
 
-  /** Refuses a route that is older, in either counter, than one it overlaps. */
+  /** Inserts a route, unless it overlaps a cached route with a newer epoch. */
   insert(route: Route, expiresMs: number): Insertion {
     const overlapped = this.#routes.within(route.range);
     if (overlapped.some((cached) => isOlder(route, cached.route))) return UNCHANGED;
@@ -43,14 +45,14 @@ export class RouteCache {
     return { changed: true, tookFrom: others };
   }
 
-  /** Forgets where a group is, and who leads it. */
+  /** Forgets a group's route and leader. */
   invalidate(group: number): void {
     this.leaders.delete(group);
     const cached = this.#routes.values().find(({ route }) => route.group === group);
     if (cached !== undefined) this.#routes.delete(cached.route.range.start);
   }
 
-  /** A route may name who leads. */
+  /** Records the route's leader hint, if it has one. */
   learnLeader({ group, replicas, leaderReplicaId }: Route): void {
     const leader = replicas.find(({ replicaId }) => replicaId === leaderReplicaId);
     if (leader !== undefined) this.leaders.set(group, leader.nodeId);

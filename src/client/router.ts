@@ -1,5 +1,7 @@
-/** Finds the group of a key, in the cache or by asking the placement driver. Look-ups at the same time share one question, and
- *  each key is asked for once. */
+/**
+ * Finds the group that holds a key, from the route cache or the placement driver. Concurrent lookups are batched into one
+ * request, and lookups of the same key are deduplicated.
+ */
 import { RailkvError } from '../proto/errors.js';
 import { decodeKey, inRange, SPACE_LINES } from '../proto/keys.js';
 import { PLACEMENT } from '../proto/services.js';
@@ -14,41 +16,41 @@ import type { Session } from './session.js';
 
 const TTL_MS = 600_000;
 const TTL_JITTER_MS = 60_000;
-/** For one look-up. A call that has more time starts another. */
+/** The timeout of one lookup. A call that has more time left starts another. */
 const LOOKUP_MS = 2_000;
 const KEYS_PER_LOOKUP_MAX = 256;
-/** How long others may take to say who leads. They answer from memory, and the leader may be asked again meanwhile. */
-const DOUBT_MS = 1_000;
-/** Their answer is used for so long, for all commands that the leader refuses. */
-const DOUBT_AGAIN_MS = 250;
+/** How long other replicas get to report the leader. They respond from memory, and the old leader may be retried in the meantime. */
+const LEADER_CHECK_TIMEOUT_MS = 1_000;
+/** How long their response is reused for all commands that the leader rejects. */
+const LEADER_CHECK_TTL_MS = 250;
 
 interface Lookup {
   readonly key: Uint8Array;
-  /** Whether any range holds the key. */
+  /** Called with true if some range contains the key. */
   readonly resolve: (found: boolean) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** A leader that says it cannot reach enough others. */
-interface Doubt {
+/** A check on a leader that reported that it cannot reach its ack quorum. */
+interface LeaderCheck {
   readonly address: string;
   readonly sinceMs: number;
-  /** Whether somebody else leads by now. */
+  /** Resolves to true if another node has become the leader. */
   readonly replaced: Promise<boolean>;
 }
 
-/** Where a key is. */
+/** A key's route, with the addresses at which its group can be reached. */
 export interface Located {
   readonly route: Route;
-  /** Of the group's nodes, as far as they are known: one at least. */
+  /** The known client addresses of the group's nodes. There is at least one. */
   readonly addresses: readonly string[];
 }
 
 export class Router {
-  readonly #underWay = new Map<string, Promise<boolean>>();
-  /** By group. */
-  readonly #doubts = new Map<number, Doubt>();
-  #gathered: Lookup[] = [];
+  readonly #inProgress = new Map<string, Promise<boolean>>();
+  /** The latest leader check of each group. */
+  readonly #leaderChecks = new Map<number, LeaderCheck>();
+  #batch: Lookup[] = [];
 
   constructor(
     private readonly context: ClientContext,
@@ -56,7 +58,10 @@ export class Router {
     private readonly session: Session,
   ) {}
 
-  /** @throws RailkvError LINE_NOT_FOUND when no range holds the key; or as the deadline says */
+  /**
+   * Returns the route of a key.
+   * @throws RailkvError LINE_NOT_FOUND if no range contains the key, or the error with which the deadline ends the call.
+   */
   async routeFor(key: Uint8Array, deadline: Deadline): Promise<Route> {
     let backoff: Backoff | undefined;
     let last: RailkvError | undefined;
@@ -71,14 +76,17 @@ export class Router {
         if (!mayPass(error, deadline)) throw error;
         last = error;
       }
-      // The answer may be older than what the cache has learned from an error meanwhile.
+      // The cache may have rejected the response, because it has meanwhile learned a newer route from an error.
       backoff ??= new Backoff(this.context.env.random);
       if (this.known(key) === undefined) await deadline.sleep(backoff.next());
     }
   }
 
-  /** The route of a key, with addresses of its nodes. If none of these nodes is in the cluster any more, the group was moved
-   *  while this client was idle, and the route is looked up again. @throws as `routeFor` */
+  /**
+   * Returns the route of a key with the addresses of its nodes. If none of those nodes is in the cluster any more, the group was
+   * moved while this client was idle, and the route is looked up again.
+   * @throws The same errors as `routeFor`.
+   */
   async located(key: Uint8Array, deadline: Deadline): Promise<Located> {
     let backoff: Backoff | undefined;
     for (;;) {
@@ -94,8 +102,7 @@ export class Router {
     }
   }
 
-  /** Takes from a failed attempt what it says about routes and leaders.
-   *  @returns whether the picture changed */
+  /** Updates routes and leaders from the error of a failed attempt. Returns true if the routing information changed. */
   learn(error: RailkvError, route: Route, address: string): boolean | Promise<boolean> {
     const { directory, leaders, routes } = this.context;
     switch (error.reason) {
@@ -110,33 +117,40 @@ export class Router {
         return this.#isReplaced(route, address);
       default:
         leaders.learn(route.group, error, address);
-        // All its nodes may have been replaced while this client was idle: then none is left to say where the group is.
+        // All of the group's nodes may have been replaced while this client was idle, so none of them can redirect it.
         if (error.reason === 'UNREACHABLE' && directory.areAway(route.replicas))
           routes.invalidate(route.group);
         return false;
     }
   }
 
-  /** Whoever leads by its own account and reaches too few others may be cut off, and they may have elected another: one of them
-   *  says so. It is not sent the command instead: should it not answer, nobody could tell any more that nothing was done. */
+  /**
+   * Checks whether a leader that cannot reach its ack quorum has been replaced. It may be partitioned from the other replicas,
+   * which may have elected a new leader, so one of them is asked for the route. The command itself is not sent there, because a
+   * lost response would turn a certain failure into an unknown outcome.
+   */
   #isReplaced(route: Route, address: string): Promise<boolean> {
     const nowMs = this.context.env.clock.monotonicMs();
-    const known = this.#doubts.get(route.group);
-    if (known?.address === address && nowMs - known.sinceMs < DOUBT_AGAIN_MS) return known.replaced;
-    const replaced = this.#askOthers(route, address).catch(() => false);
-    this.#doubts.set(route.group, { address, sinceMs: nowMs, replaced });
+    const known = this.#leaderChecks.get(route.group);
+    if (known?.address === address && nowMs - known.sinceMs < LEADER_CHECK_TTL_MS) return known.replaced;
+    const replaced = this.#checkLeaderWithPeers(route, address).catch(() => false);
+    this.#leaderChecks.set(route.group, { address, sinceMs: nowMs, replaced });
     return replaced;
   }
 
-  async #askOthers({ group, range, replicas }: Route, address: string): Promise<boolean> {
+  async #checkLeaderWithPeers({ group, range, replicas }: Route, address: string): Promise<boolean> {
     const { directory, leaders } = this.context;
     const others = directory.addressesOf(replicas).filter((other) => other !== address);
-    await this.#askOnce([range.start], this.context.readDeadline({ timeoutMs: DOUBT_MS }), others);
+    await this.#fetchRoutes(
+      [range.start],
+      this.context.readDeadline({ timeoutMs: LEADER_CHECK_TIMEOUT_MS }),
+      others,
+    );
     const leader = leaders.addressOf(group);
     return leader !== undefined && leader !== address;
   }
 
-  /** Routes that came in any answer. @returns whether any was news */
+  /** Caches routes from a response or an error. Returns true if any of them was new. */
   insert(routes: readonly Route[]): boolean {
     const { env, routes: cache } = this.context;
     let changed = false;
@@ -150,48 +164,51 @@ export class Router {
     return changed;
   }
 
-  /** What nobody has to be asked for. */
+  /** Returns the cached route of a key, without making a request. */
   known(key: Uint8Array): Route | undefined {
     return this.context.routes.lookup(key, this.context.env.clock.monotonicMs());
   }
 
-  /** @returns whether any range holds the key; its route is in the cache then, unless the cache knows better */
+  /** Resolves to true if some range contains the key. Its route is then cached, unless the cache has a newer one. */
   #load(key: Uint8Array): Promise<boolean> {
     const name = Buffer.from(key).toString('latin1');
-    const underWay = this.#underWay.get(name);
-    if (underWay !== undefined) return underWay;
+    const inProgress = this.#inProgress.get(name);
+    if (inProgress !== undefined) return inProgress;
     const load = new Promise<boolean>((resolve, reject) => {
-      this.#gathered.push({ key, resolve, reject });
-      if (this.#gathered.length === 1) this.context.env.clock.soon(() => this.#loadGathered());
-    }).finally(() => this.#underWay.delete(name));
-    this.#underWay.set(name, load);
+      this.#batch.push({ key, resolve, reject });
+      if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
+    }).finally(() => this.#inProgress.delete(name));
+    this.#inProgress.set(name, load);
     return load;
   }
 
-  #loadGathered(): void {
-    const lookups = this.#gathered;
-    this.#gathered = [];
+  #loadBatch(): void {
+    const lookups = this.#batch;
+    this.#batch = [];
     for (let at = 0; at < lookups.length; at += KEYS_PER_LOOKUP_MAX) {
       const part = lookups.slice(at, at + KEYS_PER_LOOKUP_MAX);
-      this.#ask(part).catch((error: unknown) => {
+      this.#lookUp(part).catch((error: unknown) => {
         for (const lookup of part) lookup.reject(error);
       });
     }
   }
 
-  /** A node that follows may not know a new line yet; who carries the placement driver has the last word. */
-  async #ask(lookups: readonly Lookup[]): Promise<void> {
-    const missing = await this.#answer(lookups);
+  /**
+   * Looks up routes at any node, and then looks up the missing keys at a node that hosts the placement driver, because other
+   * nodes may not know a new line yet.
+   */
+  async #lookUp(lookups: readonly Lookup[]): Promise<void> {
+    const missing = await this.#resolveFound(lookups);
     if (missing.length === 0) return;
-    const unknown = await this.#answer(missing, this.context.directory.placementNodes());
+    const unknown = await this.#resolveFound(missing, this.context.directory.placementNodes());
     for (const lookup of unknown) lookup.resolve(false);
   }
 
-  /** @returns the look-ups that no route answers */
-  async #answer(lookups: readonly Lookup[], among?: readonly string[]): Promise<readonly Lookup[]> {
+  /** Resolves the lookups for which a route is found, and returns the others. */
+  async #resolveFound(lookups: readonly Lookup[], among?: readonly string[]): Promise<readonly Lookup[]> {
     const deadline = this.context.readDeadline({ timeoutMs: LOOKUP_MS });
     const keys = lookups.map(({ key }) => key);
-    const routes = await this.#askOnce(keys, deadline, among);
+    const routes = await this.#fetchRoutes(keys, deadline, among);
     const missing: Lookup[] = [];
     for (const lookup of lookups) {
       if (routes.some(({ range }) => inRange(lookup.key, range.start, range.end))) lookup.resolve(true);
@@ -200,7 +217,7 @@ export class Router {
     return missing;
   }
 
-  async #askOnce(
+  async #fetchRoutes(
     keys: readonly Uint8Array[],
     deadline: Deadline,
     among?: readonly string[],
@@ -215,12 +232,16 @@ export class Router {
 function notFound(key: Uint8Array): RailkvError {
   const line = lineOf(key);
   if (line === undefined) return new RailkvError('GROUP_NOT_FOUND', 'no group holds this key yet; try again');
-  return new RailkvError('LINE_NOT_FOUND', `no line ${line} is registered; the railway registers it first`, {
-    metadata: { line },
-  });
+  return new RailkvError(
+    'LINE_NOT_FOUND',
+    `no line ${line} is registered: the railway must register it first`,
+    {
+      metadata: { line },
+    },
+  );
 }
 
-/** @returns undefined for plain keys, and for the end of a range, which need not be a key */
+/** Returns the line of a key. Returns undefined for a plain key, and for the end of a range, which need not be a valid key. */
 function lineOf(key: Uint8Array): string | undefined {
   try {
     const { space, components } = decodeKey(key);

@@ -1,6 +1,8 @@
-/** A search: from two stations to the lines that call at both, then to each of those lines, merged by departure. A name
- *  may mean several stations, and then every pair of them is asked for. A wider search takes those too whose names begin so,
- *  for trains that call at none which is called exactly so. */
+/**
+ * Searches for trains: finds the lines that serve both stations, queries each line, and merges the offers by departure time. If a
+ * name matches several stations, every pair is queried. A `wider` search also includes stations whose names begin with the given
+ * name, but only for trains that do not stop at an exact match.
+ */
 import { RailkvError } from '../proto/errors.js';
 import { compareKeys, lineKey, prefixEnd } from '../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../proto/services.js';
@@ -19,10 +21,13 @@ import type {
   UnansweredLine,
 } from './ticket-types.js';
 
-/** Stations that one name may add to a wider search: each pair of them is a question to every line that they share. */
+/**
+ * The maximum number of prefix matches per name in a wider search. Each pair of stations costs a query to every line that serves
+ * both.
+ */
 const WIDER_MAX = 12;
 
-/** What one line is asked. */
+/** The query that is sent to one line. */
 interface LineQuery {
   readonly line: string;
   readonly fromStation: string;
@@ -43,14 +48,14 @@ export class Search {
     const level = request.read ?? 'stale';
     const { wider = false } = request;
     const found = await this.stations([...new Set([request.from, request.to])], deadline, level, wider);
-    const [from, to] = [named(found, request.from), named(found, request.to)];
+    const [from, to] = [matchStations(found, request.from), matchStations(found, request.to)];
     const queries = queriesFor(request, from.known, to.known);
     const asked = await Promise.allSettled(queries.map((query) => this.#line(query, level, deadline)));
     deadline.throwIfEnded();
     const result = merge(queries, asked);
     if (!wider) return result;
     const notSearched = [...from.tooMany, ...to.tooMany];
-    return { ...result, offers: nearest(result.offers, from.known, to.known), notSearched };
+    return { ...result, offers: closestMatches(result.offers, from.known, to.known), notSearched };
   }
 
   async stations(
@@ -64,7 +69,7 @@ export class Search {
     return response.stations.map(stationLinesFrom);
   }
 
-  /** A line that was split answers range by range. */
+  /** Queries one line. A line that has been split is queried one range after another. */
   async #line(query: LineQuery, level: ReadLevel, deadline: Deadline): Promise<readonly Offer[]> {
     const offers: Offer[] = [];
     const end = prefixEnd(lineKey(query.line));
@@ -88,13 +93,16 @@ interface KnownStation {
   readonly wider: boolean;
 }
 
-interface Named {
+interface MatchedStations {
   readonly known: readonly KnownStation[];
   readonly tooMany: readonly Station[];
 }
 
-/** The stations meant by what was asked for. @throws RailkvError STATION_NOT_FOUND, with what may have been meant */
-function named(found: readonly StationLines[], asked: string): Named {
+/**
+ * Returns the stations that match a code or name.
+ * @throws RailkvError STATION_NOT_FOUND, with suggestions of similar names.
+ */
+function matchStations(found: readonly StationLines[], asked: string): MatchedStations {
   const answers = found.filter((answer) => answer.asked === asked);
   const known = answers.flatMap(({ station, lines, wider = false }) =>
     station === undefined ? [] : [{ station, lines, wider }],
@@ -135,8 +143,8 @@ function queriesFor(
   );
 }
 
-/** Of each train the journeys between stations that are called exactly as was asked, where it has such. */
-function nearest(
+/** For each train, keeps only the offers whose stations match the requested names most exactly. */
+function closestMatches(
   offers: readonly Offer[],
   from: readonly KnownStation[],
   to: readonly KnownStation[],
@@ -152,7 +160,7 @@ function nearest(
   return offers.filter((offer) => distance(offer) === least.get(nameOf(offer)));
 }
 
-/** @throws the first error when no line answered */
+/** Merges the results of all lines. Throws the first error if no line responded. */
 function merge(
   queries: readonly LineQuery[],
   asked: readonly PromiseSettledResult<readonly Offer[]>[],
@@ -176,7 +184,7 @@ function merge(
   return { offers: offers.sort(byDeparture), unanswered, ageMs };
 }
 
-/** A total order, whatever line answered first. */
+/** A total order, so that the result does not depend on which line responded first. */
 function byDeparture(a: Offer, b: Offer): number {
   return (
     a.departureMs - b.departureMs ||

@@ -1,5 +1,7 @@
-/** Calls of the order, payment and notification services. Every call is idempotent, and is retried at another process if one does not
- *  answer. The frequent calls share a batching stream to each process. */
+/**
+ * Calls the order, payment and notification services. Every call is idempotent, and is retried at another process if one does not
+ * respond. The frequent calls share a batching stream to each process.
+ */
 import { RailkvError } from '../proto/errors.js';
 import { CALLS, type Method, STREAMED_CALLS } from '../proto/services.js';
 import type { CallOptions } from './call-options.js';
@@ -10,12 +12,12 @@ import type { Placement } from './placement.js';
 import { callUntilAnswered } from './retrying.js';
 import { ServiceDirectory } from './service-directory.js';
 
-/** A service may have to ask a bank or a mail server. */
+/** The timeout is long because a service may have to call a bank or a mail server. */
 const ATTEMPT_MS = 30_000;
 
 export class ServiceCalls {
   readonly #directory: ServiceDirectory;
-  /** By address. */
+  /** The shared stream to each address. */
   readonly #streams = new Map<string, CallStream>();
 
   constructor(
@@ -25,9 +27,11 @@ export class ServiceCalls {
     this.#directory = new ServiceDirectory(context, placement);
   }
 
-  /** @param request is encoded anew for each attempt, so `failed` may change it
-   *  @param failed called for each failed attempt, unless the process does not have the method
-   *  @throws RailkvError SERVICES_AWAY */
+  /**
+   * @param request It is encoded again for each attempt, so `failed` may modify it.
+   * @param failed Called for each failed attempt, unless the process does not implement the method.
+   * @throws RailkvError SERVICES_AWAY.
+   */
   ask<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
@@ -35,17 +39,17 @@ export class ServiceCalls {
     failed: (error: RailkvError) => void = () => {},
   ): Promise<DR> {
     const deadline = this.context.commandDeadline(options);
-    const without = new Set<string>();
+    const unsupported = new Set<string>();
     return callUntilAnswered<DR>(this.context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
-        const address = await this.#directory.choose(method.path, tried, without, deadline);
+        const address = await this.#directory.choose(method.path, tried, unsupported, deadline);
         return {
           address,
-          send: (attempt) => this.#send(address, method, request, attempt, without),
+          send: (attempt) => this.#send(address, method, request, attempt, unsupported),
           learn: (error) => {
-            // A process that lacks this method is not down, and did nothing.
-            if (without.has(address)) this.context.directory.markWell(address);
+            // A process that lacks this method is not down, and the attempt had no effect.
+            if (unsupported.has(address)) this.context.directory.markWell(address);
             else failed(error);
             return false;
           },
@@ -54,16 +58,19 @@ export class ServiceCalls {
     });
   }
 
-  /** Many answers from one process. Another process is tried only before the first answer. @throws RailkvError as `ask` */
+  /**
+   * Calls a server-streaming method. It fails over to another process only before the first response.
+   * @throws RailkvError The same errors as `ask`.
+   */
   async *stream<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
     options: CallOptions,
   ): AsyncGenerator<DR, void, undefined> {
     const deadline = this.context.commandDeadline(options);
-    const without = new Set<string>();
+    const unsupported = new Set<string>();
     for (let begun = false; ; ) {
-      const address = await this.#directory.choose(method.path, without, without, deadline);
+      const address = await this.#directory.choose(method.path, unsupported, unsupported, deadline);
       try {
         const attempt = deadline.attempt(this.context.metadata);
         for await (const answer of this.context.transport.serverStream(address, method, request, attempt)) {
@@ -74,7 +81,7 @@ export class ServiceCalls {
       } catch (error) {
         if (begun || !(error instanceof RailkvError)) throw error;
         if (error.retry !== 'elsewhere' && error.reason !== 'NOT_IMPLEMENTED') throw error;
-        without.add(address);
+        unsupported.add(address);
       }
     }
   }
@@ -84,19 +91,19 @@ export class ServiceCalls {
     this.#streams.clear();
   }
 
-  /** A process may run only some of the services. */
+  /** Converts NOT_IMPLEMENTED to a retryable error, because a process may run only some of the services. */
   async #send<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
     request: Q,
     attempt: Attempt,
-    without: Set<string>,
+    unsupported: Set<string>,
   ): Promise<DR> {
     try {
       return await this.#call(address, method, request, attempt);
     } catch (error) {
       if (!isNotImplemented(error)) throw error;
-      without.add(address);
+      unsupported.add(address);
       this.#directory.markLacking(address, method.path);
       throw new RailkvError('UNREACHABLE', `${address} does not serve ${method.path}`, { cause: error });
     }

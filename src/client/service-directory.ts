@@ -1,12 +1,14 @@
-/** The processes of services that a client knows. Nodes report them, so nobody configures an address. Calls go to them in turn, and
- *  the list is refreshed while calls are made, so a process that was just started takes its share within seconds. */
+/**
+ * The service processes that a client knows. Nodes report them, so no address needs to be configured. Calls are distributed
+ * round-robin, and the list is refreshed while calls are made, so a new process gets its share within seconds.
+ */
 import { RailkvError } from '../proto/errors.js';
 import { PLACEMENT } from '../proto/services.js';
 import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
 import type { Placement } from './placement.js';
 
-/** A call that finds the list older than this refreshes it in the background. An idle client asks nothing. */
+/** A call that finds the list older than this refreshes it in the background. An idle client does not refresh it. */
 export const SERVICES_REFRESH_MS = 5_000;
 /** How long NOT_IMPLEMENTED is remembered. The process may be replaced by a newer one at the same address. */
 export const UNSUPPORTED_MS = 60_000;
@@ -14,11 +16,14 @@ export const UNSUPPORTED_MS = 60_000;
 export class ServiceDirectory {
   #addresses: readonly string[] = [];
   #clusterId = '';
-  /** Monotonic ms. */
+  /** When the next refresh is due, in monotonic milliseconds. */
   #refreshDueMs = 0;
-  /** By address and feature: until when it counts as unsupported, in monotonic ms. */
+  /** For each address and feature, the monotonic time in milliseconds until which it counts as unsupported. */
   readonly #unsupported = new Map<string, number>();
-  /** By method path. With one counter for all, methods that are called alternately would each stay with one of two processes. */
+  /**
+   * A round-robin counter for each method path. With one shared counter, two methods that are called alternately would each stick
+   * to one of two processes.
+   */
   readonly #turns = new Map<string, number>();
 
   constructor(
@@ -26,12 +31,17 @@ export class ServiceDirectory {
     private readonly placement: Placement,
   ) {}
 
-  /** @param path of the method  @param tried in this round of attempts  @param without answered NOT_IMPLEMENTED to this very call
-   *  @throws RailkvError SERVICES_AWAY */
+  /**
+   * Chooses the process for the next attempt.
+   * @param path The method's path.
+   * @param tried The addresses that were tried in this round.
+   * @param rejectedBy The addresses that returned NOT_IMPLEMENTED for this call.
+   * @throws RailkvError SERVICES_AWAY.
+   */
   async choose(
     path: string,
     tried: ReadonlySet<string>,
-    without: ReadonlySet<string>,
+    rejectedBy: ReadonlySet<string>,
     deadline: Deadline,
   ): Promise<string> {
     const { directory, env } = this.context;
@@ -40,15 +50,15 @@ export class ServiceDirectory {
     if (!this.#addresses.some(isGood)) this.#addresses = await this.#list(deadline);
     else if (env.clock.monotonicMs() >= this.#refreshDueMs) this.#refreshInBackground();
     const good = this.#addresses.filter(isGood);
-    const others = (): string[] => this.#addresses.filter((each) => !without.has(each));
+    const others = (): string[] => this.#addresses.filter((each) => !rejectedBy.has(each));
     const address =
       good.length > 0 ? good[this.#nextTurn(path) % good.length] : directory.pick(others(), tried);
     if (address !== undefined) return address;
     throw new RailkvError(
       'SERVICES_AWAY',
-      without.size === 0
-        ? 'no services are with this cluster: start them with railkv services'
-        : 'the services that are with this cluster do not include this one: start it with railkv services',
+      rejectedBy.size === 0
+        ? 'no services are connected to this cluster: start them with railkv services'
+        : 'none of the processes connected to this cluster runs this service: start it with railkv services',
       { metadata: { clusterId: this.#clusterId } },
     );
   }
@@ -73,7 +83,7 @@ export class ServiceDirectory {
     return services;
   }
 
-  /** The known addresses stay if the question fails, or if a node lists none, as it does for a moment after its start. */
+  /** Keeps the known addresses if the request fails or returns an empty list, as a node does briefly after it starts. */
   #refreshInBackground(): void {
     this.#list(this.context.readDeadline({})).then(
       (addresses) => {
@@ -83,7 +93,7 @@ export class ServiceDirectory {
     );
   }
 
-  /** Starts at random, so that clients which make a single call do not all use the first process. */
+  /** Starts at a random position, so that clients that make a single call do not all use the first process. */
   #nextTurn(path: string): number {
     const turn = this.#turns.get(path) ?? Math.floor(this.context.env.random.next() * 1_024);
     this.#turns.set(path, turn + 1);

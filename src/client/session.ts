@@ -1,5 +1,7 @@
-/** What this client has seen, so that a session read never shows older data: the highest log position of each group, and which
- *  ranges came from splits. Pure. */
+/**
+ * Tracks what this client has seen, so that a session read never returns older data: the highest log index of each group, and the
+ * ranges that came from splits.
+ */
 import { overlaps } from '../proto/range-map.js';
 import type { Route } from './cluster-types.js';
 
@@ -8,21 +10,23 @@ const FIRST_RANGE_VERSION = 1;
 
 export class Session {
   readonly #highest = new Map<number, number>();
-  /** Routes made by splits, by group and range version. There are few, as groups are rarely split. */
-  readonly #cut = new Map<string, Pick<Route, 'group' | 'range' | 'epoch'>>();
+  /** The routes created by splits, keyed by group and range version. There are few, because groups are rarely split. */
+  readonly #splitRoutes = new Map<string, Pick<Route, 'group' | 'range' | 'epoch'>>();
 
-  /** An answer came from `index` of the group's log. */
+  /** Records that a response reflected `index` of the group's log. */
   saw(group: number, index: number): void {
     if (index > this.seen(group)) this.#highest.set(group, index);
   }
 
-  /** @returns 0 when nothing was seen */
+  /** Returns the highest index seen of the group, or 0 if there is none. */
   seen(group: number): number {
     return this.#highest.get(group) ?? 0;
   }
 
-  /** Keys of `from` now belong to `to`. The log of a child begins at the split's index, and no answer under the old epoch is
-   *  later than the split. So whatever was seen of the parent holds for the child. */
+  /**
+   * Records that keys of group `from` now belong to group `to`. A child's log begins at the index of the split, and no response
+   * under the old epoch is later than the split. The index seen of the parent is therefore valid for the child too.
+   */
   inherit(from: number, to: number): void {
     this.saw(to, this.seen(from));
   }
@@ -30,15 +34,19 @@ export class Session {
   /** Remembers a route that came from a split. */
   knows({ group, range, epoch }: Route): void {
     if (epoch.rangeVersion > FIRST_RANGE_VERSION)
-      this.#cut.set(`${group} ${epoch.rangeVersion}`, { group, range, epoch });
+      this.#splitRoutes.set(`${group} ${epoch.rangeVersion}`, { group, range, epoch });
   }
 
-  /** Whether this client has seen keys of `route` in a group that came of a later split than `route` knows. The whole range
-   *  counts, because a scan returns more than the key that it is routed by. A replica that is asked by that route may not have
-   *  applied the split yet, and no log position of its own group shows it. Nodes that learn of ranges late hand out such
-   *  routes. After a recovery from lost quorum the older route may be the right one, so the leader is asked. */
+  /**
+   * Returns true if `route` predates a split, and this client has already seen a newer group that holds part of its range. The
+   * whole range counts, because a scan returns more than the key by which it is routed.
+   *
+   * A replica on the old route may not have applied the split yet, and no log index of its own group can reveal that. Nodes that
+   * learn of new ranges late return such routes. The old route cannot simply be discarded, because it may be correct again after
+   * a recovery from lost quorum. The caller therefore makes a linearizable read instead.
+   */
   isBefore(route: Route): boolean {
-    for (const { group, range, epoch } of this.#cut.values()) {
+    for (const { group, range, epoch } of this.#splitRoutes.values()) {
       const isNewer = epoch.rangeVersion > route.epoch.rangeVersion;
       if (isNewer && this.seen(group) > 0 && overlaps(range, route.range)) return true;
     }

@@ -1,6 +1,10 @@
-/** Requests of this client to one node that share a stream. Batches form by themselves: whatever waits when the stream can take
- *  more goes next, so a lone request goes at once and a crowd shares a message. When the stream is lost, those that were
- *  written may have been done, those that wait were not; both are told so, and retried by whoever sent them. */
+/**
+ * Multiplexes this client's requests to one node over a shared stream.
+ *
+ * Batching needs no timer: whenever the stream is writable, all queued requests are sent together. A single request is therefore
+ * sent immediately, and concurrent requests share a message. If the stream is lost, the requests that were written may have run
+ * and the queued ones have not. Each fails with an error that says which is the case, and its sender retries it.
+ */
 import type { Clock, Timer } from '../env/env.js';
 import { RailkvError, type Reason } from '../proto/errors.js';
 import { saysNothingRead } from '../proto/nothing-read.js';
@@ -8,19 +12,21 @@ import type { Method } from '../proto/services.js';
 import type { CallMetadata, ClientTransport, OutgoingStream, StreamEvents } from './client-transport.js';
 import { IN_FLIGHT_MAX, InFlight, type Written, type WrittenBatch } from './in-flight.js';
 
-/** One message holds at most this; a single larger request goes alone. */
+/** The limits of one message. A single request that is larger is sent alone. */
 export const BATCH_REQUESTS_MAX = 512;
 export const BATCH_BYTES_MAX = 64 * 1_024;
-/** A stream on which nothing at all came back for so long, while something waits, is dead. */
-const SILENT_STREAM_MS = 2_000;
-/** An open stream is a call: it keeps its connection from being idle, and an application that asks nothing more from ending. So one
- *  on which nothing is under way for so long ends; another costs no more than a call does. */
+/** A stream counts as dead if a request expires and no response at all has arrived for this long since it was written. */
+const UNRESPONSIVE_MS = 2_000;
+/**
+ * An idle stream is closed after this time, because an open stream keeps its connection active and prevents the application from
+ * exiting. Opening a new one costs no more than a unary call.
+ */
 const IDLE_MS = 500;
 
-/** Whoever sent it is told once how it ended, unless it was withdrawn. */
+/** A request on a shared stream. Its sender is notified of the result exactly once, unless it withdraws the request. */
 export interface SharedRequest {
   readonly bytes: Uint8Array;
-  /** Monotonic ms. */
+  /** When the attempt times out, in monotonic milliseconds. */
   readonly expiresMs: number;
   failed(error: RailkvError): void;
 }
@@ -34,10 +40,10 @@ interface Reply {
   readonly sequence?: number | null;
 }
 
-/** What a request has around it in its message, at most. */
+/** An upper bound on the bytes that a message adds around each request. */
 const ENVELOPE_BYTES_MAX = 256;
 
-/** `full`: the transport asked for a pause. */
+/** The state `full` means that the transport has signalled backpressure. */
 type State<Request> =
   | { readonly name: 'closed' }
   | {
@@ -47,18 +53,24 @@ type State<Request> =
 
 const CLOSED = { name: 'closed' } as const;
 
-/** A stream that ends with one of these was refused before the node read any request. Not so those that also end streams on
- *  which some were read, once a token or certificate is believed no more: there the node says whether it read anything. */
-const REFUSED_AT_THE_DOOR: ReadonlySet<Reason> = new Set<Reason>([
+/**
+ * A stream that ends with one of these reasons was rejected before the node read any request. Authentication failures are not
+ * listed, because they also end established streams when a token or certificate stops being valid. For those, the error's
+ * metadata says whether the node read anything.
+ */
+const REJECTED_ON_OPEN: ReadonlySet<Reason> = new Set<Reason>([
   'WRONG_CLUSTER',
   'PERMISSION_DENIED',
   'NOT_IMPLEMENTED',
 ]);
-const NOT_BELIEVED: ReadonlySet<Reason> = new Set<Reason>(['UNAUTHENTICATED', 'TOKEN_EXPIRED']);
+const AUTHENTICATION_FAILURES: ReadonlySet<Reason> = new Set<Reason>(['UNAUTHENTICATED', 'TOKEN_EXPIRED']);
 
-/** Whether a request was lost since what this client had shown for its stream is believed no more: the node is well. */
+/**
+ * Returns true if a request failed because the credentials with which its stream was opened are no longer valid. The node itself
+ * is healthy.
+ */
 export const isOutlived = ({ cause }: RailkvError): boolean =>
-  cause instanceof RailkvError && NOT_BELIEVED.has(cause.reason);
+  cause instanceof RailkvError && AUTHENTICATION_FAILURES.has(cause.reason);
 
 export abstract class SharedStream<Request extends SharedRequest, Answer extends Reply> {
   #state: State<Request> = CLOSED;
@@ -66,7 +78,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   #inFlight = new InFlight<Request>();
   #batchBytesMax = BATCH_BYTES_MAX;
   #flushDue = false;
-  #heardMs = 0;
+  #lastResponseMs = 0;
   #expiry: { readonly atMs: number; readonly timer: Timer } | undefined;
 
   constructor(
@@ -76,12 +88,16 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     private readonly metadata: () => CallMetadata,
   ) {}
 
-  /** By `begin`. */
+  /** Opens the stream. Subclasses implement this by calling `begin`. */
   protected abstract open(
     events: StreamEvents<readonly Answer[]>,
   ): OutgoingStream<readonly Numbered<Request>[]>;
 
-  /** @param message with these requests  @param answers that a message has */
+  /**
+   * Opens a stream of the given method.
+   * @param message Builds a message from a batch of requests.
+   * @param answers Extracts the responses from a message.
+   */
   protected begin<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     events: StreamEvents<readonly Answer[]>,
@@ -102,9 +118,13 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     };
   }
 
+  /** Passes a response to the sender of its request. */
   protected abstract tell(request: Request, answer: Answer): void;
 
-  /** What is told of a request that was written and not answered. @param cause what ended the stream; none: its time is over */
+  /**
+   * Builds the error for a request that was written and got no response.
+   * @param cause The error that ended the stream, or undefined if the request timed out.
+   */
   protected abstract unanswered(why: string, cause?: RailkvError): RailkvError;
 
   submit(request: Request): void {
@@ -113,7 +133,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     this.#flushSoon();
   }
 
-  /** It is told nothing any more. @returns whether it was not written, hence certainly not done */
+  /** Cancels a request without notifying its sender. Returns true if it had not been written yet, and so certainly did not run. */
   withdraw(request: Request): boolean {
     const at = this.#waiting.indexOf(request);
     if (at >= 0) {
@@ -124,9 +144,9 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     return false;
   }
 
-  /** Fails everything. */
+  /** Closes the stream and fails all queued and in-flight requests. */
   close(): void {
-    this.#lose(new RailkvError('SHUTTING_DOWN', 'this client was closed'));
+    this.#failAll(new RailkvError('SHUTTING_DOWN', 'this client was closed'));
   }
 
   #flushSoon(): void {
@@ -148,12 +168,12 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   }
 
   #nextBatch(): readonly Numbered<Request>[] {
-    const room = Math.min(BATCH_REQUESTS_MAX, IN_FLIGHT_MAX - this.#inFlight.size);
+    const capacity = Math.min(BATCH_REQUESTS_MAX, IN_FLIGHT_MAX - this.#inFlight.size);
     const batch: WrittenBatch = { writtenMs: this.clock.monotonicMs(), requests: 0, bytes: 0 };
     const numbered: Numbered<Request>[] = [];
     for (const request of this.#waiting) {
       const bytes = batch.bytes + request.bytes.length;
-      if (batch.requests >= room || (batch.requests > 0 && bytes > this.#batchBytesMax)) break;
+      if (batch.requests >= capacity || (batch.requests > 0 && bytes > this.#batchBytesMax)) break;
       batch.bytes = bytes;
       batch.requests += 1;
       numbered.push({ sequence: this.#inFlight.add(request, batch), request });
@@ -162,16 +182,16 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     return numbered;
   }
 
-  /** Events of a stream that is no longer ours mean nothing. */
+  /** Opens a new stream. Events from streams that have been replaced are ignored. */
   #open(): void {
-    const ours = (act: () => void) => {
+    const ifCurrent = (act: () => void) => {
       if (this.#state.name !== 'closed' && this.#state.stream === stream) act();
     };
     const stream = this.open({
-      opened: () => ours(() => this.#writable(stream)),
-      drained: () => ours(() => this.#writable(stream)),
-      message: (answers) => ours(() => this.#received(answers)),
-      closed: (error) => ours(() => this.#lose(error ?? this.#endedInGoodOrder())),
+      opened: () => ifCurrent(() => this.#writable(stream)),
+      drained: () => ifCurrent(() => this.#writable(stream)),
+      message: (answers) => ifCurrent(() => this.#received(answers)),
+      closed: (error) => ifCurrent(() => this.#failAll(error ?? this.#closedByServer())),
     });
     this.#state = { name: 'opening', stream };
   }
@@ -182,20 +202,20 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   }
 
   #received(answers: readonly Answer[]): void {
-    this.#heardMs = this.clock.monotonicMs();
+    this.#lastResponseMs = this.clock.monotonicMs();
     for (const answer of answers) {
       const request = this.#inFlight.take(answer.sequence ?? 0);
-      if (request !== undefined) this.tell(request, answer); // else withdrawn or expired meanwhile
+      if (request !== undefined) this.tell(request, answer); // Otherwise it was withdrawn or has expired.
     }
     if (this.#waiting.length > 0) this.#flushSoon();
-    else if (this.#inFlight.size === 0) this.#expireBy(this.#heardMs + IDLE_MS);
+    else if (this.#inFlight.size === 0) this.#expireBy(this.#lastResponseMs + IDLE_MS);
   }
 
-  /** Nothing is under way. */
-  #rest(nowMs: number): void {
+  /** Closes the stream once it has been idle for IDLE_MS. Called only when no request is queued or in flight. */
+  #closeIfIdle(nowMs: number): void {
     const state = this.#state;
     if (state.name === 'closed') return;
-    if (state.name === 'opening' || nowMs < this.#heardMs + IDLE_MS) {
+    if (state.name === 'opening' || nowMs < this.#lastResponseMs + IDLE_MS) {
       this.#expireBy(nowMs + IDLE_MS);
       return;
     }
@@ -203,8 +223,8 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     state.stream.end();
   }
 
-  /** The stream is gone, or given up. */
-  #lose(error: RailkvError): void {
+  /** Fails all requests, because the stream was lost or is being abandoned. */
+  #failAll(error: RailkvError): void {
     const state = this.#state;
     const inFlight = this.#inFlight.all();
     const waiting = this.#waiting;
@@ -214,7 +234,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     this.#expiry?.timer.cancel();
     this.#expiry = undefined;
     if (state.name !== 'closed') state.stream.cancel();
-    const refused = REFUSED_AT_THE_DOOR.has(error.reason) || saysNothingRead(error);
+    const refused = REJECTED_ON_OPEN.has(error.reason) || saysNothingRead(error);
     const maybeDone = refused ? error : this.unanswered('the stream was lost', error);
     const tooLarge = this.#tooLarge(inFlight, error);
     for (const { request, batch } of inFlight) {
@@ -225,14 +245,17 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     for (const request of waiting) request.failed(notDone);
   }
 
-  /** Which message the node refused to read: if any is too large, the largest is. Nothing of it was done. */
+  /**
+   * Identifies the message that the node rejected as too large, none of whose requests ran. If any message is too large, the
+   * largest one is.
+   */
   #tooLarge(inFlight: readonly Written<Request>[], error: RailkvError): WrittenBatch | undefined {
     if (error.reason !== 'MESSAGE_TOO_LARGE') return undefined;
     let largest: WrittenBatch | undefined;
     for (const { batch } of inFlight)
       if (largest === undefined || batch.bytes > largest.bytes) largest = batch;
     if (largest === undefined) return undefined;
-    // Otherwise it was an answer that was too large for us, and what it answers was done.
+    // If the reported size does not match, the oversized message was a response, and its requests did run.
     const bytes = Number(error.metadata['bytes']);
     if (bytes < largest.bytes || bytes > largest.bytes + largest.requests * ENVELOPE_BYTES_MAX)
       return undefined;
@@ -240,7 +263,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     return largest;
   }
 
-  /** One timer for all: at the time of whichever attempt expires first, else when the stream has been idle for long enough. */
+  /** Arms the single timer, which fires when the first attempt expires or when the stream has been idle for long enough. */
   #expireBy(atMs: number): void {
     if (this.#expiry !== undefined && this.#expiry.atMs <= atMs) return;
     this.#expiry?.timer.cancel();
@@ -252,40 +275,40 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     this.#expiry = undefined;
     const nowMs = this.clock.monotonicMs();
     const late = this.#inFlight.all().filter(({ request }) => request.expiresMs <= nowMs);
-    const isSilent = ({ batch: { writtenMs } }: Written<Request>): boolean =>
-      this.#heardMs <= writtenMs && nowMs - writtenMs >= SILENT_STREAM_MS;
-    if (late.some(isSilent)) {
-      // Nothing at all came back since: the others on this stream would wait in vain too.
-      this.#lose(new RailkvError('UNREACHABLE', `${this.address} does not answer`));
+    const isUnresponsive = ({ batch: { writtenMs } }: Written<Request>): boolean =>
+      this.#lastResponseMs <= writtenMs && nowMs - writtenMs >= UNRESPONSIVE_MS;
+    if (late.some(isUnresponsive)) {
+      // No response at all has arrived since, so the other requests on this stream would wait in vain too.
+      this.#failAll(new RailkvError('UNREACHABLE', `${this.address} does not respond`));
       return;
     }
     const waiting = this.#waiting;
     this.#waiting = waiting.filter((request) => request.expiresMs > nowMs);
     for (const { sequence } of late) this.#inFlight.take(sequence);
-    for (const { request } of late) request.failed(this.unanswered('it was not answered in time'));
-    const unsent = new RailkvError('UNREACHABLE', `${this.address} could not be sent the request in time`);
+    for (const { request } of late) request.failed(this.unanswered('no response arrived in time'));
+    const unsent = new RailkvError('UNREACHABLE', `the request could not be sent to ${this.address} in time`);
     for (const request of waiting) if (request.expiresMs <= nowMs) request.failed(unsent);
     const left = [...this.#waiting, ...this.#inFlight.all().map(({ request }) => request)];
     if (left.length > 0)
       this.#expireBy(left.reduce((least, { expiresMs }) => Math.min(least, expiresMs), Infinity));
-    else this.#rest(nowMs);
+    else this.#closeIfIdle(nowMs);
     if (this.#waiting.length > 0) this.#flushSoon();
   }
 
-  #endedInGoodOrder(): RailkvError {
+  #closedByServer(): RailkvError {
     return new RailkvError('SHUTTING_DOWN', `${this.address} ended the stream`);
   }
 }
 
-/** For requests that went in one message too large: they go again, in smaller ones. */
+/** Builds a retryable error for requests that the node did not read, for example because their batch was too large. */
 function notRead(error: RailkvError): RailkvError {
   return new RailkvError('UNREACHABLE', error.message, { cause: error });
 }
 
-/** For what was never written, whatever ended the stream. */
+/** Builds the error for a request that was never written. It must not suggest that the request may have run. */
 function notSent(error: RailkvError): RailkvError {
-  if (error.reason === 'MESSAGE_TOO_LARGE') return notRead(error); // another's message was
-  if (NOT_BELIEVED.has(error.reason)) return notRead(error); // whoever opens a stream anew may be, with a new token
+  if (error.reason === 'MESSAGE_TOO_LARGE') return notRead(error); // Another request's message was too large.
+  if (AUTHENTICATION_FAILURES.has(error.reason)) return notRead(error); // A new stream may succeed with a fresh token.
   if (error.retry !== 'same-id' && error.reason !== 'DEADLINE_EXCEEDED') return error;
   return new RailkvError('UNREACHABLE', error.message, { cause: error });
 }

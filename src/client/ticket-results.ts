@@ -1,4 +1,4 @@
-/** Protobuf messages of the tickets service as plain values of the SDK, and the few that go the other way. */
+/** Converts between the protobuf messages of the Tickets service and the SDK's plain types. */
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
 import type { AsOf } from './call-options.js';
@@ -65,7 +65,7 @@ function endFrom({ station, name, stop, timezone, use }: End): OfferStop {
   };
 }
 
-/** @param timezone what a node says that knows none of a stop */
+/** @param timezone The fallback for a node that does not return the time zones of individual stops. */
 function endsFrom(
   trip: pb.TrainOffer.$Properties | pb.Order.$Properties,
   timezone: Maybe<string>,
@@ -98,7 +98,7 @@ const stopUseFrom = (use: Maybe<pb.StopUse>): StopUse | undefined =>
   use ? (['none', 'phone', 'driver'] as const).find((word) => STOP_USES[word] === use) : undefined;
 
 export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
-  if (!order) throw new RailkvError('INTERNAL', 'the node answered without the order');
+  if (!order) throw new RailkvError('INTERNAL', "the node's response contains no order");
   const state = orderState(order.state);
   const { from, to } = endsFrom(order, undefined);
   return {
@@ -136,7 +136,10 @@ function orderState(state: Maybe<string>): OrderState {
     case 'refunded':
       return state;
     default:
-      throw new RailkvError('INTERNAL', `the node knows an order state that this client does not: ${state}`);
+      throw new RailkvError(
+        'INTERNAL',
+        `the node returned the unknown order state ${state}: upgrade this client`,
+      );
   }
 }
 

@@ -1,4 +1,4 @@
-/** The tickets API over commands and reads. Every method makes one command or one kind of read; nothing else happens here. */
+/** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
 import { RailkvError } from '../proto/errors.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../proto/services.js';
@@ -39,7 +39,7 @@ import { expiredError, runSubject } from './unknown-outcome.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
 
-/** A registration waits for groups to be made and to elect. */
+/** A registration waits for new groups to be created and to elect their leaders. */
 const REGISTRATION_TIMEOUT_MS = 30_000;
 
 export class Tickets implements TicketsApi {
@@ -48,12 +48,12 @@ export class Tickets implements TicketsApi {
     private readonly placement: Placement,
     private readonly commands: Commands,
     private readonly reads: Reads,
-    private readonly found: Search,
+    private readonly searcher: Search,
     private readonly orders: OrderCommands,
   ) {}
 
   search(request: SearchRequest): Promise<SearchResult> {
-    return this.found.run(request);
+    return this.searcher.run(request);
   }
 
   buy(request: BuyRequest & OrderOptions): Promise<Order> {
@@ -162,7 +162,7 @@ export class Tickets implements TicketsApi {
   }
 
   stations(asked: readonly string[], options: ReadCallOptions = {}): Promise<readonly StationLines[]> {
-    return this.found.stations(asked, this.context.readDeadline(options), options.read);
+    return this.searcher.stations(asked, this.context.readDeadline(options), options.read);
   }
 
   async registerLines(lines: readonly LineRegistration[], options: CallOptions = {}): Promise<Registration> {
@@ -183,17 +183,17 @@ export class Tickets implements TicketsApi {
     if (hasRules)
       await this.placement.needLevel(
         LEVEL_OF.stopRules,
-        'the run says who may board or alight at a stop, or what its clocks show',
+        'the run has boarding or alighting restrictions, or time zones for individual stops',
         this.context.readDeadline(options),
       );
-    await this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NOTHING);
+    await this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT);
   }
 
   async setSale(run: RunKey, open: boolean, options: CommandOptions = {}): Promise<void> {
     const { line, train, date } = run;
     const setSale = { run: { line, train, date }, open };
-    await this.commands.execute(runSubject(run), { setSale }, options, NOTHING);
+    await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
   }
 }
 
-const NOTHING: Wanted<void> = { result: () => {} };
+const NO_RESULT: Wanted<void> = { result: () => {} };

@@ -1,4 +1,4 @@
-/** Errors of commands: a refusal, which is certain, or an unknown outcome, which the application can settle later. */
+/** Builds the errors of commands: a rejection, which is final, or an unknown outcome, which the application can settle later. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { plainKey, runKey } from '../proto/keys.js';
@@ -6,13 +6,13 @@ import { formatOrderReference } from '../proto/order-reference.js';
 import { errorFromFailure } from '../proto/status-details.js';
 import type { RunKey } from './ticket-types.js';
 
-/** What a command is about. */
+/** The run or plain key that a command concerns. */
 export interface Subject {
-  /** Routes it. */
+  /** The encoded key by which the command is routed. */
   readonly key: Uint8Array;
-  /** Where its request id is kept, as GetOutcome takes it. */
+  /** Tells GetOutcome under which run or key the request id is stored. */
   readonly outcomeOf: Pick<pb.GetOutcome.$Properties, 'run' | 'key'>;
-  /** What `settle` takes, for the metadata of the error. */
+  /** Returns the arguments that `settle` needs, for the metadata of an UNKNOWN error. */
   settledBy(requestId: string): { reference: string } | { key: string };
 }
 
@@ -39,11 +39,11 @@ export function refusalError(refusal: pb.Refusal.$Properties, requestId: string)
   });
 }
 
-/** For a question that came after the answer was deleted: neither "done" nor "never" would be true. */
+/** Builds the error for a `settle` that came after the result was deleted, when neither "done" nor "never" can be asserted. */
 export function expiredError(what: string): RailkvError {
   return new RailkvError(
     'REQUEST_EXPIRED',
-    `${what} cannot run any more, and whether it did is not recorded any longer: look at what it would have changed`,
+    `${what} has expired, and its result is no longer stored: read the order or key to see whether it ran`,
   );
 }
 
@@ -55,7 +55,7 @@ export function unknownError(
   if (requestId === '')
     return new RailkvError(
       'UNKNOWN',
-      'whether the order was told is not known yet: say it again, which changes nothing if it was',
+      'the order may or may not have been updated: repeat the call, which is idempotent',
       { cause },
     );
   const settledBy = subject.settledBy(requestId);
@@ -64,7 +64,7 @@ export function unknownError(
     'reference' in settledBy ? settledBy.reference : `request ${requestId} on key ${settledBy.key}`;
   return new RailkvError(
     'UNKNOWN',
-    `whether ${name} was done is not known yet; settle it, or repeat it with the same requestId`,
+    `the outcome of ${name} is not known yet: settle it, or repeat it with the same requestId`,
     { metadata, cause },
   );
 }

@@ -1,19 +1,26 @@
-/** How a stale route is recognised. The confVersion of a group rises with every change of members, the rangeVersion with
- *  every split; each only rises. Commands on keys compare the rangeVersion alone, for equality both ways: a client ahead of
- *  a lagging replica is refused too (TiKV `compare_region_epoch`). */
+/**
+ * The epoch of a group, by which stale routes are detected. Both counters only increase. Commands on keys compare only
+ * rangeVersion, and require equality, so a client that is ahead of a lagging replica is rejected too (as in TiKV's
+ * `compare_region_epoch`).
+ */
 
+/** The versions of a group's membership and key range. */
 export interface Epoch {
+  /** Increases with every membership change. */
   readonly confVersion: number;
+  /** Increases with every split. */
   readonly rangeVersion: number;
 }
 
 export const FIRST_EPOCH: Epoch = { confVersion: 1, rangeVersion: 1 };
 
-/** 'newer' when neither counter is behind and one is ahead; 'crossed' when each is ahead in one, which a report that waited
- *  for another can be: neither may replace the other. */
+/**
+ * How two epochs compare. `newer` means that one counter is ahead and neither is behind. `crossed` means that each epoch is ahead
+ * in one counter, which can happen with a delayed report. Neither may then replace the other.
+ */
 export type EpochOrder = 'same' | 'older' | 'newer' | 'crossed';
 
-/** Says what `a` is, seen from `b`. */
+/** Compares `a` with `b`. For example, `older` means that `a` is older than `b`. */
 export function compareEpochs(a: Epoch, b: Epoch): EpochOrder {
   const conf = Math.sign(a.confVersion - b.confVersion);
   const range = Math.sign(a.rangeVersion - b.rangeVersion);

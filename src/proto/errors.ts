@@ -1,19 +1,26 @@
-/** One table from reason to gRPC status, what a client may do about it, and the documentation heading (docs/errors.md).
- *  Refusals of the state machine are answers and recorded; failures are of the call and may or may not have had an effect:
- *  `outcome` says which. Exit codes follow from `retry` (cli/exit-codes.ts); cli/output/next-steps.ts says what to do next. */
+/**
+ * The table of error reasons, with the gRPC status and retry policy of each. docs/errors.md has a heading for every reason.
+ *
+ * A rejection by the state machine is a recorded result. Any other error is a failure of the call, and `retry` says whether the
+ * call may have had an effect. The CLI derives its exit codes from `retry` (cli/exit-codes.ts) and adds advice
+ * (cli/output/next-steps.ts).
+ */
 
 import type { pb } from './index.js';
 
-/** What a caller may do.
- *  - `never`: the same request gets the same answer; change it or give up.
- *  - `elsewhere`: not proposed; try another replica or refresh the route, at once.
- *  - `later`: not proposed; wait (retry-after), then try again.
- *  - `same-id`: may have been done; only the same request id may be sent again. */
+/**
+ * Whether and how a failed call may be retried.
+ * - `never`: the same request would fail again. Change it or give up.
+ * - `elsewhere`: the command was not proposed. Retry immediately at another replica, or refresh the route.
+ * - `later`: the command was not proposed. Retry after a delay of at least `retryAfterMs`.
+ * - `same-id`: the command may have run. Retry only with the same request id.
+ */
 export type Retry = 'never' | 'elsewhere' | 'later' | 'same-id';
 
 export interface ErrorRow {
-  /** gRPC status code, by its number. */
+  /** The numeric gRPC status code. */
   readonly grpc: number;
+  /** The retry policy. */
   readonly retry: Retry;
 }
 
@@ -31,6 +38,7 @@ const UNAVAILABLE = 14;
 const DATA_LOSS = 15;
 const UNAUTHENTICATED = 16;
 
+/** The gRPC status code and retry policy of every error reason. */
 export const ERRORS = {
   // --- routing ---
   NOT_LEADER: { grpc: FAILED_PRECONDITION, retry: 'elsewhere' },
@@ -40,8 +48,8 @@ export const ERRORS = {
   LINE_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   NOT_PLACEMENT: { grpc: FAILED_PRECONDITION, retry: 'elsewhere' },
   WRONG_CLUSTER: { grpc: FAILED_PRECONDITION, retry: 'never' },
-  REPLICA_REMOVED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // between nodes only
-  PEER_REFUSED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // between nodes only
+  REPLICA_REMOVED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // Used only between nodes.
+  PEER_REFUSED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // Used only between nodes.
   // --- availability ---
   ACK_QUORUM_AWAY: { grpc: UNAVAILABLE, retry: 'later' },
   NO_LEADER: { grpc: UNAVAILABLE, retry: 'later' },
@@ -61,9 +69,9 @@ export const ERRORS = {
   MESSAGE_TOO_LARGE: { grpc: RESOURCE_EXHAUSTED, retry: 'never' },
   UNAUTHENTICATED: { grpc: UNAUTHENTICATED, retry: 'never' },
   TOKEN_EXPIRED: { grpc: UNAUTHENTICATED, retry: 'never' },
-  TLS_REQUIRED: { grpc: UNAUTHENTICATED, retry: 'never' }, // plain text on a port that speaks TLS
+  TLS_REQUIRED: { grpc: UNAUTHENTICATED, retry: 'never' }, // A plaintext connection to a TLS port.
   PERMISSION_DENIED: { grpc: PERMISSION_DENIED, retry: 'never' },
-  // --- changes of a group ---
+  // --- group changes ---
   CHANGE_PENDING: { grpc: ABORTED, retry: 'later' },
   NODE_AWAY: { grpc: UNAVAILABLE, retry: 'later' },
   NODE_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
@@ -84,11 +92,11 @@ export const ERRORS = {
   NOT_ENOUGH_NODES: { grpc: FAILED_PRECONDITION, retry: 'never' },
   VERSION_TOO_OLD: { grpc: FAILED_PRECONDITION, retry: 'never' },
   OPERATOR_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
-  // --- refusals of the state machine ---
-  REQUEST_EXPIRED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // later than its notAfter
+  // --- rejections by the state machine ---
+  REQUEST_EXPIRED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The command arrived after its notAfter.
   NOT_AFTER_TOO_FAR: { grpc: INVALID_ARGUMENT, retry: 'never' },
   REQUEST_ID_REUSED: { grpc: ALREADY_EXISTS, retry: 'never' },
-  ABANDONED: { grpc: ABORTED, retry: 'never' }, // GetOutcome came first: the id never ran and never will
+  ABANDONED: { grpc: ABORTED, retry: 'never' }, // GetOutcome came first, so the id never ran and never will.
   SOLD_OUT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   SALE_CLOSED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   DEPARTED: { grpc: FAILED_PRECONDITION, retry: 'never' },
@@ -116,27 +124,34 @@ export const ERRORS = {
   CAS_MISMATCH: { grpc: FAILED_PRECONDITION, retry: 'never' },
   NOT_A_NUMBER: { grpc: FAILED_PRECONDITION, retry: 'never' },
   BELOW_FLOOR: { grpc: FAILED_PRECONDITION, retry: 'never' },
-  // --- of the services around the store ---
+  // --- order, payment and notification services ---
   SERVICES_AWAY: { grpc: UNAVAILABLE, retry: 'later' },
   NO_FARE: { grpc: FAILED_PRECONDITION, retry: 'never' },
   PRICE_CHANGED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   ORDER_LIMIT: { grpc: FAILED_PRECONDITION, retry: 'never' },
 } as const satisfies Record<string, ErrorRow>;
 
+/** The stable, machine-readable cause of an error. docs/errors.md explains each reason. */
 export type Reason = keyof typeof ERRORS;
 
 export const ERROR_DOMAIN = 'railkv';
 
+/** Returns true if `text` is an error reason that this version knows. */
 export function isReason(text: string): text is Reason {
   return Object.hasOwn(ERRORS, text);
 }
 
-/** The one error class of calls: thrown by the SDK, and inside the server on its way to a status. */
+/**
+ * The error with which every failed call rejects. Branch on `reason`, because the wording of `message` may change. The server
+ * uses the same class internally and converts it to a gRPC status.
+ */
 export class RailkvError extends Error {
   override readonly name = 'RailkvError';
+  /** Machine-readable details, such as the `reference` and `requestId` of an UNKNOWN outcome. */
   readonly metadata: Readonly<Record<string, string>>;
+  /** The minimum delay before a retry that the server asked for, in milliseconds, or 0. */
   readonly retryAfterMs: number;
-  /** EPOCH_STALE: the ranges as they are now. */
+  /** For EPOCH_STALE, the current routes of the affected ranges. */
   readonly routes: readonly pb.Route.$Properties[];
 
   constructor(
@@ -155,6 +170,7 @@ export class RailkvError extends Error {
     this.routes = details.routes ?? [];
   }
 
+  /** Whether and how the call may be retried. */
   get retry(): Retry {
     return ERRORS[this.reason].retry;
   }

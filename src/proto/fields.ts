@@ -1,24 +1,27 @@
-/** Walks over the fields of an encoded message without decoding it: for whoever needs to know little of many. */
+/**
+ * Iterates over the fields of an encoded protobuf message without decoding it, for code that needs only a few fields of many
+ * messages.
+ */
 
 const VARINT = 0;
 const FIXED64 = 1;
 const LENGTH_DELIMITED = 2;
 const FIXED32 = 5;
-/** At least. */
+/** The minimum size in bytes of a value of each wire type. */
 const BYTES_OF_TYPE: Readonly<Record<number, number>> = { [VARINT]: 1, [FIXED64]: 8, [FIXED32]: 4 };
 const VARINT_BYTES_MAX = 10;
 
 export class Fields {
-  /** Of the field that `next` came to. */
+  /** The number of the current field. */
   number = 0;
-  /** Its value stands at [from, to). */
+  /** The current field's value occupies the bytes [from, to). */
   from = 0;
   to = 0;
-  /** The same, where it is a whole number; exact up to 2^53. */
+  /** The current field's value if it is a varint. It is exact up to 2^53. */
   value = 0;
-  /** Whether it ended because the bytes are cut, or no message. */
+  /** True if the iteration stopped because the bytes are truncated or malformed. */
   isBroken = false;
-  /** Where the next one begins. */
+  /** The offset of the next field. */
   #at = 0;
   #end = 0;
 
@@ -30,7 +33,7 @@ export class Fields {
     this.over(from, end);
   }
 
-  /** Begins anew, with another message in the same bytes. */
+  /** Restarts the iteration on another message in the same buffer. */
   over(from: number, end: number): this {
     this.#at = from;
     this.#end = end;
@@ -38,7 +41,7 @@ export class Fields {
     return this;
   }
 
-  /** @returns false at the end, and where the bytes are no message */
+  /** Advances to the next field. Returns false at the end of the message, or if it is malformed. */
   next(): boolean {
     if (this.#at >= this.#end) return false;
     const tag = this.#varint();
@@ -46,19 +49,19 @@ export class Fields {
     this.number = (tag - type) / 8;
     const length = type === LENGTH_DELIMITED ? this.#varint() : BYTES_OF_TYPE[type];
     this.from = this.#at;
-    if (length === undefined || length > this.#end - this.#at) this.#break();
+    if (length === undefined || length > this.#end - this.#at) this.#markMalformed();
     else if (type === VARINT) this.value = this.#varint();
     else this.#at += length;
     this.to = this.#at;
     return !this.isBroken;
   }
 
-  #break(): void {
+  #markMalformed(): void {
     this.isBroken = true;
     this.#at = this.#end;
   }
 
-  /** Tags and most lengths are one byte. */
+  /** Reads a varint, with a fast path for one byte, which covers most tags and lengths. */
   #varint(): number {
     const byte = this.#at < this.#end ? this.bytes[this.#at] : undefined;
     if (byte === undefined || byte > 0x7f) return this.#longVarint();
@@ -79,7 +82,7 @@ export class Fields {
       this.#at = at + 1;
       return value;
     }
-    this.#break();
+    this.#markMalformed();
     return 0;
   }
 }

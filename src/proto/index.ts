@@ -1,4 +1,4 @@
-/** The wire contract, as TypeScript sees it: `pb` holds every message of proto/railkv/v1, as values and as types. */
+/** Exports the generated protobuf code. `pb` contains every message of proto/railkv/v1, as a value and as a type. */
 import { google, railkv } from './generated.js';
 
 export import pb = railkv.v1;

@@ -1,32 +1,35 @@
-/** Keys of the routed key space: what ranges are made of and routes are looked up by. Part of the wire contract.
+/**
+ * Encodes the keys that define ranges and by which requests are routed. The encoding is part of the wire protocol.
  *
- *  A key is a space byte and a tuple of strings, encoded so that byte order is tuple order: each component is its UTF-8
- *  with 00 written as 00 FF, ended by 00 00. A line's keys are thus contiguous, and within them a train's, over all dates.
+ * A key is a key-space byte followed by a tuple of strings, encoded so that byte order equals tuple order. Each component is its
+ * UTF-8, with 00 escaped as 00 FF, terminated by 00 00. The keys of a line are therefore contiguous, and so are those of a train.
  */
 
-/** Runs: (line, train, date). */
+/** The key space of runs, whose components are line, train and date. */
 export const SPACE_LINES = 0x10;
-/** Plain keys: (key). */
+/** The key space of plain keys, which have one component. */
 export const SPACE_PLAIN = 0x20;
 
-/** Plain keys in this range, which all begin with `railkv/`, are the services' own: where buyers are told, and which orders they have.
- *  Names and addresses of people are for nobody else. */
+/**
+ * The plain keys that begin with `railkv/` are reserved for the services, which store buyers' contact details and order lists
+ * there. Other callers may not read them, because they contain personal data.
+ */
 export const SERVICE_KEYS = { from: 'railkv/', to: 'railkv0' } as const;
 export const isServiceKey = (key: string): boolean => key.startsWith(SERVICE_KEYS.from);
 
-/** The group of the placement driver, which holds none of these keys. */
+/** The id of the placement driver's group, which holds no routed keys. */
 export const PLACEMENT_GROUP = 0;
 
-/** Longest component in UTF-8 bytes: what keeps every key of ours under 1 KiB. */
+/** The maximum length of a component in UTF-8 bytes. It keeps every stored key under 1 KiB. */
 export const COMPONENT_BYTES_MAX = 256;
 
-/** Longest value of a plain key. Part of the format: no configuration changes it. */
+/** The maximum size of a plain key's value. It is part of the data format and cannot be configured. */
 export const PLAIN_VALUE_BYTES_MAX = 64 * 1024;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** @returns `space`, then each component, order-preserving. */
+/** Encodes `space` and the components in an order-preserving way. */
 export function encodeKey(space: number, components: readonly string[]): Uint8Array {
   let length = 1;
   for (const component of components) length += component.length + 2;
@@ -44,7 +47,7 @@ export function encodeKey(space: number, components: readonly string[]): Uint8Ar
   return key;
 }
 
-/** Of components that are not all plain ASCII. */
+/** The slow path of `encodeKey`, for components that contain NUL or non-ASCII characters. */
 function encodeAnyKey(space: number, components: readonly string[]): Uint8Array {
   const out: number[] = [space];
   for (const component of components) {
@@ -57,7 +60,10 @@ function encodeAnyKey(space: number, components: readonly string[]): Uint8Array 
   return Uint8Array.from(out);
 }
 
-/** The inverse of `encodeKey`. @throws RangeError when the bytes are not such a key. */
+/**
+ * The inverse of `encodeKey`.
+ * @throws RangeError if the bytes are not a valid key.
+ */
 export function decodeKey(key: Uint8Array): { space: number; components: string[] } {
   if (key.length === 0) throw new RangeError('an empty key has no space byte');
   const components: string[] = [];
@@ -75,14 +81,15 @@ export function decodeKey(key: Uint8Array): { space: number; components: string[
     else if (next === 0) {
       components.push(decoder.decode(Uint8Array.from(bytes)));
       bytes = [];
-    } else throw new RangeError(`byte ${at} of the key is neither escaped nor an end`);
+    } else
+      throw new RangeError(`byte ${at} of the key is a zero that starts neither an escape nor a terminator`);
     at += 2;
   }
-  if (bytes.length > 0) throw new RangeError('the last component of the key has no end');
+  if (bytes.length > 0) throw new RangeError('the last component of the key has no terminator');
   return { space: key[0]!, components };
 }
 
-/** The smallest key above every key that starts with `prefix`; empty when there is none. */
+/** Returns the smallest key above every key that starts with `prefix`, or an empty array if there is none. */
 export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let length = prefix.length; length > 0; length -= 1) {
     if (prefix[length - 1]! < 0xff) {
@@ -99,17 +106,17 @@ export const trainKey = (line: string, train: string): Uint8Array => encodeKey(S
 export const runKey = (line: string, train: string, date: string): Uint8Array =>
   encodeKey(SPACE_LINES, [line, train, date]);
 export const plainKey = (key: string): Uint8Array => encodeKey(SPACE_PLAIN, [key]);
-/** Whether a routed key, or the start of a range, lies among the plain keys. */
+/** Returns true if a routed key, or the start of a range, is in the key space of plain keys. */
 export const isPlainSpace = (key: Uint8Array): boolean => key[0] === SPACE_PLAIN;
 
-/** Byte order, as LevelDB and ranges have it: -1, 0 or 1. Keys are too short to be worth a call into native code. */
+/** Compares keys bytewise, as LevelDB does, and returns -1, 0 or 1. Keys are too short to be worth a call into native code. */
 export function compareKeys(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
   for (let at = 0; at < length; at += 1) if (a[at] !== b[at]) return a[at]! < b[at]! ? -1 : 1;
   return Math.sign(a.length - b.length);
 }
 
-/** Whether `key` lies in [start, end); an empty end is open. */
+/** Returns true if `key` is in [start, end). An empty `end` means that there is no upper bound. */
 export function inRange(key: Uint8Array, start: Uint8Array, end: Uint8Array): boolean {
   return compareKeys(key, start) >= 0 && (end.length === 0 || compareKeys(key, end) < 0);
 }

@@ -1,8 +1,11 @@
-/** Buyers come for the same run one after another: what follows from a run's names alone is worked out once for all of them. */
+/**
+ * Memoises a function of a run's line, train and date for the most recent run, because consecutive purchases are usually for the
+ * same run.
+ */
 
 type OfRun<T> = (line: string, train: string, date: string) => T;
 
-/** @param make pure; what it returns is shared, and nobody may change it */
+/** @param make A pure function. Its result is shared between callers and must not be modified. */
 export function ofLastRun<T>(make: OfRun<T>): OfRun<T> {
   let last:
     | { readonly line: string; readonly train: string; readonly date: string; readonly made: T }

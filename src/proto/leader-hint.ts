@@ -1,15 +1,15 @@
-/** How NOT_LEADER and NOT_PLACEMENT name who leads instead: in the metadata of the failure, under these keys. */
+/** Writes and reads the leader hint in the metadata of NOT_LEADER and NOT_PLACEMENT errors. */
 
 export interface LeaderHint {
   readonly nodeId: string;
-  /** Client address, `host:port`; absent when the answering node does not know it. */
+  /** The leader's client address (`host:port`). Absent if the responding node does not know it. */
   readonly address?: string;
 }
 
 const LEADER_NODE = 'leader_node';
 const LEADER_ADDRESS = 'leader_address';
 
-/** @returns metadata for a failure; empty when no leader is known. */
+/** Returns the error metadata for a hint, which is empty if no leader is known. */
 export function leaderHintMetadata(hint: LeaderHint | undefined): Record<string, string> {
   if (hint === undefined) return {};
   return hint.address === undefined
@@ -17,7 +17,7 @@ export function leaderHintMetadata(hint: LeaderHint | undefined): Record<string,
     : { [LEADER_NODE]: hint.nodeId, [LEADER_ADDRESS]: hint.address };
 }
 
-/** The inverse. @returns undefined when the failure names nobody. */
+/** The inverse of `leaderHintMetadata`. Returns undefined if the metadata names no leader. */
 export function readLeaderHint(metadata: Readonly<Record<string, string>>): LeaderHint | undefined {
   const nodeId = metadata[LEADER_NODE];
   if (nodeId === undefined || nodeId === '') return undefined;

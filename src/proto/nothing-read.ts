@@ -1,5 +1,8 @@
-/** A node's word that it read no message of a stream: who calls was refused at the door, hence nothing of what was sent was done.
- *  The same reason (UNAUTHENTICATED, TOKEN_EXPIRED) also ends streams that were open, and says nothing then of what was sent. */
+/**
+ * An error metadata flag with which a node states that it rejected a stream before reading any message, so that no request on it
+ * ran. The reason alone cannot show this, because UNAUTHENTICATED and TOKEN_EXPIRED also end streams on which requests have
+ * already run.
+ */
 import type { RailkvError } from './errors.js';
 import type { pb } from './index.js';
 

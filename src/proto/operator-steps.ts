@@ -1,21 +1,23 @@
-/** What the placement driver does to a group, step by step: as a message, and in words. */
+/** The steps that a placement operator performs on a group, with their wire encoding and descriptions. */
 import type { pb } from './index.js';
 
 export type OperatorStep =
   | { readonly kind: 'addLearner'; readonly node: string }
-  /** Its learner has caught up. */
+  /** Waits until the learner on `node` has caught up. */
   | { readonly kind: 'catchUp'; readonly node: string }
-  /** One joint change: the learner on `add` votes, the voter on `remove` leaves. Either may be ''. */
+  /** One joint configuration change: the learner on `add` becomes a voter, and the voter on `remove` leaves. Either may be ''. */
   | { readonly kind: 'joint'; readonly add: string; readonly remove: string }
   | { readonly kind: 'transferLeader'; readonly node: string }
-  /** Of a learner. */
+  /** Removes the learner on `node`. */
   | { readonly kind: 'remove'; readonly node: string }
-  /** `child` is 0: the group's leader has its id reserved when it begins. */
+  /** If `child` is 0, the group's leader reserves an id for the new group when it starts the split. */
   | { readonly kind: 'split'; readonly key: Uint8Array; readonly child: number }
   | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number };
 
-/** For people. Group 0 writes these words into its rows: another wording is a change of what its entries do, and of
- *  PLACEMENT_FORMAT. */
+/**
+ * Describes a step for display. Do not reword these texts: group 0 stores them in its rows, so different wording would make
+ * replicas diverge and needs a new PLACEMENT_FORMAT.
+ */
 export function sayStep(step: OperatorStep): string {
   switch (step.kind) {
     case 'addLearner':
@@ -56,7 +58,7 @@ export function stepToWire(step: OperatorStep): pb.OperatorStep.$Properties {
   }
 }
 
-/** @returns undefined for a step of a later version. Shares no bytes with the message. */
+/** Returns undefined for a step from a newer version. The result shares no bytes with the message. */
 export function stepFromWire(wire: pb.OperatorStep.$Properties): OperatorStep | undefined {
   if (wire.addLearner) return { kind: 'addLearner', node: wire.addLearner.nodeId ?? '' };
   if (wire.catchUp) return { kind: 'catchUp', node: wire.catchUp.nodeId ?? '' };

@@ -1,17 +1,27 @@
-/** The printable order reference: line/train/date/order-id, each part percent-encoded where it must be. It holds everything
- *  that routes a later command to the order, so nobody ever scans for one. */
+/**
+ * Formats and parses order references: `line/train/date/order-id`, with each part percent-encoded where necessary. A reference
+ * contains everything needed to route a command to the order, so finding an order never needs a scan.
+ */
 import { ofLastRun } from './last-run.js';
 
+/** The parts of an order reference. */
 export interface OrderAddress {
+  /** The id of the line. */
   readonly line: string;
+  /** The train number as published. */
   readonly train: string;
+  /** The run's date of origin, as `YYYY-MM-DD`. */
   readonly date: string;
+  /** The id of the order. */
   readonly orderId: string;
 }
 
 const PLAIN = /^[\w.-]*$/;
 
-/** Keeps letters of every script readable; escapes only what would break the four parts apart or a shell word. */
+/**
+ * Escapes only the characters that would break the reference into parts or are special to a shell. Letters of every script stay
+ * readable.
+ */
 function escapePart(part: string): string {
   if (PLAIN.test(part)) return part;
   return part.replace(/[%/\s'"`$\\&|;<>()*?!#~]/gu, (character) =>
@@ -23,12 +33,13 @@ const hexOf = (character: string): string =>
 
 const runPart = ofLastRun((...names) => [...names.map(escapePart), ''].join('/'));
 
+/** Builds the printable reference of an order: `line/train/date/order-id`, with special characters percent-encoded. */
 export function formatOrderReference(order: OrderAddress): string {
   const { line, train, date, orderId } = order;
   return runPart(line, train, date) + escapePart(orderId);
 }
 
-/** @returns undefined when `text` is not an order reference. */
+/** Splits an order reference into its parts. Returns undefined if `text` is not a valid reference. */
 export function parseOrderReference(text: string): OrderAddress | undefined {
   const parts = text.split('/');
   if (parts.length !== 4) return undefined;
@@ -37,6 +48,6 @@ export function parseOrderReference(text: string): OrderAddress | undefined {
     if (line === '' || train === '' || orderId === '' || !/^\d{4}-\d{2}-\d{2}$/.test(date)) return undefined;
     return { line, train, date, orderId };
   } catch {
-    return undefined; // a stray %
+    return undefined; // The percent-encoding is malformed.
   }
 }

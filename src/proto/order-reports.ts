@@ -1,9 +1,10 @@
-/** What services say of an order: that a payment was opened, that money came in or went back, that its buyer was told. The order
- *  shows whether it was said, and to say it again changes nothing. So such a command has no request id, and nobody can ask what
- *  became of one. */
+/**
+ * Identifies the commands with which services record a payment, a refund result or a notification. They are idempotent, because
+ * the order records whether each was applied. They therefore have no request id, and GetOutcome does not apply to them.
+ */
 import type { pb } from './index.js';
 
-/** As a failure of `Told`: the buyer has not said where. Unlike others it waits for no person. */
+/** The `failure` of a `Told` command if the buyer has no contact details. Unlike other failures, it does not need an operator. */
 export const NOBODY_TO_TELL = 'nobody to tell';
 
 interface Report {

@@ -1,4 +1,4 @@
-/** Names for people and programs of what placement.proto numbers, in the order of its numbers. */
+/** The names of the enum values in placement.proto, as used in output and JSON. Each list is in the order of the enum's numbers. */
 
 export const NODE_STATES = ['active', 'draining', 'decommissioning', 'removed'] as const;
 export type NodeState = (typeof NODE_STATES)[number];
@@ -6,9 +6,12 @@ export type NodeState = (typeof NODE_STATES)[number];
 export const NODE_HEALTHS = ['up', 'disconnected', 'down'] as const;
 export type NodeHealth = (typeof NODE_HEALTHS)[number];
 
-/** What becomes of an order beside its seats: `told`: it notes what happens to it until its buyer was told; `paid`: and buyers buy
- *  through the order service alone. On the wire 0 leaves it as it is, and is what those say who know no other than `open`. */
+/** The wire numbers of the sales modes. 0 means "unchanged" in a request, and is also what versions send that only know `open`. */
 const SALES_MODE_NUMBERS = { open: 1, told: 2, paid: 3 } as const;
+/**
+ * The sales mode of a cluster. `open`: buyers buy directly and are not notified. `told`: order changes are recorded and buyers
+ * are notified. `paid`: as `told`, and buyers must buy through the order service.
+ */
 export type SalesMode = keyof typeof SALES_MODE_NUMBERS;
 export const SALES_MODES = Object.keys(SALES_MODE_NUMBERS) as readonly SalesMode[];
 

@@ -1,13 +1,16 @@
-/** Who somebody is, as certificates and tokens say it: a node of a cluster, or a caller with a role. One text for both, a
- *  URI, so that a certificate made for one purpose can't pass for the other. Written by `railkv cert`, read by nodes. */
+/**
+ * The identity in a certificate or token: a node of a cluster, or a caller with a role. Both use one URI format that includes the
+ * kind, so that a certificate issued for one purpose cannot be used for the other. `railkv cert` writes these URIs and nodes read
+ * them.
+ */
 
-/** What a caller may be. What each may do is src/edge/identity/permissions.ts. */
+/** The roles that a caller can have. src/edge/identity/permissions.ts lists what each may do. */
 export const ROLES = ['railway', 'seller', 'buyer', 'operator', 'reader', 'service'] as const;
 export type CallerRole = (typeof ROLES)[number];
 
-/** Who calls. Decided by the edge (certificate, token or, without TLS, a header). */
+/** The identity of a caller, which the listener takes from its certificate or token, or from a header if TLS is off. */
 export interface Caller {
-  /** Scopes request ids. */
+  /** The caller's id, which scopes its request ids. */
   readonly id: string;
   readonly role: CallerRole;
 }
@@ -16,13 +19,16 @@ export type Principal =
   | { readonly kind: 'node'; readonly cluster: string; readonly node: string }
   | { readonly kind: 'caller'; readonly cluster: string; readonly role: CallerRole; readonly caller: string };
 
-/** Travels as a header, scopes request ids, stands in every log entry. */
+/** The format of a caller id. It is restricted because the id is sent as an HTTP header and stored in every log entry. */
 export const CALLER_SHAPE = /^[\x21-\x7e]{1,64}$/;
-/** Of clusters and nodes, as cluster.yaml takes them. */
+/** The format of cluster and node ids, as accepted in cluster.yaml. */
 export const NAME_SHAPE = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 const NODE = 'node';
-/** As node writes a name that holds a comma or a quote: a host's name must not end where another would begin. */
+/**
+ * Matches a name that Node has quoted because it contains a comma or a quote. Such names are removed before splitting, so that a
+ * crafted host name cannot pass for a second name.
+ */
 const QUOTED = /"(?:[^"\\]|\\.)*"/g;
 const URI = /^railkv:\/\/([^/]+)\/([a-z]+)\/([^/]+)$/;
 
@@ -30,14 +36,14 @@ export function isRole(text: unknown): text is CallerRole {
   return ROLES.some((role) => role === text);
 }
 
-/** As it stands in a certificate's subject alternative names, e.g. `railkv://main/node/n1`, `railkv://main/buyer/alice`. */
+/** Returns the URI for a certificate's subject alternative names, such as `railkv://main/node/n1` or `railkv://main/buyer/alice`. */
 export function formatPrincipal(principal: Principal): string {
   const { cluster } = principal;
   if (principal.kind === 'node') return `railkv://${cluster}/${NODE}/${principal.node}`;
   return `railkv://${cluster}/${principal.role}/${encodeURIComponent(principal.caller)}`;
 }
 
-/** @returns undefined when the text names nobody that railkv knows */
+/** Returns undefined if the URI is not a valid railkv identity. */
 export function parsePrincipal(uri: string): Principal | undefined {
   const [, cluster, kind, name] = URI.exec(uri) ?? [];
   if (cluster === undefined || kind === undefined || name === undefined) return undefined;
@@ -48,9 +54,11 @@ export function parsePrincipal(uri: string): Principal | undefined {
   return { kind: 'caller', cluster, role: kind, caller };
 }
 
-/** @param names a certificate's subject alternative names as node:tls and node:crypto write them:
- *    `URI:railkv://main/node/n1, DNS:n1.example, IP Address:10.0.0.1`
- *  @returns the one principal among them; undefined when there is none, or more than one */
+/**
+ * Extracts the principal from a certificate. Returns undefined unless there is exactly one.
+ * @param names The subject alternative names as node:tls and node:crypto format them, such as `URI:railkv://main/node/n1,
+ *   DNS:n1.example, IP Address:10.0.0.1`.
+ */
 export function principalOfNames(names: string | undefined): Principal | undefined {
   const uris = (names ?? '')
     .replace(QUOTED, '')
@@ -61,7 +69,7 @@ export function principalOfNames(names: string | undefined): Principal | undefin
   return uris.length === 1 && only !== undefined ? parsePrincipal(only) : undefined;
 }
 
-/** For messages. */
+/** Describes a principal for error and log messages. */
 export function describePrincipal(principal: Principal): string {
   if (principal.kind === 'node') return `node ${principal.node} of cluster ${principal.cluster}`;
   return `${principal.role} ${principal.caller} of cluster ${principal.cluster}`;

@@ -1,32 +1,34 @@
-/** A protobufjs of our own: without Long, so that a uint64 decodes to a number (all of ours stay below 2^53).
- *  That setting is global to a protobufjs instance, and an application that imports our client may use protobufjs with
- *  Long itself; so this loads a second instance and leaves the shared one as it was. */
+/**
+ * Loads a private, patched instance of protobufjs. It runs without Long, so that a uint64 decodes to a number (all of railkv's
+ * values are below 2^53). That setting is global to an instance, and an application that imports the SDK may use protobufjs with
+ * Long itself. This file therefore loads a second instance and leaves the shared one unchanged.
+ */
 import { createRequire } from 'node:module';
 import { RailkvError } from './errors.js';
 import { KnownTexts } from './known-texts.js';
 
-/** Seven bits each: numbers below 2^49, which no sum of theirs rounds. */
+/** A varint of up to 7 bytes holds 49 bits, so it can be summed in a double without rounding. */
 const EXACT_BYTES_MAX = 7;
 
 const require = createRequire(import.meta.url);
-const ours = (id) => /[\\/]node_modules[\\/](protobufjs|@protobufjs)[\\/]/.test(id);
+const isProtobufModule = (id) => /[\\/]node_modules[\\/](protobufjs|@protobufjs)[\\/]/.test(id);
 
 const shared = new Map();
-for (const id of Object.keys(require.cache).filter(ours)) {
+for (const id of Object.keys(require.cache).filter(isProtobufModule)) {
   shared.set(id, require.cache[id]);
   delete require.cache[id];
 }
 const protobuf = require('protobufjs/minimal.js');
-for (const id of Object.keys(require.cache).filter(ours)) delete require.cache[id];
+for (const id of Object.keys(require.cache).filter(isProtobufModule)) delete require.cache[id];
 for (const [id, module] of shared) require.cache[id] = module;
 
 protobuf.util.Long = undefined;
 protobuf.configure();
 
-/** Longer texts are cheaper to write by native code. */
+/** Longer strings are faster to write with native code. */
 const SHORT_TEXT = 40;
 
-/** Most texts are short and ASCII: their bytes are their characters. @returns whether this one is, and was written */
+/** The fast path for short ASCII strings, whose bytes are their character codes. Returns false if the string does not qualify. */
 function writeAscii(writer, text) {
   const { length } = text;
   if (length > SHORT_TEXT) return false;
@@ -41,17 +43,17 @@ function writeAscii(writer, text) {
   writer.pos = pos + 1 + length;
   return true;
 }
-// Texts come in so many inner forms that a look-up on each would not be compiled away.
+// V8 has so many internal string representations that it would not optimise away a method lookup on each string.
 const { charCodeAt } = String.prototype;
 
-// Half a character (a lone surrogate) has no UTF-8. protobufjs writes U+FFFD for it, and two texts would be one.
+// A lone surrogate has no UTF-8 encoding. protobufjs would write U+FFFD for it, so two different strings would become equal.
 for (const { prototype } of [protobuf.Writer, protobuf.BufferWriter]) {
   const write = prototype.string;
   prototype.string = function (text) {
     if (typeof text === 'string' && writeAscii(this, text)) return this;
     if (text.isWellFormed()) return write.call(this, text);
     const shown = JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text);
-    throw new RailkvError('INVALID_REQUEST', `${shown} is no text: it holds half a character`);
+    throw new RailkvError('INVALID_REQUEST', `${shown} is not valid Unicode: it contains a lone surrogate`);
   };
 }
 
@@ -64,7 +66,7 @@ for (const { prototype } of [protobuf.Reader, protobuf.BufferReader])
     return texts.read(this.buf, start, this.pos);
   };
 
-// protobufjs makes an object for each 64-bit number, which most of ours do not need.
+// protobufjs allocates an object for each 64-bit number, which most of railkv's values do not need.
 const readLong = protobuf.Reader.prototype.uint64;
 protobuf.Reader.prototype.uint64 = function () {
   const { buf, len, pos } = this;
@@ -81,12 +83,12 @@ protobuf.Reader.prototype.uint64 = function () {
   return readLong.call(this);
 };
 const writeLong = protobuf.Writer.prototype.uint64;
-const FOUR_SEVENS = 2 ** 28;
+const TWO_POW_28 = 2 ** 28;
 protobuf.Writer.prototype.uint64 = function (value) {
   if (value >>> 0 === value) return this.uint32(value);
   if (!Number.isSafeInteger(value) || value < 0) return writeLong.call(this, value);
-  const high = Math.floor(value / FOUR_SEVENS); // a remainder of so large a number is a call into the runtime
-  const low = value - high * FOUR_SEVENS;
+  const high = Math.floor(value / TWO_POW_28); // The % operator on such a large number would call into the runtime.
+  const low = value - high * TWO_POW_28;
   this._reserve(4);
   const { buf, pos } = this;
   for (let i = 0; i < 4; i += 1) buf[pos + i] = (low >>> (7 * i)) | 128;
@@ -94,15 +96,15 @@ protobuf.Writer.prototype.uint64 = function (value) {
   return this.uint32(high);
 };
 
-// Whoever encodes takes a writer and calls `finish`, which copies, before anybody else does: one for all of them spares each a
-// buffer that grows from small.
+// All encoders share one writer, so that none has to grow a new buffer. This is safe because each calls `finish`, which copies
+// the bytes, before the next one starts.
 const KEPT_BYTES_MAX = 1024 * 1024;
 const newWriter = protobuf.Writer.create;
 let writer = newWriter();
 protobuf.Writer.create = () => {
   if (writer.buf.length > KEPT_BYTES_MAX) writer = newWriter();
   writer.pos = 0;
-  writer.states = null; // what an encoder left that threw
+  writer.states = null; // Discards the state left by an encoder that threw.
   return writer;
 };
 

@@ -1,16 +1,17 @@
-/** Half-open key ranges that never overlap, sorted by start: from a key to what holds it. Pure; keys are not copied. */
+/** A sorted map from non-overlapping, half-open key ranges to values. It does not copy the keys. */
 import { fail } from '../env/invariant.js';
 import { partitionPoint } from '../env/sorted.js';
 import { compareKeys } from './keys.js';
 
-/** Half-open, of encoded keys. */
+/** A half-open range of encoded keys. */
 export interface KeyRange {
+  /** The first key of the range (inclusive). */
   readonly start: Uint8Array;
-  /** Empty: to the end of the key space. */
+  /** The end of the range (exclusive). If it is empty, the range extends to the end of the key space. */
   readonly end: Uint8Array;
 }
 
-/** Order of range ends, an open end being the greatest. */
+/** Compares the ends of two ranges. An unbounded end is the greatest. */
 export function compareEnds(a: Uint8Array, b: Uint8Array): number {
   if (a.length === 0) return b.length === 0 ? 0 : 1;
   return b.length === 0 ? -1 : compareKeys(a, b);
@@ -20,7 +21,7 @@ export function isEmptyRange(range: KeyRange): boolean {
   return range.end.length > 0 && compareKeys(range.start, range.end) >= 0;
 }
 
-/** Whether the two share a key. An empty range shares none. */
+/** Returns true if the two ranges have a key in common. An empty range overlaps nothing. */
 export function overlaps(a: KeyRange, b: KeyRange): boolean {
   if (isEmptyRange(a) || isEmptyRange(b)) return false;
   return startsBefore(a.start, b.end) && startsBefore(b.start, a.end);
@@ -36,17 +37,17 @@ export class RangeMap<Value> {
     return this.#ranges.length;
   }
 
-  /** @returns the value of a range that shares a key with this one, the first in key order. */
+  /** Returns the value of the first range, in key order, that overlaps `range`. */
   overlapping(range: KeyRange): Value | undefined {
     if (isEmptyRange(range)) return undefined;
     const at = this.#lastStartingAtOrBefore(range.start);
-    for (const held of [this.#ranges[at], this.#ranges[at + 1]]) {
-      if (held !== undefined && overlaps(held.range, range)) return held.value;
+    for (const entry of [this.#ranges[at], this.#ranges[at + 1]]) {
+      if (entry !== undefined && overlaps(entry.range, range)) return entry.value;
     }
     return undefined;
   }
 
-  /** Adds a range. @returns false, with nothing changed, when it is empty or shares a key with one that is here. */
+  /** Adds a range. Returns false and changes nothing if the range is empty or overlaps an existing one. */
   add(range: KeyRange, value: Value): boolean {
     if (isEmptyRange(range) || this.overlapping(range) !== undefined) return false;
     this.#ranges.splice(this.#lastStartingAtOrBefore(range.start) + 1, 0, { range, value });
@@ -55,58 +56,58 @@ export class RangeMap<Value> {
 
   /** Replaces the value of exactly this range. */
   set(range: KeyRange, value: Value): void {
-    const held = this.#ranges[this.#lastStartingAtOrBefore(range.start)];
+    const entry = this.#ranges[this.#lastStartingAtOrBefore(range.start)];
     if (
-      held === undefined ||
-      compareKeys(held.range.start, range.start) !== 0 ||
-      compareEnds(held.range.end, range.end) !== 0
+      entry === undefined ||
+      compareKeys(entry.range.start, range.start) !== 0 ||
+      compareEnds(entry.range.end, range.end) !== 0
     )
-      fail('only a range that is in the map can be given another value');
-    held.value = value;
+      fail('cannot set the value of a range that is not in the map');
+    entry.value = value;
   }
 
-  /** Takes out the range that starts here. @returns whether there was one. */
+  /** Removes the range that starts at `start`. Returns false if there is none. */
   delete(start: Uint8Array): boolean {
     const at = this.#lastStartingAtOrBefore(start);
-    const held = this.#ranges[at];
-    if (held === undefined || compareKeys(held.range.start, start) !== 0) return false;
+    const entry = this.#ranges[at];
+    if (entry === undefined || compareKeys(entry.range.start, start) !== 0) return false;
     this.#ranges.splice(at, 1);
     return true;
   }
 
-  /** What holds `key`, if anything does. */
+  /** Returns the value of the range that contains `key`, if there is one. */
   find(key: Uint8Array): Value | undefined {
-    const held = this.#ranges[this.#lastStartingAtOrBefore(key)];
-    return held !== undefined && startsBefore(key, held.range.end) ? held.value : undefined;
+    const entry = this.#ranges[this.#lastStartingAtOrBefore(key)];
+    return entry !== undefined && startsBefore(key, entry.range.end) ? entry.value : undefined;
   }
 
-  /** What holds any key of `range`, in key order. */
+  /** Returns the values of all ranges that overlap `range`, in key order. */
   within(range: KeyRange): Value[] {
     const found: Value[] = [];
     for (let at = Math.max(0, this.#lastStartingAtOrBefore(range.start)); ; at += 1) {
-      const held = this.#ranges[at];
-      if (held === undefined || !startsBefore(held.range.start, range.end)) return found;
-      if (overlaps(held.range, range)) found.push(held.value);
+      const entry = this.#ranges[at];
+      if (entry === undefined || !startsBefore(entry.range.start, range.end)) return found;
+      if (overlaps(entry.range, range)) found.push(entry.value);
     }
   }
 
-  /** What holds `key` or any later one, in key order. */
+  /** Yields the value of the range that contains `key` and those of all later ranges, in key order. */
   *from(key: Uint8Array): Generator<Value, void, undefined> {
     for (let at = Math.max(0, this.#lastStartingAtOrBefore(key)); at < this.#ranges.length; at += 1) {
-      const held = this.#ranges[at];
-      if (held === undefined) fail('a range that is in the map');
-      if (startsBefore(key, held.range.end)) yield held.value;
+      const entry = this.#ranges[at];
+      if (entry === undefined) fail('a range index is out of bounds');
+      if (startsBefore(key, entry.range.end)) yield entry.value;
     }
   }
 
   /** All values in key order. */
   values(): Value[] {
-    return this.#ranges.map((held) => held.value);
+    return this.#ranges.map((entry) => entry.value);
   }
 
   /** All ranges in key order. */
   ranges(): KeyRange[] {
-    return this.#ranges.map((held) => held.range);
+    return this.#ranges.map((entry) => entry.range);
   }
 
   #lastStartingAtOrBefore(key: Uint8Array): number {

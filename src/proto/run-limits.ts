@@ -1,8 +1,10 @@
-/** Bounds of a run, for those who publish it and for the store that checks it. They decide what an entry does: changing one is
- *  a change of format. */
+/**
+ * The limits on a run, shared by publishers and by the store that validates them. They affect the result of applying an entry, so
+ * changing one needs a new entry format.
+ */
 export const STOPS_MAX = 256;
-/** Latest stop time, counted from the start of the origin day. */
+/** The latest stop time, in seconds from the start of the date of origin. */
 export const STOP_TIME_S_MAX = 14 * 86_400;
 
-/** What entries below LONG_RUNS_ENTRY_FORMAT may have. */
+/** The lower limits that apply to entries older than LONG_RUNS_ENTRY_FORMAT. */
 export const SHORT_RUN = { stopsMax: 64, stopTimeSMax: 7 * 86_400 } as const;

@@ -1,6 +1,8 @@
-/** The gRPC services of proto/railkv/v1, as tables: what server and SDK register and call, without either's gRPC library.
- *  Written by hand because the codec is static; services.test.ts compares every row with the proto files.
- *  A method is shaped like grpc-js' MethodDefinition, so it can be handed over as it is. */
+/**
+ * Tables of the gRPC methods in proto/railkv/v1, which the server registers and the SDK calls. They do not depend on a gRPC
+ * library. They are written by hand because the generated codec has no service definitions, and services.test.ts compares every
+ * row with the proto files. A method has the shape of grpc-js's MethodDefinition, so it can be passed to grpc-js unchanged.
+ */
 import { pb } from './index.js';
 import type { Caller } from './principal.js';
 
@@ -9,7 +11,7 @@ interface MessageCodec<Wide, Decoded> {
   decode(bytes: Uint8Array): Decoded;
 }
 
-/** One method. `Request` and `Response` are what is encoded; the decoded forms have every field present. */
+/** One gRPC method. `Request` and `Response` are the types to encode. In the decoded types, every field is present. */
 export interface Method<Request, DecodedRequest extends Request, Response, DecodedResponse extends Response> {
   readonly path: string;
   readonly requestStream: boolean;
@@ -25,8 +27,10 @@ interface Codecs {
   responseSerialize(message: never): Buffer;
 }
 
-/** A unary method as a service offers it: what the adapters of both listeners call. @param deadlineMs absolute, wall-clock ms
- *  since the epoch; Infinity when the caller set none */
+/**
+ * The handler of a unary method, which the adapters of both listeners call.
+ * @param deadlineMs Absolute time in milliseconds since the epoch, or Infinity if the caller set no deadline.
+ */
 export type Served<Method extends Codecs> = (
   caller: Caller,
   request: Parameters<Method['requestSerialize']>[0],
@@ -39,7 +43,7 @@ export type ServedAll<Methods extends Readonly<Record<string, Codecs>>> = {
 
 type Shape = 'unary' | 'serverStream' | 'bidi';
 
-/** protobufjs' writer gives a Buffer on Node, and grpc-js needs one. */
+/** Converts to the Buffer that grpc-js needs. On Node, the protobufjs writer already returns one. */
 function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
@@ -61,7 +65,7 @@ function method<Req, DReq extends Req, Res, DRes extends Res>(
   };
 }
 
-/** The same method of a server whose responses are encoded before. */
+/** Returns a variant of a method for a handler whose responses are already encoded. */
 export const answeredInBytes = <Req, DReq extends Req, Res, DRes extends Res>({
   path,
   requestStream,
@@ -158,7 +162,7 @@ export const ADMIN = {
   scrub: method('/railkv.v1.Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, 'serverStream'),
 } as const;
 
-/** Served to the services around the store. */
+/** The outbox, which nodes serve to the payment and notification services. */
 export const OWED = {
   follow: method('/railkv.v1.Owed/Follow', pb.FollowRequest, pb.OwedBatch, 'bidi'),
   listOwed: method('/railkv.v1.Owed/ListOwed', pb.ListOwedRequest, pb.ListOwedResponse),
@@ -197,12 +201,12 @@ export const NOTIFICATIONS = {
   resend: method('/railkv.v1.Notifications/Resend', pb.ResendRequest, pb.Message),
 } as const;
 
-/** Served by every process of services. */
+/** Every service process serves this. */
 export const CALLS = {
   stream: method('/railkv.v1.Calls/Stream', pb.QueryBatch, pb.ReplyBatch, 'bidi'),
 } as const;
 
-/** On the peer listener only. */
+/** Served only on the peer listener. */
 export const PEER = {
   exchange: method('/railkv.v1.Peer/Exchange', pb.PeerFrame, pb.PeerFrame, 'bidi'),
   pullSnapshot: method(
@@ -220,7 +224,7 @@ export const PEER = {
   ),
 } as const;
 
-/** What the client listener serves, by full service name. */
+/** The services of a node's client listener, by full name. */
 export const CLIENT_SERVICES = {
   'railkv.v1.Tickets': TICKETS,
   'railkv.v1.Kv': KV,
@@ -229,7 +233,7 @@ export const CLIENT_SERVICES = {
   'railkv.v1.Owed': OWED,
 } as const;
 
-/** What the services around the store serve, each of them some or all of it. */
+/** The services of a service process, by full name. A process may run only some of them. */
 export const ORDER_SERVICES = {
   'railkv.v1.Orders': ORDERS,
   'railkv.v1.Payments': PAYMENTS,
@@ -239,10 +243,13 @@ export const ORDER_SERVICES = {
 
 const PACKAGE = '/railkv.v1.';
 
-/** How Tickets.QueryStream and Calls.Stream name a method: `Tickets/GetRun`. */
+/** Returns the name by which Tickets.QueryStream and Calls.Stream refer to a method, such as `Tickets/GetRun`. */
 export const queryName = ({ path }: { readonly path: string }): string => path.slice(PACKAGE.length);
 
-/** Paths of what may be asked over a QueryStream. Not what has large answers: they would hold up those behind them. */
+/**
+ * The paths of the methods that QueryStream carries. Methods with large responses are excluded, because they would block the
+ * responses behind them.
+ */
 export const QUERIES: ReadonlySet<string> = new Set(
   [
     TICKETS.queryLine,
@@ -256,18 +263,18 @@ export const QUERIES: ReadonlySet<string> = new Set(
   ].map(({ path }) => path),
 );
 
-/** Those of them whose answer depends on who asks. */
+/** The queries whose result depends on the caller. */
 export const PERSONAL_QUERIES: ReadonlySet<string> = new Set([TICKETS.getOrder.path, KV.get.path]);
 
-/** Paths of the methods that Calls.Stream carries: those that are called for every order. */
+/** The paths of the methods that Calls.Stream carries: those that are called for every order. */
 export const STREAMED_CALLS: ReadonlySet<string> = new Set(
   [ORDERS.place, ORDERS.get, ORDERS.setContact, PAYMENTS.begin].map(({ path }) => path),
 );
 
-/** Metadata of every call. */
+/** The metadata keys for the caller id and the expected cluster id. */
 export const CALLER_METADATA = 'x-railkv-caller';
 export const CLUSTER_METADATA = 'x-railkv-cluster';
-/** `Bearer TOKEN`: who calls, where TLS is spoken. */
+/** The metadata key for `Bearer TOKEN`, which authenticates the caller on a TLS connection. */
 export const TOKEN_METADATA = 'authorization';
-/** Trailing metadata of a failed call, as the standard rich error model names it. */
+/** The trailer that holds the details of a failed call in gRPC's standard rich error model. */
 export const STATUS_DETAILS_METADATA = 'grpc-status-details-bin';

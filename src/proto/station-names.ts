@@ -1,12 +1,17 @@
-/** When two spellings are one name to whoever looks for a station: capitals, accents, full-width letters, hyphens and
- *  brackets make no difference. For reads, never for what replicas keep: Unicode grows. */
+/**
+ * Normalises station names for searches, ignoring case, accents, full-width forms, hyphens and brackets. Use it only for reads
+ * and never for replicated state, because its results depend on the runtime's Unicode version.
+ */
 
-/** Names of one station besides its own; the catalogue keeps no more. */
+/** The maximum number of alternative names that the catalogue stores for a station. */
 export const ALSO_MAX = 32;
 
-/** Accents of the Latin, Greek and Cyrillic scripts. Marks of other scripts are letters to their readers. */
+/**
+ * The combining accents of the Latin, Greek and Cyrillic scripts. Marks of other scripts are kept, because they distinguish
+ * letters.
+ */
 const ACCENTS = /[\u0300-\u036f]/g;
-const NO_ACCENT_BUT_OWN_LETTER: ReadonlyMap<string, string> = new Map([
+const SPECIAL_LETTERS: ReadonlyMap<string, string> = new Map([
   ['ß', 'ss'],
   ['ø', 'o'],
   ['æ', 'ae'],
@@ -17,16 +22,16 @@ const NO_ACCENT_BUT_OWN_LETTER: ReadonlyMap<string, string> = new Map([
   ['þ', 'th'],
   ['ı', 'i'],
 ]);
-const OWN_LETTERS = new RegExp(`[${[...NO_ACCENT_BUT_OWN_LETTER.keys()].join('')}]`, 'g');
+const SPECIAL_LETTER_PATTERN = new RegExp(`[${[...SPECIAL_LETTERS.keys()].join('')}]`, 'g');
 const BETWEEN_WORDS = /[^\p{L}\p{M}\p{N}]+/gu;
 
-/** `Köln Hbf`, `KOLN HBF` and `Ｋｏｌｎ－Ｈｂｆ` are all `koln hbf`. */
+/** Normalises a name. `Köln Hbf`, `KOLN HBF` and `Ｋｏｌｎ－Ｈｂｆ` all become `koln hbf`. */
 export function foldName(name: string): string {
   return name
     .normalize('NFKD')
     .replace(ACCENTS, '')
     .toLowerCase()
-    .replace(OWN_LETTERS, (letter) => NO_ACCENT_BUT_OWN_LETTER.get(letter) ?? letter)
+    .replace(SPECIAL_LETTER_PATTERN, (letter) => SPECIAL_LETTERS.get(letter) ?? letter)
     .normalize('NFC')
     .replace(BETWEEN_WORDS, ' ')
     .trim();
@@ -40,7 +45,7 @@ const TWO_LETTERS: ReadonlyMap<string, string> = new Map([
   ['ø', 'oe'],
 ]);
 
-/** What a name may be folded to: `Zürich` is typed as `zurich` and as `zuerich`. */
+/** Returns the normalised spellings of a name. For example, `Zürich` is typed as both `zurich` and `zuerich`. */
 export function foldedSpellings(name: string): readonly string[] {
   const twoLetters = name
     .normalize('NFC')
@@ -52,14 +57,17 @@ export function foldedSpellings(name: string): readonly string[] {
 /** Scripts that are written without spaces. */
 const UNSPACED = /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}]/u;
 
-/** Whether a folded name begins with another one and goes on with a new word: `koln` begins `koln hbf`, not `kolner ring`. */
+/**
+ * Returns true if a normalised name starts with `beginning` followed by a word boundary: `koln` matches `koln hbf` but not
+ * `kolner ring`.
+ */
 export function beginsWith(name: string, beginning: string): boolean {
   if (!name.startsWith(beginning) || [...beginning].length < 2) return false;
   const rest = name.slice(beginning.length);
   return rest === '' || rest.startsWith(' ') || UNSPACED.test(rest);
 }
 
-/** Whether two names may mean one station. One may say more than the other: `Ulm` and `Ulm Hbf`. */
+/** Returns true if two names may refer to the same station, because one contains the other, like `Ulm` and `Ulm Hbf`. */
 export function isAlike(a: string, b: string): boolean {
   const [shorter, longer] = [a, b]
     .map((name) => foldName(name).replaceAll(' ', ''))

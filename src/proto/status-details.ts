@@ -1,6 +1,8 @@
-/** A RailkvError on the wire and back: google.rpc.Status in `grpc-status-details-bin` with ErrorInfo (domain railkv),
- *  RetryInfo, and railkv.v1.Failure, which alone carries the current routes. A status that is not ours maps to the
- *  nearest reason; it never throws, since there is nobody left to tell. */
+/**
+ * Converts a RailkvError to and from a gRPC status. The trailer `grpc-status-details-bin` holds a google.rpc.Status with an
+ * ErrorInfo (domain `railkv`), a RetryInfo and a railkv.v1.Failure. Only the Failure carries the current routes. A status from
+ * another source maps to the closest reason. The conversion never throws, because it already runs on the error path.
+ */
 import { ERROR_DOMAIN, ERRORS, isReason, RailkvError, type Reason } from './errors.js';
 import { pb, rpc } from './index.js';
 
@@ -9,37 +11,42 @@ const ERROR_INFO = `${TYPE}google.rpc.ErrorInfo`;
 const RETRY_INFO = `${TYPE}google.rpc.RetryInfo`;
 const FAILURE = `${TYPE}railkv.v1.Failure`;
 
-/** What a gRPC library needs to end a call. */
+/** The values that a gRPC library needs to fail a call. */
 export interface WireStatus {
   readonly code: number;
   readonly message: string;
-  /** google.rpc.Status, for `grpc-status-details-bin`. */
+  /** An encoded google.rpc.Status, for the trailer `grpc-status-details-bin`. */
   readonly details: Uint8Array;
 }
 
-/** gRPC trailers are headers, and a message travels in them percent-encoded, up to nine bytes a character: a longer one is
- *  cut, and whole in the details. */
+/**
+ * The status message is percent-encoded in an HTTP trailer, which takes up to nine bytes per character. A longer message is
+ * truncated there, and appears in full in the details.
+ */
 const MESSAGE_CHARACTERS_MAX = 512;
-/** All trailers of a call share the client's header limit, often 16 KiB, and this comes on top of the message, in base64. */
+/**
+ * All trailers of a call share the client's header limit, often 16 KiB, and the details are sent in base64 in addition to the
+ * message.
+ */
 const DETAILS_BYTES_MAX = 6 * 1_024;
 
 export function statusFromFailure(given: pb.Failure.$Properties): WireStatus {
-  const failure = { ...given, ...texts(given.message, given.metadata) };
+  const failure = { ...given, ...wellFormedTexts(given.message, given.metadata) };
   const text = failure.reason ?? '';
   const reason: Reason = isReason(text) ? text : 'INTERNAL';
   const full = encodeDetails(reason, failure);
   return {
     code: ERRORS[reason].grpc,
-    message: short(failure.message),
+    message: truncate(failure.message),
     details: full.length <= DETAILS_BYTES_MAX ? full : encodeDetails(reason, shortened(failure)),
   };
 }
 
-/** What a status is made of; an item of a batch, which has none of its own, carries it so. */
+/** Converts an error to a Failure. A status is built from it, and an item of a batch, which has no status, carries it directly. */
 export function failureFromError(error: RailkvError): pb.Failure.$Properties {
   return {
     reason: error.reason,
-    ...texts(error.message, error.metadata),
+    ...wellFormedTexts(error.message, error.metadata),
     retryAfterMs: error.retryAfterMs,
     routes: [...error.routes],
   };
@@ -59,29 +66,32 @@ export function errorFromFailure(failure: pb.Failure.$Properties): RailkvError {
   );
 }
 
-/** What a client makes of the status a call ended with. Without details nobody of ours spoke: for a command, such an
- *  error (UNREACHABLE, DEADLINE_EXCEEDED, INTERNAL) leaves open whether it was done.
- *  @param details the bytes of `grpc-status-details-bin`, when there were any  @param limit how large a message may be there */
+/**
+ * Converts the status of a failed call to an error. A status without details did not come from railkv. For a command, such an
+ * error (UNREACHABLE, DEADLINE_EXCEEDED or INTERNAL) leaves the outcome unknown.
+ * @param details The bytes of `grpc-status-details-bin`, if there were any.
+ * @param limit The setting that limits the message size on this connection, for the text of MESSAGE_TOO_LARGE.
+ */
 export function errorFromStatus(
   code: number,
   message: string,
   details: Uint8Array | undefined,
   limit: 'clientMessage' | 'peerMessage' = 'clientMessage',
 ): RailkvError {
-  return (details && errorFromDetails(details)) ?? ownError(code, message, limit);
+  return (details && errorFromDetails(details)) ?? errorWithoutDetails(code, message, limit);
 }
 
-/** How gRPC libraries refuse a message before anybody of ours sees it. grpc-js names both sizes. */
+/** Matches the text with which gRPC libraries reject an oversized message before railkv sees it. grpc-js includes both sizes. */
 const TOO_LARGE = /message (?:larger than max|exceeds maximum size)(?:.*\((\d+) vs\.? (\d+)\))?/;
 
-function ownError(code: number, message: string, limit: string): RailkvError {
+function errorWithoutDetails(code: number, message: string, limit: string): RailkvError {
   const tooLarge = code === ERRORS.MESSAGE_TOO_LARGE.grpc ? TOO_LARGE.exec(message) : null;
   if (tooLarge === null) return new RailkvError(reasonFromCode(code), message);
   const [, bytes, bytesMax] = tooLarge;
   if (bytes === undefined || bytesMax === undefined) return new RailkvError('MESSAGE_TOO_LARGE', message);
   return new RailkvError(
     'MESSAGE_TOO_LARGE',
-    `a message of ${bytes} bytes is more than the ${bytesMax} that the other side takes: send less at a time (limits.${limit})`,
+    `a message of ${bytes} bytes exceeds the receiver's limit of ${bytesMax} bytes: send less at a time (limits.${limit})`,
     { metadata: { bytes, bytesMax } },
   );
 }
@@ -100,12 +110,14 @@ function errorFromDetails(bytes: Uint8Array): RailkvError | undefined {
     if (info?.domain !== ERROR_DOMAIN || !isReason(info.reason)) return undefined;
     return new RailkvError(info.reason, status.message, { metadata: info.metadata, retryAfterMs });
   } catch {
-    return undefined; // the status code and message still say something
+    return undefined; // The caller falls back to the status code and message.
   }
 }
 
-/** A status made by a proxy or the gRPC library itself, which knows nothing of our reasons. A call that ended without our
- *  word may have been done, unless the code says that it never reached us. */
+/**
+ * Maps a status from a proxy or the gRPC library to the closest reason. Such a call may have run, unless the code shows that it
+ * never reached railkv.
+ */
 function reasonFromCode(code: number): Reason {
   switch (code) {
     case 3:
@@ -149,25 +161,25 @@ function shortened(failure: pb.Failure.$Properties): pb.Failure.$Properties {
   const { reason, message, retryAfterMs } = failure;
   return {
     reason: reason ?? null,
-    message: short(message),
+    message: truncate(message),
     retryAfterMs: retryAfterMs ?? null,
   };
 }
 
-const short = (message: string | null | undefined): string =>
-  whole((message ?? '').slice(0, MESSAGE_CHARACTERS_MAX));
+const truncate = (message: string | null | undefined): string =>
+  wellFormed((message ?? '').slice(0, MESSAGE_CHARACTERS_MAX));
 
-/** What an error says may quote a text that was cut within a character. */
-function texts(
+/** Sanitises an error's texts, which may quote a string that was truncated in the middle of a surrogate pair. */
+function wellFormedTexts(
   message: string | null | undefined,
   metadata: Readonly<Record<string, string>> | null | undefined,
 ): { message: string; metadata: Record<string, string> } {
-  const entries = Object.entries(metadata ?? {}).map(([key, text]) => [whole(key), whole(text)]);
-  return { message: whole(message ?? ''), metadata: Object.fromEntries(entries) };
+  const entries = Object.entries(metadata ?? {}).map(([key, text]) => [wellFormed(key), wellFormed(text)]);
+  return { message: wellFormed(message ?? ''), metadata: Object.fromEntries(entries) };
 }
 
-/** Without halves of characters (lone surrogates), which no UTF-8 has: neither protobuf nor a header could carry them. */
-const whole = (text: string): string => text.replace(/\p{Surrogate}/gu, '?');
+/** Replaces lone surrogates. They have no UTF-8 encoding, so neither protobuf nor a header could carry them. */
+const wellFormed = (text: string): string => text.replace(/\p{Surrogate}/gu, '?');
 
 function milliseconds(duration: rpc.Duration.$Properties | null | undefined): number {
   return Math.ceil((duration?.seconds ?? 0) * 1_000 + (duration?.nanos ?? 0) / 1_000_000);

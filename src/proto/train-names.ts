@@ -1,28 +1,31 @@
-/** Which train is meant by a name or number that somebody types. For reads, never for what replicas keep: Unicode grows. */
+/**
+ * Matches a train name or number that a user typed. Use it only for reads and never for replicated state, because its results
+ * depend on the runtime's Unicode version.
+ */
 
-/** C2909/C2912 is found by either. */
+/** Splits a train name into its numbers. For example, C2909/C2912 can be found by either number. */
 export function numbersOf(train: string): readonly string[] {
   const numbers = train.split('/').map((number) => number.trim());
   return [...new Set(numbers.filter((number) => number !== ''))];
 }
 
-/** Whether the train has this very name, or a number of it is this one. */
+/** Returns true if `asked` is exactly the train's name or one of its numbers. */
 export const isCalled = (train: string, asked: string): boolean =>
   train === asked || numbersOf(train).includes(asked);
 
-/** Whether capitals, blanks and hyphens make all the difference: `ice1003` means ICE 1003. */
+/** Like `isCalled`, but ignores case, spaces and hyphens, so that `ice1003` matches ICE 1003. */
 export function isNearlyCalled(train: string, asked: string): boolean {
-  const wanted = plain(asked);
-  return wanted !== '' && [train, ...numbersOf(train)].some((name) => plain(name) === wanted);
+  const wanted = normalise(asked);
+  return wanted !== '' && [train, ...numbersOf(train)].some((name) => normalise(name) === wanted);
 }
 
-const plain = (name: string): string =>
+const normalise = (name: string): string =>
   name
     .normalize('NFKC')
     .toUpperCase()
     .replace(/[\s\p{Pd}]/gu, '');
 
-/** Those that are called so, else those that nearly are. */
+/** Returns the trains that match exactly or, if there are none, those that match approximately. */
 export function trainsCalled<T>(all: readonly T[], asked: string, nameOf: (each: T) => string): readonly T[] {
   const exact = all.filter((each) => isCalled(nameOf(each), asked));
   return exact.length > 0 ? exact : all.filter((each) => isNearlyCalled(nameOf(each), asked));

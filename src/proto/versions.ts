@@ -1,27 +1,34 @@
-/** Every version number of this program, with its history. Nothing else in the program is numbered so; CONTRIBUTING.md says
- *  when to raise which. A number once given never changes its meaning. */
+/**
+ * Every protocol, format and level number of this program, with its history. No such number is defined anywhere else.
+ * CONTRIBUTING.md says when to raise each. A number never changes its meaning once it is assigned.
+ */
 
-// --- frames between nodes ---
+// --- peer protocol ---
 
-/** 1: Raft messages, heartbeats, digests, reports of groups.
- *  2: what nodes tell the leader of group 0 (node_report, figures), and what it orders (orders). */
+/**
+ * The range of peer protocol versions that this program supports.
+ * - 1: Raft messages, heartbeats, digests and group reports.
+ * - 2: statistics that nodes send to the leader of group 0 (node_report, figures), and the steps that it sends to them (orders).
+ */
 const PROTOCOL_MIN = 1;
 const PROTOCOL_MAX = 2;
 
-// --- entries of the log ---
+// --- log entries ---
 
-/** Of a ticket group (CommandEntry.format).
- *  1: commands, due holds, named digests.
- *  2: an order to split the group.
- *  3: commands, of which GetOutcome keeps the row of the id it tells of for as long as a copy of it may come.
- *  4: commands, of which Publish says who may board and alight at a stop, and what its clocks show.
- *  5: commands that may set back a group's time which is ahead of all clocks.
- *  6: commands on runs of over 64 stops, or of over 7 days.
- *  7: commands, of which the orders of a run share rows.
- *  8: commands, and purchases in columns.
- *  9: commands, of which some are about money and messages, and whether orders note what happens to them.
- *  10: commands that write no event rows and keep plain keys in a key tree; steps that migrate the hash buckets to that tree; an
- *      order to split the group at a plain key. */
+/**
+ * The entry formats of a ticket group (CommandEntry.format).
+ * - 1: commands, hold expiry and digest requests.
+ * - 2: splits.
+ * - 3: GetOutcome keeps the row of the queried request id for as long as a duplicate of that request may arrive.
+ * - 4: Publish can restrict boarding and alighting at a stop, and set its time zone.
+ * - 5: an entry can set back a group's time that is ahead of all clocks.
+ * - 6: runs of more than 64 stops or 7 days.
+ * - 7: the orders of a run share rows.
+ * - 8: purchases are encoded in columns.
+ * - 9: payment and notification commands, and the flag that makes orders record their change history.
+ * - 10: no event rows are written, plain keys are stored in a key tree, entries migrate the hash buckets to that tree, and a
+ *   group can be split at a plain key.
+ */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
 export const OUTCOME_ENTRY_FORMAT = 3;
@@ -32,56 +39,68 @@ export const SHARED_ROWS_ENTRY_FORMAT = 7;
 export const COLUMNS_ENTRY_FORMAT = 8;
 export const LEDGER_ENTRY_FORMAT = 9;
 export const KEY_RANGES_ENTRY_FORMAT = 10;
-/** Newest that this program applies. */
+/** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 10;
 
-/** Of group 0 (PlacementEntry.format).
- *  1: bootstrap, lines, reports of groups.
- *  2: nodes, their marks, operators, settings, levels; a bootstrap above level 1; lines and reports since a recovery;
- *     reports of groups that were recovered, with the ack quorum that they had.
- *  3: nodes that moved to other addresses; a lost one that is taken out before another is there, or whose addresses the
- *     next one has.
- *  4: lines whose stations have further names.
- *  5: whether orders are paid and buyers told. */
+/**
+ * The newest entry format of group 0 (PlacementEntry.format).
+ * - 1: bootstrap, lines and group reports.
+ * - 2: nodes and their health, operators, settings and levels; a bootstrap above level 1; lines and reports after a recovery;
+ *   reports of recovered groups with their previous ack quorum.
+ * - 3: node address changes; removing a lost node before it has a replacement, or giving its addresses to the replacement.
+ * - 4: alternative station names.
+ * - 5: the sales mode.
+ */
 export const PLACEMENT_FORMAT = 5;
 
-// --- what is kept ---
+// --- stored data ---
 
-/** Of the rows of tickets, keys and placement. 1: the first. */
+/** The format of the rows of tickets, plain keys and placement. There has been only one. */
 export const ROWS_FORMAT = 1;
-/** Of a replica's state as it travels to another node or into a file. 1: the first. */
+/** The format of a replica's state when it is sent to another node or written to a file. There has been only one. */
 export const STATE_FORMAT = 1;
-/** Of a node's directory: files, tables, records. A directory is of the least one that has all that is in it.
- *  1: the first.
- *  2: records of a recovery from lost quorum.
- *  3: rows that orders share.
- *  4: orders with a price, and with what their buyers are to be told.
- *  5: plain keys in a key tree. */
+/**
+ * The formats of a node's data directory: its files, tables and records. A directory has the lowest format that covers its
+ * contents.
+ * - 1: the initial format.
+ * - 2: records of a recovery from lost quorum.
+ * - 3: rows shared by several orders.
+ * - 4: orders with a price or with pending notifications.
+ * - 5: plain keys in a key tree.
+ */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
 export const SHARED_ROWS_DIRECTORY_FORMAT = 3;
 export const LEDGER_DIRECTORY_FORMAT = 4;
 export const KEY_TREE_DIRECTORY_FORMAT = 5;
 export const DIRECTORY_FORMAT = 5;
-/** Of the index that a node keeps of each run. A node rebuilds an index of any other format, so no level depends on it. 1: the first. */
+/**
+ * The format of a node's local index of each run. A node rebuilds an index of any other format, so no cluster level depends on
+ * it.
+ */
 export const RUN_INDEX_FORMAT = 1;
-/** Of the manifest in the folder of a cluster's snapshot.
- *  1: the first.
- *  2: rows may say who boards and alights where, which older programs would restore without.
- *  3: orders may share rows, which older programs would take for none.
- *  4: orders may have a price and owe money, which older programs would forget.
- *  5: plain keys may be in key trees, and in several groups. */
+/**
+ * The format of the manifest in a cluster snapshot's folder.
+ * - 1: the initial format.
+ * - 2: rows may contain boarding and alighting restrictions, which older versions would drop on restore.
+ * - 3: orders may share rows, which older versions would not recognise as orders.
+ * - 4: orders may have a price and pending refunds, which older versions would lose.
+ * - 5: plain keys may be stored in key trees, and in several groups.
+ */
 export const MANIFEST_FORMAT = 5;
-/** Of the file with a plan of recovery. 1: the first. */
+/** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 
-// --- what is switched on ---
+// --- cluster levels, which enable features ---
 
-/** A cluster is at one level, kept in group 0. Its leader raises it once every node that is not removed supports the next
- *  one; it never falls. An entry of a newer format is proposed only at its level. */
+/**
+ * A cluster has one level, which is stored in group 0 and never decreases. The leader of group 0 raises it once every node that
+ * has not been removed supports the next level. An entry of a newer format is proposed only after the cluster has reached its
+ * level.
+ */
 export const FIRST_LEVEL = 1;
 
-/** By level, from 1 on: the newest entries that may be in the logs of such a cluster. */
+/** The newest entry formats that each level allows, starting with level 1. */
 const LEVELS: readonly { readonly entry: number; readonly placement: number }[] = [
   { entry: 1, placement: 1 },
   { entry: 2, placement: 2 },
@@ -99,7 +118,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 10, placement: 5 },
 ];
 
-/** What came with which level. */
+/** The level that introduced each feature. */
 export const LEVEL_OF = {
   splits: 2,
   operators: 2,
@@ -117,11 +136,11 @@ export const LEVEL_OF = {
   keyRanges: 14,
 } as const;
 
-/** What one program speaks and supports. */
+/** The peer protocol versions and cluster level that one program supports. */
 export interface Versions {
   readonly protocolMin: number;
   readonly protocolMax: number;
-  /** Newest cluster level. */
+  /** The highest supported cluster level. */
   readonly level: number;
 }
 
@@ -136,20 +155,23 @@ export interface EntryFormats {
   readonly placement: number;
 }
 
-/** Newest formats of a level; of one that this program does not know, those it knows. */
+/**
+ * Returns the newest entry formats that a level allows. For a level above this program's, it returns the newest formats that it
+ * knows.
+ */
 export function formatsOf(level: number): EntryFormats {
   const formats = LEVELS[Math.min(level, LEVELS.length) - 1];
   if (formats === undefined) throw new RangeError(`there is no level ${level}`);
   return formats;
 }
 
-/** Rows and messages of a cluster at the first level are what a program without levels writes. */
+/** Encodes level 1 as 0 (absent), so that its rows and messages are identical to those of versions that predate levels. */
 export const levelToWire = (level: number): number => (level === FIRST_LEVEL ? 0 : level);
 export const levelFromWire = (wire: number | null | undefined): number => Math.max(FIRST_LEVEL, wire ?? 0);
 
-const FORMAT_TAG = 0x08; // field 1, a varint: the first bytes of every entry that has a format
+const FORMAT_TAG = 0x08; // Field 1 as a varint, with which every entry that has a format begins.
 
-/** Of an entry of any group, without decoding it: an entry that cannot be read must still say that it is too new. */
+/** Reads the format of any group's entry without decoding it, so that an undecodable entry can still be recognised as too new. */
 export function entryFormat(data: Uint8Array): number {
   if (data[0] !== FORMAT_TAG) return 0;
   let format = 0;

@@ -1,12 +1,13 @@
-/** What is wrong with bytes that are no message. Text fields have to be UTF-8: read leniently, two texts would be one. */
+/**
+ * Explains why a protobuf message could not be decoded. String fields must be valid UTF-8, because lenient decoding would make
+ * two different strings equal.
+ */
 
-/** @param otherwise what to say when all text is sound, as a clause */
+/** @param otherwise The clause to report if the cause is not invalid UTF-8. */
 export function whyUndecodable(error: unknown, otherwise: string): string {
   const isText = error instanceof TypeError && 'code' in error && error.code === NO_UTF8;
-  return isText
-    ? 'a text field holds bytes that are not UTF-8'
-    : `${otherwise}: use the protos of this version`;
+  return isText ? 'a string field contains invalid UTF-8' : `${otherwise}: use the protos of this version`;
 }
 
-/** As TextDecoder says it, which protobufjs decodes text with. */
+/** The error code of TextDecoder, with which protobufjs decodes strings. */
 const NO_UTF8 = 'ERR_ENCODING_INVALID_ENCODED_DATA';

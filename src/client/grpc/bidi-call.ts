@@ -1,5 +1,7 @@
-/** A bidirectional stream over a gRPC channel. It begins only once the channel is connected, so that the writer knows which
- *  messages cannot have left yet and which may have arrived. */
+/**
+ * A bidirectional gRPC stream that starts only once its channel is connected. The writer therefore knows which messages cannot
+ * have been sent yet and which may have arrived.
+ */
 import {
   type Client,
   type ClientDuplexStream,
@@ -11,7 +13,7 @@ import {
 import { fail } from '../../env/invariant.js';
 import type { OutgoingStream } from '../client-transport.js';
 
-/** A connection on a local network takes a few ms; a dead host is given up after this. */
+/** Connecting takes a few milliseconds on a local network, so a host that takes this long is presumed dead. */
 const CONNECT_MS = 2_000;
 
 interface Codec<Q, R> {
@@ -29,7 +31,7 @@ interface Events<R> {
 
 export class BidiCall<Q, R> implements OutgoingStream<Q> {
   #call: ClientDuplexStream<Q, R> | undefined;
-  #over = false;
+  #ended = false;
 
   constructor(
     private readonly channel: Client,
@@ -37,12 +39,12 @@ export class BidiCall<Q, R> implements OutgoingStream<Q> {
     private readonly metadata: Metadata,
     private readonly events: Events<R>,
   ) {
-    // Later, since the caller does not have the stream yet.
+    // Connect asynchronously, because no event may fire before the caller has the stream.
     setImmediate(() => this.#connect(Date.now() + CONNECT_MS));
   }
 
   write(message: Q): boolean {
-    if (this.#call === undefined) fail('nothing is written before the stream is open');
+    if (this.#call === undefined) fail('a message was written before the stream was open');
     return this.#call.write(message);
   }
 
@@ -51,13 +53,13 @@ export class BidiCall<Q, R> implements OutgoingStream<Q> {
   }
 
   cancel(): void {
-    this.#over = true;
+    this.#ended = true;
     this.#call?.cancel();
   }
 
-  /** Does not use `waitForReady`, which keeps waiting where a connection was refused. */
+  /** Waits for the connection. It does not use `waitForReady`, because that keeps waiting after a connection was refused. */
   #connect(deadline: number): void {
-    if (this.#over) return;
+    if (this.#ended) return;
     const channel = this.channel.getChannel();
     const state = channel.getConnectivityState(true);
     switch (state) {
@@ -88,20 +90,20 @@ export class BidiCall<Q, R> implements OutgoingStream<Q> {
     );
     this.#call = call;
     call.on('data', (message: R) => {
-      if (!this.#over) this.events.message(message);
+      if (!this.#ended) this.events.message(message);
     });
     call.on('drain', () => {
-      if (!this.#over) this.events.drained();
+      if (!this.#ended) this.events.drained();
     });
     call.on('error', (error: ServiceError) => this.#end(error));
     call.on('end', () => this.#end(undefined));
     this.events.opened();
   }
 
-  /** Ignores a second end, which grpc-js may report. */
+  /** Reports the end only once, although grpc-js may signal it twice. */
   #end(error: Partial<ServiceError> | undefined): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#ended) return;
+    this.#ended = true;
     this.events.closed(error);
   }
 }

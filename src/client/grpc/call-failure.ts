@@ -1,35 +1,45 @@
-/** Words for a call that failed before any node answered: the texts of grpc-js, Node and OpenSSL are replaced by ours, and stay
- *  in the error's cause. Pure. */
+/**
+ * Builds the error for a call that failed before any node responded. The messages of grpc-js, Node and OpenSSL are replaced with
+ * clearer ones, and the original error is kept as the cause.
+ */
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { connectionHint } from './channel-credentials.js';
 
 const CANCELLED = 1;
 
-/** Patterns for the text of a failed connection; the first that fits counts. */
+/** Maps the text of a connection error to an explanation. The first match wins. */
 const CONNECTION: readonly (readonly [RegExp, string])[] = [
-  [/ECONNREFUSED/, 'nobody listens there'],
-  [/ENOTFOUND|EAI_AGAIN|EAI_NODATA|name resolution/i, 'its name is not known to this machine'],
-  [/ETIMEDOUT|in time|timed? ?out|ping/i, 'it does not answer'],
-  [/EHOSTUNREACH|ENETUNREACH|EHOSTDOWN/, 'there is no way to that machine'],
+  [/ECONNREFUSED/, 'connection refused'],
+  [/ENOTFOUND|EAI_AGAIN|EAI_NODATA|name resolution/i, 'its host name cannot be resolved'],
+  [/ETIMEDOUT|in time|timed? ?out|ping/i, 'the connection timed out'],
+  [/EHOSTUNREACH|ENETUNREACH|EHOSTDOWN/, 'no route to the host'],
   [/EACCES|EPERM/, 'this machine does not allow the connection'],
-  [/ECONNRESET|EPIPE|dropped|socket|GOAWAY|RST_STREAM|disconnect|closed|gone/i, 'the connection broke'],
-  [/certificate|altname|SSL|TLS|wrong version number|alert|handshake/i, 'the two do not agree on TLS'],
+  [/ECONNRESET|EPIPE|dropped|socket|GOAWAY|RST_STREAM|disconnect|closed|gone/i, 'the connection was lost'],
+  [/certificate|altname|SSL|TLS|wrong version number|alert|handshake/i, 'the TLS handshake failed'],
 ];
 
-/** @param reason the nearest one to the status  @param details as gRPC said them  @param timeoutMs of the call, where it had
- *  a limit  @param cause whatever was thrown */
+/**
+ * @param call `timeoutMs` is the call's timeout, if it had one.
+ * @param status The gRPC status code and text, and the reason that is closest to that code.
+ * @param cause The original error.
+ */
 export function callFailure(
   call: { readonly address: string; readonly isSecure: boolean; readonly timeoutMs?: number },
   status: { readonly code: number; readonly reason: Reason; readonly details: string },
   cause: unknown,
 ): RailkvError {
   const { reason, code, details } = status;
-  return new RailkvError(reason, code === CANCELLED ? given(call) : words(call, reason, details), { cause });
+  return new RailkvError(
+    reason,
+    code === CANCELLED ? cancelledMessage(call) : failureMessage(call, reason, details),
+    { cause },
+  );
 }
 
-const given = ({ address }: { readonly address: string }): string => `the call to ${address} was given up`;
+const cancelledMessage = ({ address }: { readonly address: string }): string =>
+  `the call to ${address} was cancelled`;
 
-function words(
+function failureMessage(
   { address, isSecure, timeoutMs }: Parameters<typeof callFailure>[0],
   reason: Reason,
   details: string,
@@ -42,19 +52,19 @@ function words(
     case 'DEADLINE_EXCEEDED': {
       const within = timeoutMs === undefined ? 'in time' : `within ${Math.round(timeoutMs)} ms`;
       return /LB pick|name resolution|subchannel/i.test(details) && !/remote_addr/.test(details)
-        ? `${address} could not be connected to ${within}`
-        : `${address} did not answer ${within}`;
+        ? `could not connect to ${address} ${within}`
+        : `${address} did not respond ${within}`;
     }
     case 'SERVER_BUSY':
-      return `${address} is too busy to take the call`;
+      return `${address} is too busy to accept the call`;
     case 'NOT_IMPLEMENTED':
-      return `${address} does not know this call: it runs another version, or is no node of railkv`;
+      return `${address} does not implement this method: it runs another version, or is not a railkv node`;
     case 'UNAUTHENTICATED':
     case 'PERMISSION_DENIED':
-      return `something between here and ${address} refused the call: it is no node of railkv that did`;
+      return `the call to ${address} was rejected by a proxy or other intermediary, not by a railkv node`;
     case 'INVALID_REQUEST':
-      return `${address} could not read the request`;
+      return `${address} could not decode the request`;
     default:
-      return `the call to ${address} broke off without an answer`;
+      return `the call to ${address} ended without a response`;
   }
 }

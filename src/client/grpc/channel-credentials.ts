@@ -1,4 +1,7 @@
-/** TLS towards a node: its certificate has to be signed by the cluster's authority and to name the address that is dialled. */
+/**
+ * Creates the TLS credentials for connections to nodes. A node's certificate must be signed by the cluster's CA and must name the
+ * address that the client dials.
+ */
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
@@ -17,16 +20,16 @@ export interface SecureChannel {
 export class SecureChannels {
   readonly #context: SecureContext;
 
-  /** @throws RailkvError INVALID_REQUEST when the texts are no certificates, or the key is another's */
+  /** @throws RailkvError INVALID_REQUEST if a PEM text is invalid or the key does not match the certificate. */
   constructor({ ca, key, certificate }: TlsOptions) {
     if ((key === undefined) !== (certificate === undefined))
       throw new RailkvError(
         'INVALID_REQUEST',
-        'tls: a certificate and its key go together, give both or none',
+        'tls: only one of certificate and key is set: pass both or neither',
       );
     const bytes = (pem: string | Uint8Array): Buffer => Buffer.from(pem);
     try {
-      new X509Certificate(bytes(ca)); // OpenSSL would take anything, and then trust nobody
+      new X509Certificate(bytes(ca)); // OpenSSL would accept an invalid CA and then trust no server.
       this.#context = createSecureContext({
         ca: bytes(ca),
         ...(key === undefined ? {} : { key: bytes(key) }),
@@ -37,7 +40,7 @@ export class SecureChannels {
       const why = cause instanceof Error ? cause.message : String(cause);
       throw new RailkvError(
         'INVALID_REQUEST',
-        `tls: these are no certificates and key in PEM that fit: ${why}`,
+        `tls: a certificate or the key is not valid PEM, or they do not match: ${why}`,
         {
           cause,
         },
@@ -58,16 +61,19 @@ export class SecureChannels {
   }
 }
 
-/** @param details of a failed connection, as OpenSSL and grpc-js say it @returns what to do about it */
+/**
+ * Returns advice to append to the message of a failed TLS connection, or an empty string.
+ * @param details The error text from OpenSSL or grpc-js.
+ */
 export function connectionHint(details: string, isSecure: boolean): string {
   if (!isSecure) return '';
   if (/altnames|does not match certificate/i.test(details))
-    return '; its certificate is not for this address: make it with railkv cert node NODE --host ADDRESS';
+    return '; its certificate is not valid for this address: create one with railkv cert node NODE --host ADDRESS';
   if (/certificate has expired/i.test(details))
-    return '; its certificate has expired: railkv cert node NODE --force';
+    return '; its certificate has expired: renew it with railkv cert node NODE --force';
   if (/self.signed|unable to (verify|get)|certificate/i.test(details))
     return '; its certificate was not signed by the CA that this client was given: check --ca';
   if (/wrong version number|packet length too long|record/i.test(details))
-    return '; it seems to speak plain text: connect without --ca, or give the cluster a security section';
+    return '; it does not seem to use TLS: connect without --ca, or add a security section to the cluster file';
   return '';
 }

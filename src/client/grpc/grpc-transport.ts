@@ -1,6 +1,8 @@
-/** ClientTransport over gRPC: one channel per node, no retries of its own. An address may be a DNS name: grpc-js connects to the
- *  first of its records that lets it, trying the next one after 250 ms, and looks the name up anew when none does or the
- *  connection ended. */
+/**
+ * Implements `ClientTransport` with gRPC, using one channel per node and no retries. An address may be a DNS name. grpc-js then
+ * connects to the first record that accepts, tries the next one after 250 ms, and resolves the name again if none accepts or the
+ * connection closes.
+ */
 import { type ChannelOptions, Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { Places } from '../../env/places.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
@@ -29,19 +31,19 @@ import { SecureChannels } from './channel-credentials.js';
 import { goesDirect } from './proxy.js';
 
 const CHANNEL: ChannelOptions = {
-  'grpc.enable_retries': 0, // a channel's retries cannot change the node, and would multiply with ours
-  'grpc.enable_channelz': 0, // costs memory for every call, and is not used
+  'grpc.enable_retries': 0, // Channel retries cannot switch nodes, and would multiply the SDK's own.
+  'grpc.enable_channelz': 0, // Channelz is not used, and costs memory for every call.
   'grpc.service_config_disable_resolution': 1,
-  'grpc.dns_min_time_between_resolutions_ms': 2_000, // a name whose records were all replaced; grpc-js waits 30 s
-  'grpc.initial_reconnect_backoff_ms': 50, // a node that restarts is back within seconds
+  'grpc.dns_min_time_between_resolutions_ms': 2_000, // All records may have been replaced. The default is 30 s.
+  'grpc.initial_reconnect_backoff_ms': 50, // A restarted node is back within seconds.
   'grpc.max_reconnect_backoff_ms': 1_000,
-  'grpc.keepalive_time_ms': 10_000, // notices a peer that vanished without closing the connection
+  'grpc.keepalive_time_ms': 10_000, // Detects a peer that vanished without closing the connection.
   'grpc.keepalive_timeout_ms': 5_000,
-  'grpc.max_receive_message_length': 16 * 1_024 * 1_024, // rows of a replica come in large parts
-  'grpc-node.flow_control_window': 4 * 1_024 * 1_024, // a scan at full speed over a link of some ms
+  'grpc.max_receive_message_length': 16 * 1_024 * 1_024, // Replica scans arrive in large chunks.
+  'grpc-node.flow_control_window': 4 * 1_024 * 1_024, // Allows a full-speed scan with a few ms of latency.
 };
 
-/** Something that can be given up when the transport closes. */
+/** A call that is cancelled when the transport closes. */
 interface Cancellable {
   cancel(): void;
 }
@@ -49,8 +51,8 @@ interface Cancellable {
 export class GrpcTransport implements ClientTransport {
   readonly callersVary: boolean;
   readonly #tls: (() => TlsOptions) | undefined;
-  /** By what `#tls` gave last. */
-  #given: TlsOptions | undefined;
+  /** The options that `#tls` returned last, from which `#secure` was built. */
+  #currentTls: TlsOptions | undefined;
   #secure: SecureChannels | undefined;
   readonly #token: () => string | undefined;
   readonly #channels = new Map<string, Client>();
@@ -62,10 +64,10 @@ export class GrpcTransport implements ClientTransport {
     if (token !== undefined && tls === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',
-        'a token would travel readably without TLS: give the CA of the cluster too (tls.ca)',
+        "a token would be sent unencrypted without TLS: also pass the cluster's CA certificate (tls.ca)",
       );
     this.#tls = typeof tls === 'object' ? () => tls : tls;
-    this.#renew();
+    this.#reloadTls();
     this.callersVary = typeof token === 'function';
     this.#token = typeof token === 'function' ? token : () => token;
   }
@@ -77,23 +79,23 @@ export class GrpcTransport implements ClientTransport {
     { metadata, timeoutMs, signal }: Attempt,
   ): Promise<DR> {
     return new Promise((resolve, reject) => {
-      const bytes = method.requestSerialize(request); // grpc-js would turn an error in here into INTERNAL
+      const bytes = method.requestSerialize(request); // grpc-js would report an encoding error as INTERNAL.
       const call = this.#channel(address).makeUnaryRequest<Buffer, DR>(
         method.path,
-        asItIs,
+        identity,
         method.responseDeserialize,
         bytes,
         this.#headers(metadata),
         { deadline: Date.now() + timeoutMs },
         (error, response) => {
           this.#calls.leave(place, call);
-          stopHearing();
+          stopListening();
           if (error === null && response !== undefined) resolve(response);
           else
             reject(signal?.aborted === true ? abortReason(signal) : this.#error(error, address, timeoutMs));
         },
       );
-      const stopHearing = onAbort(signal, () => call.cancel());
+      const stopListening = onAbort(signal, () => call.cancel());
       const place = this.#calls.add(call);
       if (signal?.aborted === true) call.cancel();
     });
@@ -107,22 +109,22 @@ export class GrpcTransport implements ClientTransport {
   ): AsyncGenerator<DR, void, undefined> {
     const call = this.#channel(address).makeServerStreamRequest<Buffer, DR>(
       method.path,
-      asItIs,
+      identity,
       method.responseDeserialize,
       method.requestSerialize(request),
       this.#headers(metadata),
       { deadline: Date.now() + timeoutMs },
     );
-    const stopHearing = onAbort(signal, () => call.cancel());
+    const stopListening = onAbort(signal, () => call.cancel());
     const place = this.#calls.add(call);
     try {
       for await (const message of call) yield message as DR;
     } catch (error) {
       throw signal?.aborted === true ? abortReason(signal) : this.#error(error, address, timeoutMs);
     } finally {
-      stopHearing();
+      stopListening();
       this.#calls.leave(place, call);
-      call.on('error', () => {}); // the cancelling below
+      call.on('error', () => {}); // Ignores the error that cancelling causes.
       call.cancel();
     }
   }
@@ -166,22 +168,22 @@ export class GrpcTransport implements ClientTransport {
     const metadata = new Metadata();
     metadata.set(CALLER_METADATA, caller);
     if (cluster !== undefined) metadata.set(CLUSTER_METADATA, cluster);
-    const token = this.#presentToken();
+    const token = this.#currentToken();
     if (token !== undefined) metadata.set(TOKEN_METADATA, `Bearer ${token}`);
     return metadata;
   }
 
-  /** Checks the token before it is sent: the error of grpc-js would show it. */
-  #presentToken(): string | undefined {
+  /** Validates the token before it is sent, because the error from grpc-js would reveal it. */
+  #currentToken(): string | undefined {
     let token: string | undefined;
     try {
       token = this.#token();
     } catch (cause) {
       const why = cause instanceof Error ? cause.message : String(cause);
-      throw notSent('UNAUTHENTICATED', `the token could not be had: ${why}`, cause);
+      throw notSent('UNAUTHENTICATED', `the token function failed: ${why}`, cause);
     }
     if (token === undefined || TOKEN.test(token)) return token;
-    throw notSent('INVALID_REQUEST', 'the token holds a blank, a line break or what is not ASCII');
+    throw notSent('INVALID_REQUEST', 'the token contains a space, a line break or a non-ASCII character');
   }
 
   #error(error: unknown, address: string, timeoutMs?: number): RailkvError {
@@ -189,19 +191,22 @@ export class GrpcTransport implements ClientTransport {
     return fromServiceError(error, { address, isSecure, ...(timeoutMs !== undefined && { timeoutMs }) });
   }
 
-  /** Calls that are under way end where they began. @throws RailkvError INVALID_REQUEST */
-  #renew(): void {
+  /**
+   * Switches to new channels if the application's TLS options have changed. Calls in progress finish on their old connections.
+   * @throws RailkvError INVALID_REQUEST.
+   */
+  #reloadTls(): void {
     const tls = this.#tls?.();
-    if (tls === undefined || tls === this.#given) return;
+    if (tls === undefined || tls === this.#currentTls) return;
     this.#secure = new SecureChannels(tls);
-    this.#given = tls;
+    this.#currentTls = tls;
     for (const channel of this.#channels.values()) channel.close();
     this.#channels.clear();
   }
 
   #channel(address: string): Client {
     if (this.#closed) throw new RailkvError('SHUTTING_DOWN', 'this client was closed; connect again');
-    this.#renew();
+    this.#reloadTls();
     const known = this.#channels.get(address);
     if (known !== undefined) return known;
     const secure = this.#secure?.to(address);
@@ -215,36 +220,36 @@ export class GrpcTransport implements ClientTransport {
   }
 }
 
-const asItIs = (bytes: Buffer): Buffer => bytes;
+const identity = (bytes: Buffer): Buffer => bytes;
 
-const TOKEN = /^[\x21-\x7e]+$/; // travels as a header
+const TOKEN = /^[\x21-\x7e]+$/; // The token is sent as an HTTP header.
 
 function notSent(reason: Reason, what: string, cause?: unknown): RailkvError {
   return new RailkvError(reason, `${what}; nothing was sent`, { metadata: NOTHING_READ_METADATA, cause });
 }
 
-/** A stream that could not be begun: its failure is reported like that of any other. */
-function unopened(tell: () => void): OutgoingStream<unknown> {
-  let over = false;
+/** Returns a stand-in for a stream that could not be started. It reports the failure asynchronously, like any other stream. */
+function unopened(report: () => void): OutgoingStream<unknown> {
+  let cancelled = false;
   setImmediate(() => {
-    if (!over) tell();
+    if (!cancelled) report();
   });
   return {
     write: () => false,
     end: () => {},
     cancel: () => {
-      over = true;
+      cancelled = true;
     },
   };
 }
 
-/** @param error a ServiceError of grpc-js; null when a call ended well and yet without a message */
+/** @param error A ServiceError from grpc-js, or null if the call ended successfully but without a message. */
 function fromServiceError(
   error: unknown,
   call: { readonly address: string; readonly isSecure: boolean; readonly timeoutMs?: number },
 ): RailkvError {
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'number') {
-    return new RailkvError('INTERNAL', `the call to ${call.address} ended without an answer`, {
+    return new RailkvError('INTERNAL', `the call to ${call.address} ended without a response`, {
       cause: error,
     });
   }

@@ -1,12 +1,12 @@
-/** The environment of an application on Node: its clocks, and randomness fit for identities. */
+/** The SDK's environment on Node: the real clocks, and cryptographic randomness that is suitable for request ids. */
 import { randomFillSync } from 'node:crypto';
 import { silentLogger } from '../../env/env.js';
 import type { ClientEnv } from '../options.js';
 
-/** Numbers are drawn in bulk, to call the operating system less often. */
+/** Random numbers are generated in batches, to make fewer system calls. */
 const POOL_NUMBERS = 256;
 
-/** 24 days. setTimeout turns a longer delay into 1 ms, so a delay of Infinity would end at once. */
+/** About 24 days. setTimeout turns a longer delay into 1 ms, so a delay of Infinity would fire immediately. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export function nodeEnv(): ClientEnv {

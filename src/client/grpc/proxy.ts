@@ -1,11 +1,13 @@
-/** Which nodes a proxy of the environment is not asked for: those on this machine, and what NO_PROXY names, by the conventions that
- *  curl and others share: names with all that ends in them, addresses, networks (10.0.0.0/8), each with a port or without, or `*`.
- *  Which proxy it is, grpc-js finds by itself (`grpc_proxy`, `https_proxy`, `http_proxy`). */
+/**
+ * Decides which addresses bypass the HTTP proxy: those on this machine, and those that NO_PROXY lists. As in curl, an entry is a
+ * domain (with its subdomains), an IP address or a network (10.0.0.0/8), each with an optional port, or `*`. grpc-js finds the
+ * proxy itself, in `grpc_proxy`, `https_proxy` or `http_proxy`.
+ */
 import { BlockList, isIP } from 'node:net';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** @param address host:port, an IPv6 host in brackets */
+/** @param address `host:port`, with an IPv6 host in brackets. */
 export function goesDirect(address: string, env: Environment): boolean {
   const at = address.lastIndexOf(':');
   const host = address.slice(0, at).replaceAll(/[[\]]/g, '').toLowerCase();
@@ -33,7 +35,7 @@ const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet('127.0.0.0', 8);
 LOOPBACK.addAddress('::1', 'ipv6');
 
-/** @returns undefined when the text is no address and no network */
+/** Returns undefined if the text is neither an IP address nor a network. */
 function networkOf(text: string): BlockList | undefined {
   const [address = '', bits] = text.split('/');
   const family = isIP(address);

@@ -1,5 +1,7 @@
-/** Nodes for tests of the SDK, behind a ClientTransport without sockets: routes, leaders and a table of request ids, as
- *  little as makes a cluster. Every message passes its codec. What a test wants different, it intercepts. */
+/**
+ * A minimal in-memory cluster for SDK tests, which implements `ClientTransport` without sockets. It has routes, leaders and a
+ * table of request ids. Every message is encoded and decoded, and a test can intercept commands to inject faults.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, lineKey, prefixEnd, SPACE_PLAIN } from '../../proto/keys.js';
@@ -16,8 +18,11 @@ import type {
 import { abortReason } from '../deadline.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-/** What becomes of one command at one node, beside being executed:
- *  - `lose`: the stream breaks before it; `executeAndLose`: after it; `silence`: no answer ever. */
+/**
+ * What a node does with one command. `lose` breaks the stream before executing it, and `executeAndLose` afterwards. `silence`
+ * neither executes nor responds, and `executeInSilence` executes without responding. An error is returned as the command's
+ * failure.
+ */
 export type Fate = 'execute' | 'lose' | 'executeAndLose' | 'silence' | 'executeInSilence' | RailkvError;
 
 export interface CommandRecord {
@@ -36,11 +41,11 @@ export interface CallRecord {
 
 interface FakeGroup {
   route: pb.Route.$Properties;
-  /** Node id. */
+  /** The leader's node id. */
   leader: string | undefined;
   index: number;
   readonly answers: Map<string, pb.Answer.$Properties>;
-  /** Its time was set back: refuses what has no later notAfter. */
+  /** Simulates a group whose time was set back: it rejects commands whose notAfter is not later than this. */
   forgottenMs: number;
 }
 
@@ -53,10 +58,10 @@ export class FakeCluster implements ClientTransport {
   readonly groups = new Map<number, FakeGroup>();
   readonly commands: CommandRecord[] = [];
   readonly calls: CallRecord[] = [];
-  /** Commands per message, in the order in which messages arrived. */
+  /** The number of commands in each message, in order of arrival. */
   readonly batches: number[] = [];
   readonly down = new Set<string>();
-  /** What a full transport answers to `write`. */
+  /** If true, `write` signals backpressure. */
   full = false;
   closed = false;
   readonly #unary = new Map<string, Unary>();
@@ -98,7 +103,7 @@ export class FakeCluster implements ClientTransport {
     return known;
   }
 
-  /** How a unary method is answered, by every node. */
+  /** Sets the handler of a unary method on all nodes. */
   answer<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     answer: (request: DQ, address: string) => R & object,
@@ -106,16 +111,19 @@ export class FakeCluster implements ClientTransport {
     this.#unary.set(method.path, answer);
   }
 
-  /** @param fate given a command and how many attempts at its id came before */
+  /** @param fate Decides what happens to a command, given the number of earlier attempts with its request id. */
   intercept(fate: (record: CommandRecord, attempt: number) => Fate): void {
     this.#fate = fate;
   }
 
-  /** Breaks every stream to a node. @param error what the node says of it; absent: nothing */
   get openStreams(): number {
     return this.#streams.size;
   }
 
+  /**
+   * Breaks every stream to a node.
+   * @param error The error with which the streams end. Defaults to a lost connection.
+   */
   breakStreams(address: string, error?: RailkvError): void {
     for (const stream of [...this.#streams]) if (stream.address === address) stream.break(error);
   }
@@ -167,7 +175,7 @@ export class FakeCluster implements ClientTransport {
       if (open) this.#streams.add(stream);
       else this.#streams.delete(stream);
     });
-    // The fake's services have unary methods only, as those of the first releases do.
+    // The fake services have only unary methods, like those of the first releases.
     if (method.path === CALLS.stream.path)
       this.clock.soon(() => stream.break(new RailkvError('NOT_IMPLEMENTED', `${method.path} is not served`)));
     return {
@@ -185,7 +193,7 @@ export class FakeCluster implements ClientTransport {
     for (const stream of [...this.#streams]) stream.cancel();
   }
 
-  /** What a node makes of one command. */
+  /** Records a command and decides its fate. */
   judge(record: CommandRecord): Fate {
     const id = record.command.requestId;
     const before = this.commands.filter(({ command }) => command.requestId === id).length;
@@ -193,7 +201,7 @@ export class FakeCluster implements ClientTransport {
     return this.#fate(record, before);
   }
 
-  /** @throws RailkvError as a node would refuse it */
+  /** @throws RailkvError The routing error that a real node would return. */
   execute({ address, command, routed }: CommandRecord): pb.Answer.$Properties {
     const group = this.groups.get(routed.group ?? 0);
     if (group === undefined) throw new RailkvError('GROUP_NOT_FOUND', 'no such group here');
@@ -337,7 +345,7 @@ export function addressOf(node: string): string {
   return `${node}.test:7201`;
 }
 
-/** An order as bought, or a value as put. */
+/** Returns the result of a successful purchase or put. */
 function effectOf({ requestId, purchase, kvPut }: pb.Command): Partial<pb.Answer.$Properties> {
   if (kvPut) return { kv: { found: true, value: kvPut.value ?? null } };
   if (!purchase) return {};

@@ -1,4 +1,4 @@
-/** A client of a fake cluster, connected, with time and randomness in the test's hand. */
+/** Creates a client that is connected to a fake cluster, with a virtual clock and seeded randomness. */
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/testing/seeded-random.js';
 import type { RailkvClient } from '../api.js';
@@ -11,7 +11,7 @@ export interface TestClient {
   readonly clock: VirtualClock;
   readonly cluster: FakeCluster;
   readonly railkv: RailkvClient;
-  /** Runs the world until the promise settles. */
+  /** Advances virtual time until the promise settles. */
   run<T>(promise: Promise<T>): Promise<T>;
 }
 

@@ -1,4 +1,4 @@
-/** Time for tests: it stands still while anything runs and jumps to the next timer when nothing does. */
+/** A virtual clock for tests. Time does not pass while code runs, and jumps to the next timer when nothing is runnable. */
 import type { Clock, Timer } from '../../env/env.js';
 
 interface Due {
@@ -38,7 +38,7 @@ export class VirtualClock implements Clock {
     this.#soon.push(callback);
   }
 
-  /** Runs everything until `promise` settles. @throws when it never will */
+  /** Runs callbacks and timers until `promise` settles. Throws if none are left and the promise is still pending. */
   async run<T>(promise: Promise<T>): Promise<T> {
     let settled = false;
     const done = () => {
@@ -48,11 +48,11 @@ export class VirtualClock implements Clock {
     for (;;) {
       await microtasks();
       if (settled) return promise;
-      if (!this.#step()) throw new Error('nothing is left to happen, and the promise is not settled');
+      if (!this.#step()) throw new Error('no timers are left, and the promise is still pending');
     }
   }
 
-  /** Runs what is due within `ms`, and leaves the clock there. */
+  /** Runs everything that is due within `ms` milliseconds, and advances the clock by that amount. */
   async advance(ms: number): Promise<void> {
     const end = this.#nowMs + ms;
     await microtasks();
@@ -71,7 +71,7 @@ export class VirtualClock implements Clock {
     return [...this.#due].sort((a, b) => a.atMs - b.atMs || a.order - b.order)[0];
   }
 
-  /** @returns whether there was anything to do */
+  /** Runs the next callbacks or timer. Returns false if there were none. */
   #step(): boolean {
     const soon = this.#soon;
     if (soon.length > 0) {
@@ -88,7 +88,7 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** More turns than any chain of promises between two timers has links. */
+/** More microtask turns than the longest promise chain between two timers needs. */
 const TURNS = 100;
 
 async function microtasks(): Promise<void> {
