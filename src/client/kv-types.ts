@@ -1,62 +1,81 @@
-/** What the plain key-value API takes and gives. */
+/** The request and result types of the key-value API. */
 import type { AsOf, Position, ReadCallOptions } from './call-options.js';
 
-/** Text is kept as its UTF-8. */
+/** A value to write. A string is stored as UTF-8. */
 export type KvInput = Uint8Array | string;
 
+/** The result of `kv.get`. */
 export interface KvValue {
+  /** The stored bytes. */
   readonly value: Uint8Array;
+  /** How fresh the value is. */
   readonly asOf: AsOf;
 }
 
+/** One result of `kv.scan`. */
 export interface KvPair {
+  /** The key. */
   readonly key: string;
+  /** The stored bytes. */
   readonly value: Uint8Array;
 }
 
+/** Options of `kv.scan`. */
 export interface KvScanOptions extends ReadCallOptions {
-  /** Inclusive; absent: from the first key. */
+  /** The first key (inclusive). By default the scan starts at the smallest key. */
   readonly from?: string;
-  /** Exclusive; absent: to the last key. */
+  /** The end of the scan (exclusive). By default the scan includes the largest key. */
   readonly to?: string;
-  /** Pairs in all; absent: no limit. */
+  /** The maximum total number of pairs. By default there is no limit. */
   readonly limit?: number;
 }
 
+/** The result of a write. */
 export interface KvWritten {
+  /** The log position of the write. */
   readonly position: Position;
 }
 
+/** The result of `kv.delete`. */
 export interface KvDeleted extends KvWritten {
-  /** Whether there was a value to delete. */
+  /** True if the key existed. */
   readonly found: boolean;
 }
 
+/** The result of `kv.compareAndSet`. */
 export interface KvSwapped extends KvWritten {
+  /** True if the key had the expected value and was written. */
   readonly swapped: boolean;
-  /** The value now; absent when the key has none. */
+  /** The key's value after the call. Absent if the key does not exist. */
   readonly value?: Uint8Array;
 }
 
+/** The result of `kv.decrement`. */
 export interface KvCounter extends KvWritten {
-  /** The counter after the command. */
+  /** The value of the counter after the decrement. */
   readonly value: number;
 }
 
+/** The parameters of `kv.compareAndSet`. */
 export interface CompareAndSetRequest {
-  /** What the key must hold now; `null`: nothing. */
+  /** The value that the key must have, or `null` if the key must not exist. */
   readonly expected: KvInput | null;
+  /** The value to write. */
   readonly value: KvInput;
 }
 
+/** The parameters of `kv.decrement`. */
 export interface DecrementRequest {
-  /** Subtracted; 1 when absent. */
+  /** The amount to subtract. Defaults to 1. */
   readonly by?: number;
-  /** The counter never goes below this; 0 when absent. */
+  /** The lowest value that the counter may reach. Defaults to 0. */
   readonly floor?: number;
 }
 
-/** What became of a command whose outcome was unknown. */
+/**
+ * The final outcome of a command that failed with UNKNOWN: it succeeded (`done`), was rejected (`refused`), or never ran
+ * (`never`).
+ */
 export type KvSettlement =
   | { readonly outcome: 'done'; readonly value?: Uint8Array }
   | { readonly outcome: 'refused'; readonly reason: string; readonly message: string }

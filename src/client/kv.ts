@@ -1,4 +1,4 @@
-/** The plain key-value API over commands and reads. */
+/** Implements `KvApi` with commands and reads. */
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { compareKeys, decodeKey, PLAIN_VALUE_BYTES_MAX, plainKey, SPACE_PLAIN } from '../proto/keys.js';
@@ -109,7 +109,7 @@ export class Kv implements KvApi {
       if (Number.isSafeInteger(value)) return { position: positionOf(answer), value };
       throw new RailkvError(
         'NOT_A_NUMBER',
-        `the counter at ${key} is beyond what a number holds; read it as text`,
+        `the counter at ${key} is outside JavaScript's safe integer range: read it with get`,
       );
     };
     return await this.commands.execute(keySubject(key), { kvDecrement }, request, { result });
@@ -126,10 +126,13 @@ export class Kv implements KvApi {
 
 const encoder = new TextEncoder();
 
-/** @throws RailkvError INVALID_REQUEST when the value is too large: a node would only complain about the size of the message */
+/**
+ * Encodes a value. The size is checked here, because a node could only report that the whole message is too large.
+ * @throws RailkvError INVALID_REQUEST if the value is too large or is not valid Unicode.
+ */
 function bytesOf(value: KvInput): Uint8Array {
   if (typeof value === 'string' && /\p{Surrogate}/u.test(value))
-    throw new RailkvError('INVALID_REQUEST', 'the value is no text: it holds half a character');
+    throw new RailkvError('INVALID_REQUEST', 'the value is not valid Unicode: it contains a lone surrogate');
   const bytes = typeof value === 'string' ? encoder.encode(value) : value;
   if (bytes.length <= PLAIN_VALUE_BYTES_MAX) return bytes;
   throw new RailkvError(
@@ -143,23 +146,23 @@ function positionOf({ position }: pb.Answer.$Properties): Position {
   return { group: position?.group ?? 0, index: position?.index ?? 0 };
 }
 
-/** @throws RailkvError INVALID_REQUEST */
+/** @throws RailkvError INVALID_REQUEST if the value is not a safe integer. */
 function safe(value: number): number {
   if (Number.isSafeInteger(value)) return value;
   throw new RailkvError('INVALID_REQUEST', `${value} is not an integer below 2^53`);
 }
 
-/** The least key above `key`. */
+/** Returns the smallest key above `key`. */
 function after(key: string | null | undefined): string | undefined {
   return key === null || key === undefined ? undefined : `${key}\0`;
 }
 
-/** In the order of keys, which is that of their UTF-8 and not of JavaScript's strings. */
+/** Compares keys by their UTF-8 bytes, as the store does. JavaScript's string order is different. */
 function isBefore(a: string, b: string): boolean {
   return compareKeys(plainKey(a), plainKey(b)) < 0;
 }
 
-/** The plain key at which the next range starts; undefined when there is none. */
+/** Returns the plain key at which the next range starts, or undefined if there is no next range. */
 function startOf(rangeEnd: Uint8Array): string | undefined {
   if (rangeEnd[0] !== SPACE_PLAIN) return undefined;
   return decodeKey(rangeEnd).components[0];

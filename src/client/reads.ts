@@ -54,8 +54,7 @@ export class Reads {
       choose: async (tried) => {
         const located = await this.router.located(key, deadline);
         const { route } = located;
-        const effectiveLevel =
-          level === 'session' && this.session.isBefore(route) ? 'linearizable' : level;
+        const effectiveLevel = level === 'session' && this.session.isBefore(route) ? 'linearizable' : level;
         const address = this.#replica(located, effectiveLevel, attempts > 0, tried);
         attempts += 1;
         const { group, epoch } = route;

@@ -1,5 +1,7 @@
-/** The places at which a group may be split: before a line, before a train of a line, before a date of a train, or before a
- *  plain key. Converts them to and from routed keys, and describes them for people. Pure. */
+/**
+ * The boundaries at which a group may be split: before a line, before a train of a line, before a date of a train, or before a
+ * plain key. This file converts them to and from routed keys, and formats them for display.
+ */
 import {
   COMPONENT_BYTES_MAX,
   compareKeys,
@@ -21,18 +23,18 @@ export interface PlainBoundary {
 
 export interface LineBoundary {
   readonly line: string;
-  /** Absent: before the whole line. */
+  /** If absent, the boundary is before the whole line. */
   readonly train?: string;
-  /** Absent: before the whole train. */
+  /** If absent, the boundary is before all dates of the train. */
   readonly date?: string;
 }
 
-/** @returns undefined when the key is no place to cut at */
+/** Decodes a routed key as a boundary. Returns undefined if a group cannot be split at that key. */
 export function boundaryOf(key: Uint8Array): Boundary | undefined {
   return isPlainSpace(key) ? plainBoundaryOf(key) : lineBoundaryOf(key);
 }
 
-/** @returns undefined when the key is not that of a line, a train or a run */
+/** Returns undefined if the key is not that of a line, a train or a run. */
 export function lineBoundaryOf(key: Uint8Array): LineBoundary | undefined {
   return key[0] === SPACE_LINES ? lineBoundary(componentsOf(key)) : undefined;
 }
@@ -45,7 +47,7 @@ function plainBoundaryOf(key: Uint8Array): PlainBoundary | undefined {
   return compareKeys(plainKey(text), key) === 0 ? { key: text } : undefined;
 }
 
-/** @returns no components when the bytes are not a key, or not text */
+/** Returns an empty list if the bytes are not a valid key or not valid UTF-8. */
 function componentsOf(key: Uint8Array): readonly string[] {
   try {
     return decodeKey(key).components;
@@ -77,21 +79,25 @@ export function describeBoundary(boundary: Boundary): string {
   return date === undefined ? `train ${train} of ${line}` : `train ${train} of ${line} on ${date}`;
 }
 
-/** For people, whatever the bytes are. */
+/** Formats any key for display, as hex if it is not a valid boundary. */
 export function describeKey(key: Uint8Array): string {
   const boundary = boundaryOf(key);
   return boundary === undefined ? `key 0x${Buffer.from(key).toString('hex')}` : describeBoundary(boundary);
 }
 
-/** The bounds of a range of plain keys, as a scan takes them: `from` is inclusive, `to` is exclusive, and '' is an open end.
- *  @returns undefined for a range that holds no plain keys */
+/**
+ * Returns the bounds of a range of plain keys as a scan takes them: `from` is inclusive, `to` is exclusive, and '' is unbounded.
+ * Returns undefined for a range that holds no plain keys.
+ */
 export function plainBounds({ start, end }: KeyRange): { from: string; to: string } | undefined {
   if (!isPlainSpace(start)) return undefined;
   return { from: plainBoundaryOf(start)?.key ?? '', to: plainBoundaryOf(end)?.key ?? '' };
 }
 
-/** For example `jinghu`, `jinghu from G5`, `plain keys` or `plain keys from "h" before "p"`.
- *  @returns undefined for a range that begins with neither a line nor plain keys */
+/**
+ * Formats a range for display, such as `jinghu`, `jinghu from G5`, `plain keys` or `plain keys from "h" before "p"`. Returns
+ * undefined for a range that begins with neither a line nor plain keys.
+ */
 export function describeRange(range: KeyRange): string | undefined {
   const bounds = plainBounds(range);
   if (bounds === undefined) return describeLines(range);
@@ -119,12 +125,14 @@ function describeLines(range: KeyRange): string | undefined {
   ].join(' ');
 }
 
-/** @param text `LINE`, `LINE/TRAIN` or `LINE/TRAIN/DATE`, each part escaped as in an order reference
- *  @returns undefined when it is none of these */
+/**
+ * Parses `LINE`, `LINE/TRAIN` or `LINE/TRAIN/DATE`, with each part escaped as in an order reference. Returns undefined for any
+ * other text.
+ */
 export function parseBoundary(text: string): LineBoundary | undefined {
   try {
     return lineBoundary(text.split('/').map(decodeURIComponent));
   } catch {
-    return undefined; // a stray %
+    return undefined; // The percent-encoding is malformed.
   }
 }

@@ -6,7 +6,9 @@
 /** @param otherwise The clause to report if the cause is not invalid UTF-8. */
 export function whyUndecodable(error: unknown, otherwise: string): string {
   const isText = error instanceof TypeError && 'code' in error && error.code === NO_UTF8;
-  return isText ? 'a string field contains invalid UTF-8' : `${otherwise}: use the protos of this version`;
+  return isText
+    ? 'a text field holds bytes that are not UTF-8'
+    : `${otherwise}: use the protos of this version`;
 }
 
 /** The error code of TextDecoder, with which protobufjs decodes strings. */
