@@ -39,7 +39,7 @@ const notLeader = (leader: string): RailkvError =>
   });
 
 describe('a change of a group', () => {
-  test('is asked for at the leader, as one request, until it is done, and says each step once', async () => {
+  test('is polled at the leader with one request until it is done, and reports each step once', async () => {
     const { cluster, railkv, run } = await withJinghu();
     const steps = ['waits for n3', 'waits for n3', 'leaves the joint configuration', ''];
     const asked = answerChanges(cluster, (_, nth) => ({ doing: steps[nth - 1] ?? '', done: nth === 4 }));
@@ -53,7 +53,7 @@ describe('a change of a group', () => {
     expect(new Set(asked.map(({ request }) => request.askingId)).size).toBe(1);
   });
 
-  test('goes on at whoever leads next', async () => {
+  test('continues at the next leader', async () => {
     const { cluster, railkv, run } = await withJinghu();
     const asked = answerChanges(cluster, (address, nth) => {
       if (nth > 1 && address !== addressOf('n3')) throw notLeader('n3');
@@ -63,7 +63,7 @@ describe('a change of a group', () => {
     expect(asked.at(-1)?.address).toBe(addressOf('n3'));
   });
 
-  test('finds the leader though the one that was known is gone and nobody is named', async () => {
+  test('finds the leader although the known one is gone and there is no hint', async () => {
     const { cluster, railkv, run } = await withJinghu();
     cluster.down.add(addressOf('n2'));
     answerChanges(cluster, (address, nth) => {
@@ -86,7 +86,7 @@ describe('a change of a group', () => {
     },
   );
 
-  test('is given up where nobody leads for half a minute', async () => {
+  test('fails after 30 seconds without a leader', async () => {
     const { clock, cluster, railkv, run } = await withJinghu(null);
     answerChanges(cluster, () => {
       throw new RailkvError('NO_LEADER', 'an election is under way');
@@ -108,17 +108,17 @@ describe('a change of a group', () => {
         throw new RailkvError('NO_LEADER', 'an election is under way');
       },
     ],
-  ])('goes on by itself when the caller’s time is over and %s', async (_, says) => {
+  ])('continues in the background when the call times out and %s', async (_, says) => {
     const { cluster, railkv, run } = await withJinghu();
     answerChanges(cluster, says);
     const change = run(railkv.cluster.changeGroup(JINGHU, THREE, { timeoutMs: 2_000 }));
     await expect(change).rejects.toMatchObject({
       reason: 'DEADLINE_EXCEEDED',
-      message: expect.stringContaining('ask again to wait on'),
+      message: expect.stringContaining('repeat the request to keep waiting'),
     });
   });
 
-  test('of a group that the cluster has not says so', async () => {
+  test('fails if the group does not exist', async () => {
     const { railkv, run } = await withJinghu();
     await expect(run(railkv.cluster.changeGroup(99, THREE))).rejects.toMatchObject({
       reason: 'GROUP_NOT_FOUND',

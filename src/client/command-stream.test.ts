@@ -36,7 +36,7 @@ function setUp() {
   return { clock, cluster, stream, told, attempt, submit };
 }
 
-test('what waits together goes together', async () => {
+test('queued commands are sent in one batch', async () => {
   const { clock, cluster, submit, told } = setUp();
   submit(5);
   await clock.advance(1);
@@ -44,7 +44,7 @@ test('what waits together goes together', async () => {
   expect(told.answers).toEqual(['r0', 'r1', 'r2', 'r3', 'r4']);
 });
 
-test('a lone command goes at once, and all share one stream', async () => {
+test('a single command is sent immediately, and all commands share one stream', async () => {
   const { clock, cluster, submit } = setUp();
   submit(1);
   await clock.advance(0);
@@ -70,7 +70,7 @@ test('a message holds a bounded number of bytes, and one command however large',
   expect(cluster.batches).toEqual([2, 2, 1]);
 });
 
-test('no more are in flight than the bound; the rest goes as answers come', async () => {
+test('in-flight commands are bounded, and the rest are sent as responses arrive', async () => {
   const { clock, cluster, submit, told } = setUp();
   let unanswered = 0;
   cluster.intercept(() => {
@@ -95,7 +95,7 @@ test('a full transport is written to again only when it has drained', async () =
   expect(told.answers).toHaveLength(BATCH_REQUESTS_MAX + 1);
 });
 
-test('when the stream breaks, what was written may be done and what waits was not', async () => {
+test('when the stream breaks, written commands may have run and queued ones have not', async () => {
   const { clock, cluster, submit, told } = setUp();
   cluster.full = true;
   cluster.intercept(() => 'silence');
@@ -154,7 +154,7 @@ test('after a break the next command opens a new stream', async () => {
   expect(cluster.calls).toHaveLength(2);
 });
 
-test('one that expires while others are answered fails alone', async () => {
+test('a command that times out while others get responses fails alone', async () => {
   const { clock, cluster, stream, attempt, told } = setUp();
   cluster.intercept(({ command }) => (command.requestId === 'slow' ? 'silence' : 'execute'));
   stream.submit(attempt('slow', 1, 1_000));
@@ -165,7 +165,7 @@ test('one that expires while others are answered fails alone', async () => {
   expect(told.errors.map(({ reason }) => reason)).toEqual(['UNKNOWN']);
 });
 
-test('when nothing at all comes back, the stream is given up with everything on it', async () => {
+test('a stream without any response is abandoned with all its commands', async () => {
   const { clock, cluster, stream, attempt, told } = setUp();
   cluster.intercept(() => 'silence');
   stream.submit(attempt('first', 1, 3_000));
@@ -175,7 +175,7 @@ test('when nothing at all comes back, the stream is given up with everything on 
   expect(clock.timers).toBe(0);
 });
 
-test('one in a hurry does not end the stream for the others', async () => {
+test('a command with a short timeout does not end the stream for the others', async () => {
   const { clock, cluster, stream, attempt, told } = setUp();
   cluster.intercept(() => 'silence');
   stream.submit(attempt('patient', 1, 5_000));
@@ -198,7 +198,7 @@ test('a command is withdrawn without a trace before it is written, and not after
   expect(told).toEqual({ answers: [], errors: [] });
 });
 
-test('closing fails what is written and what waits, and leaves no timer', async () => {
+test('closing fails written and queued commands, and leaves no timer', async () => {
   const { clock, cluster, stream, submit, told } = setUp();
   cluster.intercept(() => 'silence');
   submit(1);
@@ -209,7 +209,7 @@ test('closing fails what is written and what waits, and leaves no timer', async 
   expect(clock.timers).toBe(0);
 });
 
-test('of a message too large for the node only that command fails; the others on the stream go on', async () => {
+test('only the command that is too large fails, and the others on the stream continue', async () => {
   const { clock, told, attempt, setUpRefusing } = refusing(BATCH_BYTES_MAX * 4);
   const stream = setUpRefusing();
   stream.submit(attempt('small'));
@@ -218,7 +218,7 @@ test('of a message too large for the node only that command fails; the others on
   expect(told.errors.map(({ reason }) => reason).sort()).toEqual(['MESSAGE_TOO_LARGE', 'UNKNOWN']);
 });
 
-test('a batch that is too large as a whole was not done, and goes again in smaller ones', async () => {
+test('a batch that is too large did not run, and is retried in smaller batches', async () => {
   const { clock, told, attempt, setUpRefusing, sizes } = refusing(BATCH_BYTES_MAX / 2);
   const stream = setUpRefusing();
   const four = () => {

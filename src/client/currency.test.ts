@@ -9,11 +9,11 @@ it('writes amounts with the digits that their currency has', () => {
   expect(formatAmount(-150, 'CNY')).toBe('CNY -1.50');
 });
 
-it('knows the smallest unit by ISO 4217, which banks go by, not by what shops print', () => {
+it('uses the decimal places of ISO 4217, not those of everyday use', () => {
   expect(['HUF', 'IQD', 'ALL'].map(currencyDigits)).toEqual([2, 3, 2]);
 });
 
-it('knows no currency that is none, or is none any more', () => {
+it('does not know non-currencies or withdrawn currencies', () => {
   expect(['DEM', 'ABC', 'cny', '', 'XXX', 'XAU', 'CNYY'].map(currencyDigits)).toEqual(
     Array(7).fill(undefined),
   );

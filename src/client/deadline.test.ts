@@ -32,7 +32,7 @@ test('waiting for shared work ends at the deadline, and the work goes on', async
   expect(done).toBe(true);
 });
 
-test('a signal that is no Error is given back as the cause of one', async () => {
+test('an abort reason that is not an Error becomes the cause of one', async () => {
   const controller = new AbortController();
   const { clock, deadline } = setUp(1_000, controller.signal);
   clock.after(10, () => controller.abort('enough'));
@@ -50,7 +50,7 @@ test('closing the client wakes every sleeper', async () => {
   expect(clock.timers).toBe(0);
 });
 
-test('a call must be given some time', () => {
+test('a timeout must be positive', () => {
   expect(() => setUp(0)).toThrow(expect.objectContaining({ reason: 'INVALID_REQUEST' }) as Error);
   expect(() => setUp(Number.NaN)).toThrow(expect.objectContaining({ reason: 'INVALID_REQUEST' }) as Error);
 });

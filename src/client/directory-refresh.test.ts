@@ -32,7 +32,7 @@ const allDown = (cluster: FakeCluster): void => {
   for (const node of NODES) cluster.down.add(addressOf(node));
 };
 
-describe('a client that asks nothing', () => {
+describe('an idle client', () => {
   test('still finds the cluster once every node that it was told of was replaced', async () => {
     const { clock, cluster, railkv, run } = await onLine();
     moveTo(cluster, NEWCOMERS, 7);
@@ -43,7 +43,7 @@ describe('a client that asks nothing', () => {
     expect(cluster.commands.at(-1)?.address).toBe(addressOf('n4'));
   });
 
-  test('looks a line up again whose every node is none of the cluster any more, for a purchase as for a read', async () => {
+  test('looks a line up again if all its nodes have left the cluster, for purchases and reads', async () => {
     for (const name of ['buy', 'read'] as const) {
       const { clock, cluster, railkv, run } = await onLine();
       cluster.answer(KV.get, (_, address) => {
@@ -60,7 +60,7 @@ describe('a client that asks nothing', () => {
     }
   });
 
-  test('goes on with a line whose nodes are back, though nobody says where they are', async () => {
+  test('keeps using a line whose nodes are back, although the node list is unavailable', async () => {
     const { clock, cluster, railkv, run } = await onLine();
     await run(railkv.tickets.buy(PURCHASE));
     allDown(cluster);
@@ -71,7 +71,7 @@ describe('a client that asks nothing', () => {
     expect((await run(order)).state).toBe('sold');
   });
 
-  test('asks one small question in 22 to 38 seconds, and not always the same node', async () => {
+  test('refreshes every 22 to 38 seconds, and not always at the same node', async () => {
     const { clock, cluster } = await onLine();
     const before = questions(cluster).length;
     await clock.advance(600_000);
@@ -81,7 +81,7 @@ describe('a client that asks nothing', () => {
     expect(new Set(asked)).toEqual(new Set(NODES.map(addressOf)));
   });
 
-  test('asks as often as it is told', async () => {
+  test('refreshes at the configured interval', async () => {
     const { clock, cluster } = await onLine({ nodesRefreshMs: 4_000 });
     const before = questions(cluster).length;
     await clock.advance(60_000);
@@ -101,7 +101,7 @@ describe('a client that asks nothing', () => {
     expect(questions(cluster).some((address) => NEWCOMERS.map(addressOf).includes(address))).toBe(true);
   });
 
-  test('asks again soon when nobody answered, and ever more seldom', async () => {
+  test('retries a failed refresh with exponential backoff', async () => {
     const { clock, cluster } = await onLine();
     const refused: number[] = [];
     cluster.answer(PLACEMENT.getCluster, () => {
@@ -114,7 +114,7 @@ describe('a client that asks nothing', () => {
     expect(pauses.slice(4, 7).every((pause) => pause >= 12 && pause <= 38)).toBe(true);
   });
 
-  test('stops asking once it is closed, also in the middle of a question', async () => {
+  test('stops refreshing once it is closed, even during a refresh', async () => {
     const { clock, cluster, railkv } = await onLine();
     cluster.answer(PLACEMENT.getCluster, () => 'silence' as never);
     await clock.advance(39_000);
@@ -127,8 +127,8 @@ describe('a client that asks nothing', () => {
   });
 });
 
-describe('a client that was given a name', () => {
-  test('finds the cluster though every node went before it had heard of the new ones', async () => {
+describe('a client whose seed is a DNS name', () => {
+  test('finds the cluster although all nodes left before it learned of the new ones', async () => {
     const { cluster, railkv, run } = await onLine({ seeds: [...NODES.map(addressOf), NAME] });
     await run(railkv.tickets.buy(PURCHASE));
     allDown(cluster);
@@ -137,7 +137,7 @@ describe('a client that was given a name', () => {
     expect(order.state).toBe('sold');
   });
 
-  test('goes to it first once nodes are silent, and finds the cluster within one call though they vanished without a word', async () => {
+  test('prefers the name once nodes are unresponsive, and finds the cluster within one call', async () => {
     const silent = new Set(NODES.map(addressOf));
     const { cluster, railkv, run } = await onLine({ seeds: [...silent, NAME] });
     moveTo(cluster, NEWCOMERS, 7);
@@ -151,7 +151,7 @@ describe('a client that was given a name', () => {
     expect(order.state).toBe('sold');
   });
 
-  test('leaves it alone while its nodes answer', async () => {
+  test('does not use the name while its nodes respond', async () => {
     const { clock, cluster } = await onLine({ seeds: [NAME] });
     const before = questions(cluster).length;
     await clock.advance(300_000);
@@ -159,7 +159,7 @@ describe('a client that was given a name', () => {
   });
 });
 
-test('a group whose every node is silent is looked for at the addresses that its nodes have by now', async () => {
+test('the addresses of a group’s nodes are refreshed when all are unresponsive', async () => {
   const { cluster, railkv, run } = await onLine({ seeds: [...NODES.map(addressOf), NAME] });
   await run(railkv.tickets.buy(PURCHASE));
   allDown(cluster);
@@ -176,7 +176,7 @@ test('a group whose every node is silent is looked for at the addresses that its
   expect(reached).toEqual(new Set(NODES.map(elsewhere)));
 });
 
-test('a look-up that nobody answers in its time is begun again while the call has some left', async () => {
+test('a lookup that times out is restarted while the call has time left', async () => {
   const { clock, cluster, railkv, run } = await onLine();
   const order = railkv.tickets.buy(PURCHASE);
   cluster.answer(PLACEMENT.getRoutes, () =>

@@ -6,7 +6,7 @@ import type { pb } from '../proto/index.js';
 import { OWED } from '../proto/services.js';
 import type { OutgoingStream, StreamEvents } from './client-transport.js';
 import { connectOver } from './connect.js';
-import type { FollowOptions, OwedOrder } from './ledger-api.js';
+import type { OutboxTask, SubscribeOptions } from './ledger-api.js';
 import { addressOf, FakeCluster, NODES } from './testing/fake-cluster.js';
 import { VirtualClock } from './testing/virtual-clock.js';
 
@@ -65,7 +65,7 @@ class Work {
   readonly begun: string[] = [];
   readonly #ends = new Map<string, (error?: Error) => void>();
 
-  readonly take = (owed: OwedOrder): Promise<void> =>
+  readonly take = (owed: OutboxTask): Promise<void> =>
     new Promise((resolve, reject) => {
       const id = owed.order.orderId || (owed.order.reference.split('/').at(-1) ?? '');
       this.begun.push(id);
@@ -77,7 +77,7 @@ class Work {
   }
 }
 
-async function following(options: Partial<FollowOptions> = {}) {
+async function following(options: Partial<SubscribeOptions> = {}) {
   const clock = new VirtualClock();
   const cluster = new OwingCluster(clock);
   const env = { clock, random: seededRandom(1), log: silentLogger };
@@ -85,13 +85,13 @@ async function following(options: Partial<FollowOptions> = {}) {
     connectOver(cluster, env, { seeds: NODES.map(addressOf), caller: 'messages' }),
   );
   const work = new Work();
-  const follower = railkv.ledger.follow({ kinds: ['messages'], atOnce: 12, ...options }, work.take);
+  const follower = railkv.ledger.subscribe({ kinds: ['messages'], concurrency: 12, ...options }, work.take);
   await clock.advance(10);
   return { clock, cluster, railkv, work, follower };
 }
 
-describe('a follower', () => {
-  test('tells every node who it is, what it takes and where it serves buyers, and is named alike to all', async () => {
+describe('an outbox consumer', () => {
+  test('sends every node the same name, with its kinds and address', async () => {
     const { cluster } = await following({ address: 'orders.example:7300' });
     expect(cluster.followed.map(({ address }) => address)).toEqual(NODES.map(addressOf));
     const [first, ...others] = cluster.followed.map(({ said }) => said[0]);
@@ -100,7 +100,7 @@ describe('a follower', () => {
     for (const other of others) expect(other?.name).toBe(first?.name);
   });
 
-  test('takes a bounded number at once, and leaves most of the room to the node that uses it', async () => {
+  test('bounds concurrency, and grants most credit to the node that uses it', async () => {
     const { clock, cluster, work } = await following();
     expect([0, 1, 2].map((at) => cluster.room(at))).toEqual([2, 2, 2]);
     for (let number = 1; number <= cluster.room(0); number += 1) {
@@ -113,7 +113,7 @@ describe('a follower', () => {
     expect(cluster.followed[0]?.said.at(-1)).toMatchObject({ done: [1], room: 1 });
   });
 
-  test('looks after an order once at a time, whoever gives it, and tells all when it is through', async () => {
+  test('handles a task once even if two nodes deliver it, and acknowledges it to both', async () => {
     const { clock, cluster, work } = await following();
     cluster.give(0, 7);
     cluster.give(1, 7);
@@ -127,10 +127,10 @@ describe('a follower', () => {
     expect(work.begun).toEqual(['r7', 'r8', 'r7']);
   });
 
-  test('comes back to a node that was away, and says once why it is not followed', async () => {
+  test('reconnects to an unavailable node, and reports the error once', async () => {
     const troubles: string[] = [];
     const trouble = (node: string, { reason }: RailkvError): number => troubles.push(`${node} ${reason}`);
-    const { clock, cluster } = await following({ trouble });
+    const { clock, cluster } = await following({ onError: trouble });
     const away = new RailkvError('UNREACHABLE', 'no connection');
     for (let time = 0; time < 3; time += 1) {
       cluster.followed
@@ -145,7 +145,7 @@ describe('a follower', () => {
     expect(streams.at(-1)?.said[0]).toMatchObject({ kinds: [2] });
   });
 
-  test('asks a node that refuses it only now and then', async () => {
+  test('reconnects only rarely to a node that rejects it', async () => {
     const { clock, cluster } = await following();
     cluster.followed[0]?.events.closed(new RailkvError('PERMISSION_DENIED', 'a buyer may not follow'));
     await clock.advance(9_000);
@@ -154,7 +154,7 @@ describe('a follower', () => {
     expect(cluster.followed).toHaveLength(4);
   });
 
-  test('that stops takes nothing more, and ends once it is through with what it has', async () => {
+  test('accepts no more tasks after stop, and closes once its handlers have finished', async () => {
     const { clock, cluster, work, follower } = await following();
     cluster.give(0, 1);
     await clock.advance(1);
@@ -182,20 +182,39 @@ describe('a follower', () => {
   });
 });
 
-describe('what is owed', () => {
-  test('is gathered from all nodes, and names those that did not answer', async () => {
-    const { clock, cluster, railkv } = await following();
-    cluster.answer(OWED.listOwed, (_, address) => {
-      if (address === addressOf('n2')) throw new RailkvError('UNREACHABLE', 'no connection');
-      const sinceMs = address === addressOf('n1') ? 20 : 10;
-      const order = { reference: `jinghu/G1/2026-12-01/r${sinceMs}`, state: 'sold' };
-      return { orders: [{ kind: 1, order, sinceMs }], waiting: 3, givenUp: 1, oldestMs: sinceMs };
-    });
-    const owed = await clock.run(railkv.ledger.owed());
-    expect(owed).toMatchObject({ waiting: 6, givenUp: 2, oldestMs: 10, unanswered: ['n2'] });
-    expect(owed.orders.map(({ sinceMs, kind }) => [sinceMs, kind])).toEqual([
-      [10, 'money'],
-      [20, 'money'],
-    ]);
+describe('the alias follow', () => {
+  test('takes atOnce for concurrency and trouble for onError', async () => {
+    const { clock, cluster, railkv, work, follower } = await following();
+    await follower.stop();
+    const errors: string[] = [];
+    const trouble = (node: string, { reason }: RailkvError): number => errors.push(`${node} ${reason}`);
+    railkv.ledger.follow({ kinds: ['messages'], atOnce: 30, address: 'a.test:1', trouble }, work.take);
+    await clock.advance(10);
+    expect(cluster.followed[3]?.said[0]).toMatchObject({ kinds: [2], address: 'a.test:1', room: 5 });
+    cluster.give(3, 1);
+    cluster.followed[4]?.events.closed(new RailkvError('UNREACHABLE', 'no connection'));
+    expect(work.begun).toEqual(['r1']);
+    expect(errors).toEqual(['n2 UNREACHABLE']);
   });
+});
+
+describe('the outbox list', () => {
+  test.each(['listOutbox', 'owed'] as const)(
+    'from %s merges all nodes, and names those that did not respond',
+    async (method) => {
+      const { clock, cluster, railkv } = await following();
+      cluster.answer(OWED.listOwed, (_, address) => {
+        if (address === addressOf('n2')) throw new RailkvError('UNREACHABLE', 'no connection');
+        const sinceMs = address === addressOf('n1') ? 20 : 10;
+        const order = { reference: `jinghu/G1/2026-12-01/r${sinceMs}`, state: 'sold' };
+        return { orders: [{ kind: 1, order, sinceMs }], waiting: 3, givenUp: 1, oldestMs: sinceMs };
+      });
+      const owed = await clock.run(railkv.ledger[method]());
+      expect(owed).toMatchObject({ waiting: 6, givenUp: 2, oldestMs: 10, unanswered: ['n2'] });
+      expect(owed.orders.map(({ sinceMs, kind }) => [sinceMs, kind])).toEqual([
+        [10, 'money'],
+        [20, 'money'],
+      ]);
+    },
+  );
 });

@@ -4,7 +4,7 @@ import { IN_FLIGHT_MAX, InFlight } from './in-flight.js';
 const BATCH = { writtenMs: 0, requests: 1, bytes: 1 };
 const request = (): object => ({});
 
-test('each is taken once, by its sequence', () => {
+test('each request is taken once, by its sequence number', () => {
   const inFlight = new InFlight<object>();
   const [one, other] = [request(), request()];
   const [first, second] = [inFlight.add(one, BATCH), inFlight.add(other, BATCH)];
@@ -17,7 +17,7 @@ test('each is taken once, by its sequence', () => {
   expect(inFlight.size).toBe(0);
 });
 
-test('one that is answered late is met by no other, however many come after it', () => {
+test('a slow request keeps its slot, however many follow it', () => {
   const inFlight = new InFlight<object>();
   const late = request();
   const sequence = inFlight.add(late, BATCH);
@@ -33,7 +33,7 @@ test('one that is answered late is met by no other, however many come after it',
   expect(inFlight.take(sequence)).toBe(late);
 });
 
-test('an answer to what was never asked is nobody’s', () => {
+test('an unknown sequence number matches no request', () => {
   const inFlight = new InFlight<object>();
   inFlight.add(request(), BATCH);
   for (const sequence of [0, -1, 0.5, 2, Number.NaN, 2 ** 53])

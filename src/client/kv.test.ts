@@ -75,7 +75,7 @@ test('a compare-and-set that does not match is a result, with the present value'
   expect(text(swapped.value)).toBe('other');
 });
 
-test('a compare-and-set tells "nothing there" from "empty there"', async () => {
+test('a compare-and-set distinguishes a missing key from an empty value', async () => {
   const client = await testClient();
   const sent: (boolean | null | undefined)[] = [];
   answerWith(client, ({ kvCompareAndSet }) => {
@@ -101,7 +101,7 @@ test('a counter goes down to its floor and no further', async () => {
   await expect(run(railkv.kv.decrement('seats'))).rejects.toMatchObject({ reason: 'BELOW_FLOOR' });
 });
 
-test('an amount that no number holds is refused before it is sent', async () => {
+test('an amount that is not a safe integer is rejected before it is sent', async () => {
   const { cluster, railkv, run } = await testClient();
   const decremented = railkv.kv.decrement('seats', { by: 2 ** 53 });
   await expect(run(decremented)).rejects.toMatchObject({ reason: 'INVALID_REQUEST' });

@@ -47,23 +47,37 @@ describe('the ledger', () => {
       (ledger) => ledger.paid(REFERENCE, { payment: 'p1', amount: 55_300, currency: 'CNY' }, ASKED),
       { paid: { payment: 'p1', amount: 55_300, currency: 'CNY' } },
     ],
-    ['that none will', (ledger) => ledger.unpaid(REFERENCE, 'p1', ASKED), { unpaid: { payment: 'p1' } }],
     [
-      'what is owed for tickets given back, nothing too',
+      'that a payment was closed unpaid',
+      (ledger) => ledger.unpaid(REFERENCE, 'p1', ASKED),
+      { unpaid: { payment: 'p1' } },
+    ],
+    [
+      'the amount to refund for cancelled tickets, even 0',
       (ledger) => ledger.refund(REFERENCE, { owed: 0, passengers: ['alice'] }, ASKED),
       { refund: { owed: 0, passengerIds: ['alice'] } },
     ],
     [
-      'that a debt is paid back',
+      'a completed refund',
+      (ledger) => ledger.recordRefund(REFERENCE, { debt: 1, refund: 're1' }, ASKED),
+      { moneyBack: { debt: 1, refund: 're1' } },
+    ],
+    [
+      'a completed refund through the alias moneyBack',
       (ledger) => ledger.moneyBack(REFERENCE, { debt: 1, refund: 're1' }, ASKED),
       { moneyBack: { debt: 1, refund: 're1' } },
     ],
     [
-      'that a buyer could not be told',
+      'a failed notification',
+      (ledger) => ledger.recordNotification(REFERENCE, { revision: 2, failure: 'no such mailbox' }, ASKED),
+      { told: { revision: 2, failure: 'no such mailbox' } },
+    ],
+    [
+      'a failed notification through the alias told',
       (ledger) => ledger.told(REFERENCE, { revision: 2, failure: 'no such mailbox' }, ASKED),
       { told: { revision: 2, failure: 'no such mailbox' } },
     ],
-  ])('says %s', async (_, say, body) => {
+  ])('records %s', async (_, say, body) => {
     const client = await onLine();
     answerWith(client, {});
     await client.run(say(client.railkv.ledger));
@@ -72,7 +86,7 @@ describe('the ledger', () => {
     expect(sent?.routed.buyer).toBe('bob');
   });
 
-  test.each([553.5, -1, Number.NaN, 2 ** 53])('sends no amount of %s', async (amount) => {
+  test.each([553.5, -1, Number.NaN, 2 ** 53])('rejects the amount %s without sending it', async (amount) => {
     const { cluster, railkv, run } = await onLine();
     const { ledger } = railkv;
     const refused = {
@@ -87,13 +101,13 @@ describe('the ledger', () => {
     expect(cluster.commands).toEqual([]);
   });
 
-  test('has no price for a cluster whose leaders might forget it', async () => {
+  test('rejects a price if the cluster level is too old to store it', async () => {
     const { cluster, railkv, run } = await onLine(LEVEL_OF.ledger - 1);
     await expect(run(railkv.ledger.hold(PRICED))).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
     expect(cluster.commands).toEqual([]);
   });
 
-  test('wants a fare for each passenger', async () => {
+  test('requires a fare for each passenger', async () => {
     const { railkv, run } = await onLine();
     await expect(run(railkv.ledger.hold({ ...PRICED, fares: [1, 2] }))).rejects.toMatchObject({
       reason: 'INVALID_REQUEST',
@@ -101,30 +115,30 @@ describe('the ledger', () => {
   });
 });
 
-describe('what is said of an order', () => {
-  test('is said until somebody answers, and nobody is asked what became of it', async () => {
+describe('an idempotent ledger command', () => {
+  test('is retried until it gets a response, without GetOutcome', async () => {
     const client = await onLine();
     answerWith(client, {});
     client.cluster.intercept((_, attempt) => (attempt < 4 ? 'executeAndLose' : 'execute'));
-    await client.run(client.railkv.ledger.told(REFERENCE, { revision: 1 }));
+    await client.run(client.railkv.ledger.recordNotification(REFERENCE, { revision: 1 }));
     expect(client.cluster.commands.every(({ command }) => command.told)).toBe(true);
     expect(client.cluster.commands).toHaveLength(5);
   });
 
-  test('and never answered is not known to be heard', async () => {
+  test('fails with UNKNOWN if it never gets a response', async () => {
     const client = await onLine();
     client.cluster.intercept(() => 'silence');
-    const telling = client.railkv.ledger.told(REFERENCE, { revision: 1 });
+    const telling = client.railkv.ledger.recordNotification(REFERENCE, { revision: 1 });
     await expect(client.run(telling)).rejects.toMatchObject({
       reason: 'UNKNOWN',
-      message: expect.stringContaining('say it again') as string,
+      message: expect.stringContaining('repeat the call') as string,
     });
     expect(client.cluster.commands.some(({ command }) => command.getOutcome)).toBe(false);
   });
 });
 
 describe('an order', () => {
-  test('shows its money, what happened to it, and what its buyer was told', async () => {
+  test('includes its payment, change history and notification state', async () => {
     const client = await onLine();
     answerWith(client, {
       money: {
@@ -164,7 +178,7 @@ describe('an order', () => {
     expect(order).toMatchObject({ told: 1, untold: [{ revision: 1, failure: 'no such mailbox' }] });
   });
 
-  test('without a price, of which nobody is to be told, shows nothing of it', async () => {
+  test('omits those fields if it has no price and no notifications', async () => {
     const client = await onLine();
     answerWith(client, {});
     const order = await client.run(client.railkv.tickets.confirm(REFERENCE, ASKED));

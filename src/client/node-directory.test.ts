@@ -11,8 +11,8 @@ function directory(seeds: readonly string[] = ['s1:1', 's2:1']) {
   return { clock, of: new NodeDirectory({ clock, random: seededRandom(1), log: silentLogger }, seeds) };
 }
 
-describe('what a directory learns', () => {
-  test('replaces what was known', () => {
+describe('a new list of nodes', () => {
+  test('replaces the known nodes', () => {
     const { of } = directory();
     of.learnNodes([node('n1'), node('n2')], 5);
     of.learnNodes([node('n2'), node('n3')], 6);
@@ -20,7 +20,7 @@ describe('what a directory learns', () => {
     expect(of.placementNodes()).toEqual([]);
   });
 
-  test('only adds to it when it is older: a node that is cut off brings nobody back, and takes nobody away', () => {
+  test('only adds unknown nodes if its revision is older', () => {
     const { of } = directory();
     of.learnNodes([{ ...node('n2'), clientAddress: 'new:1' }, node('n3')], 6);
     of.learnNodes([node('n1'), node('n2')], 5);
@@ -32,7 +32,7 @@ describe('what a directory learns', () => {
     expect(of.everybody()).toEqual(['n3:1', 's1:1', 's2:1']);
   });
 
-  test('leaves out nodes that say no address', () => {
+  test('is stored without the nodes that have no address', () => {
     const { of } = directory();
     of.learnNodes([{ nodeId: 'n1', clientAddress: '', placement: true }], 1);
     expect(of.everybody()).toEqual(['s1:1', 's2:1']);
@@ -40,11 +40,11 @@ describe('what a directory learns', () => {
   });
 });
 
-describe('somebody to ask', () => {
+describe('the address that is picked', () => {
   const asked = (of: NodeDirectory, times: number, tried: readonly string[] = []): Set<string | undefined> =>
     new Set(Array.from({ length: times }, () => of.pickAmong([], new Set(tried))));
 
-  test('is a node, in turn', () => {
+  test('is a known node, round-robin', () => {
     const { of } = directory();
     of.learnNodes([node('n1'), node('n2')], 1);
     expect(asked(of, 8)).toEqual(new Set(['n1:1', 'n2:1']));
@@ -57,7 +57,7 @@ describe('somebody to ask', () => {
     expect(asked(of, 8, ['n1:1', 's1:1', 's2:1'])).toEqual(new Set(['n2:1']));
   });
 
-  test('is for half a minute nobody who was silent, while somebody else is there', async () => {
+  test('avoids an unresponsive node for 30 seconds if there is another', async () => {
     const { of, clock } = directory(['s1:1']);
     of.learnNodes([node('n1'), node('n2')], 1);
     of.markAway('n1:1');
@@ -68,7 +68,7 @@ describe('somebody to ask', () => {
     expect(asked(of, 8)).toEqual(new Set(['n1:1', 'n2:1']));
   });
 
-  test('is one who was silent when all were', () => {
+  test('is an unresponsive node if all are unresponsive', () => {
     const { of } = directory(['s1:1']);
     of.learnNodes([node('n1')], 1);
     of.markAway('n1:1');

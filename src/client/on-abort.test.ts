@@ -17,7 +17,7 @@ test('one signal for many calls has one listener while they run, and none afterw
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-test('an abort ends every call that the signal was given to, and those alone that still listen', () => {
+test('an abort reaches exactly the calls that are still listening', () => {
   const controller = new AbortController();
   const told: string[] = [];
   const tell = (): void => {

@@ -55,7 +55,7 @@ describe('an order through the service', () => {
     });
   });
 
-  it('is UNKNOWN when no answer comes, with the key that finds it', async () => {
+  it('fails with UNKNOWN and its key when no response arrives', async () => {
     client.cluster.answer(ORDERS.place, script<pb.PlacedOrder.$Properties>(lost));
     await expect(client.run(orders().place({ ...PURCHASE, key: 'k1' }))).rejects.toMatchObject({
       reason: 'UNKNOWN',
@@ -63,13 +63,13 @@ describe('an order through the service', () => {
     });
   });
 
-  it('is refused as the service says', async () => {
+  it('throws the service’s rejection', async () => {
     const refusal = new RailkvError('PRICE_CHANGED', 'it costs more now', { metadata: { price: '60000' } });
     client.cluster.answer(ORDERS.place, script<pb.PlacedOrder.$Properties>(lost, refusal));
     await expect(client.run(orders().place(PURCHASE))).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
   });
 
-  it('says where to pay', async () => {
+  it('returns the payment link', async () => {
     client.cluster.answer(PAYMENTS.begin, () => ({
       payment: 'p1',
       url: 'http://bank/pay/p1',
@@ -84,7 +84,7 @@ describe('an order through the service', () => {
   });
 });
 
-describe('what the service is told about the key', () => {
+describe('the key use that is sent to the service', () => {
   const { KEY_USE_NEW: NEW, KEY_USE_SETTLED: SETTLED, KEY_USE_OPEN: OPEN } = pb.KeyUse;
   const busy = new RailkvError('SERVER_BUSY', 'wait');
   const late = new RailkvError('DEADLINE_EXCEEDED', 'no answer in time');
@@ -142,7 +142,7 @@ describe('what the service is told about the key', () => {
   });
 });
 
-describe('what happens once', () => {
+describe('a cancellation or refund', () => {
   const gone = { order: { reference: REFERENCE, state: 'cancelled' } };
   const already = new RailkvError('ALREADY_CANCELLED', 'it is cancelled');
 
@@ -160,7 +160,7 @@ describe('what happens once', () => {
     });
   });
 
-  it('is refused when somebody else did it', async () => {
+  it('is rejected if another call already did it', async () => {
     client.cluster.answer(ORDERS.cancel, script<pb.PlacedOrder.$Properties>(already));
     await expect(client.run(orders().cancel(REFERENCE))).rejects.toMatchObject({
       reason: 'ALREADY_CANCELLED',
@@ -168,7 +168,7 @@ describe('what happens once', () => {
   });
 });
 
-it('fares are asked for 256 trips at a time, and told in their order', async () => {
+it('fares are requested 256 trips at a time, and returned in order', async () => {
   client.cluster.answer(ORDERS.fares, ({ journeys }) => ({
     currency: 'CNY',
     journeys: journeys.map(({ toStop }) => ({ classes: [{ class: 'second', amount: (toStop ?? 0) + 1 }] })),
@@ -181,7 +181,7 @@ it('fares are asked for 256 trips at a time, and told in their order', async () 
   expect(fares.map(({ classes }) => classes[0]?.amount)).toEqual(trips.map((_, at) => at + 1));
 });
 
-it('whether there is an order service is answered at once', async () => {
+it('available() returns immediately', async () => {
   client.cluster.answer(ORDERS.fares, () => ({ currency: 'CNY' }));
   expect(await client.run(orders().available())).toBe(true);
   services = [];

@@ -4,7 +4,7 @@ import { PLACEMENT } from '../proto/services.js';
 import { addressOf, NODES } from './testing/fake-cluster.js';
 import { testClient } from './testing/test-client.js';
 
-test('a client whose every placement node is gone asks the others where group 0 is', async () => {
+test('a client finds group 0 through other nodes when all known placement nodes are gone', async () => {
   const { cluster, railkv, run } = await testClient();
   cluster.answer(PLACEMENT.getCluster, () => ({
     clusterId: 'test',
@@ -50,7 +50,7 @@ test.each(['NO_LEADER', 'UNKNOWN'] as const)(
   },
 );
 
-test('group 0’s leader that no longer answers is given up, though it took the whole time of a call', async () => {
+test('an unresponsive leader of group 0 is forgotten even if it used up the whole timeout', async () => {
   const { cluster, railkv, run } = await testClient();
   let leader = 'n1';
   let isSilent = false;

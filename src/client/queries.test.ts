@@ -19,7 +19,7 @@ function askedInSilence() {
   return { clock, cluster, asked, ask };
 }
 
-test('a query that is not answered in time ends as one that was a call of its own', async () => {
+test('a streamed query times out with the same error as a unary call', async () => {
   const { clock, asked } = askedInSilence();
   await clock.advance(500);
   await expect(asked).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
@@ -40,7 +40,7 @@ test('a query whose stream outlived its token is asked once more, with a new one
   expect(await clock.run(asked)).toMatchObject({ found: true });
 });
 
-test('a stream on which nothing is asked any more ends, and another begins with the next query', async () => {
+test('an idle stream closes, and the next query opens a new one', async () => {
   const { clock, cluster, asked, ask } = askedInSilence();
   expect(cluster.openStreams).toBe(0);
   await clock.advance(10);
@@ -53,7 +53,7 @@ test('a stream on which nothing is asked any more ends, and another begins with 
   expect(cluster.openStreams).toBe(1);
 });
 
-test('where each call may be another caller’s, what depends on who asks shares no stream', async () => {
+test('caller-specific queries do not use the stream if the token may change', async () => {
   const clock = new VirtualClock();
   const cluster = Object.assign(new FakeCluster(clock), { callersVary: true });
   const metadata = { caller: 'alice' };

@@ -28,7 +28,7 @@ function readOptions({ cluster }: TestClient): pb.ReadOptions.$Properties[] {
 }
 
 describe('a stale read', () => {
-  test('goes round the replicas and says how old it may be', async () => {
+  test('uses the replicas round-robin and reports its age', async () => {
     const client = await withKeys();
     const { railkv, run } = client;
     const values = [];
@@ -37,7 +37,7 @@ describe('a stale read', () => {
     expect(values[0]?.asOf).toEqual({ group: 1, index: 10, ageMs: 5, nodeId: asked(client)[0] });
   });
 
-  test('goes on at the next replica when one is down, and leaves that one alone for a while', async () => {
+  test('fails over when a replica is down, and avoids that replica for a while', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
     cluster.down.add(addressOf('n2'));
@@ -45,7 +45,7 @@ describe('a stale read', () => {
     expect(asked(client).filter((address) => address === addressOf('n2'))).toHaveLength(1);
   });
 
-  test('goes on at the next replica when one does not answer', async () => {
+  test('fails over when a replica does not respond', async () => {
     const client = await withKeys();
     const { clock, cluster, railkv, run } = client;
     cluster.answer(KV.get, (_request, address) =>
@@ -58,7 +58,7 @@ describe('a stale read', () => {
 });
 
 describe('a session read', () => {
-  test('asks for no less than what this client has seen', async () => {
+  test('requires the highest position that this client has seen', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
     await run(railkv.kv.get('k'));
@@ -70,7 +70,7 @@ describe('a session read', () => {
     expect(readOptions(client).at(-1)?.minPosition).toMatchObject({ group: 1, index: 42 });
   });
 
-  test('turns to the leader when a follower is too old', async () => {
+  test('is retried at the leader when a follower is too far behind', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
     await run(railkv.kv.put('k', 'v')); // the client learns who leads
@@ -82,7 +82,7 @@ describe('a session read', () => {
     expect(asked(client).length).toBeLessThanOrEqual(6);
   });
 
-  test('binds the child of a split to what was seen of its parent', async () => {
+  test('requires of the child of a split the position seen of its parent', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
     cluster.group(1).index = 41;
@@ -102,7 +102,7 @@ describe('a session read', () => {
     expect(readOptions(client).at(-1)?.minPosition).toMatchObject({ group: 9, index: 43 });
   });
 
-  test('is the leader’s to answer where only a route of before a split is to be had', async () => {
+  test('becomes linearizable when only a route from before a split is available', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
     const whole = cluster.group(1).route;
@@ -133,7 +133,7 @@ describe('a session read', () => {
     expect(readOptions(client).at(-1)?.level).toBe(pb.ReadLevel.READ_LEVEL_STALE);
   });
 
-  test('is the leader’s to answer when a scan by an older route reaches keys that were written after a split', async () => {
+  test('becomes linearizable when a scan on an old route covers keys written after a split', async () => {
     const { cluster, railkv, run } = await withKeys();
     const whole = cluster.group(1).route;
     const cut = { confVersion: 1, rangeVersion: 2 };
@@ -175,7 +175,7 @@ describe('a linearizable read', () => {
   });
 });
 
-test('a read that nobody answers ends with the last reason, within its deadline', async () => {
+test('a read without any response fails with the last reason, within its deadline', async () => {
   const { clock, cluster, railkv, run } = await withKeys();
   for (const node of NODES) cluster.down.add(addressOf(node));
   const read = railkv.kv.get('k', { timeoutMs: 3_000 });
@@ -183,7 +183,7 @@ test('a read that nobody answers ends with the last reason, within its deadline'
   expect(clock.monotonicMs()).toBeLessThanOrEqual(3_000);
 });
 
-test('a read that is given up throws the reason of the signal', async () => {
+test('an aborted read throws the reason of the signal', async () => {
   const { clock, cluster, railkv, run } = await withKeys();
   cluster.answer(KV.get, () => 'silence' as never);
   const controller = new AbortController();
@@ -193,7 +193,7 @@ test('a read that is given up throws the reason of the signal', async () => {
 });
 
 describe('a read of a group whose every node was replaced', () => {
-  test('asks where the group is now, though nobody is left to say that it has moved', async () => {
+  test('looks the route up again, although no old node is left to redirect it', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
     const onlyOn = (nodeId: string, confVersion: number): void => {

@@ -17,7 +17,7 @@ test('a line with more stations than a message takes comes in parts, each statio
   expect(sent).toEqual(all);
 });
 
-test('further names of a station are said once, on its first line', () => {
+test('alternative names of a station are sent only once, with its first line', () => {
   const [batch] = registrationBatches(
     ['a', 'b'].map((line) => ({ line, name: line, stations: stations(1) })),
   );

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { seededRandom } from '../env/testing/seeded-random.js';
 import { makeOrderId, makeTimedId, notAfterOf } from './request-id.js';
 
-test('ids do not repeat, and come again from the same seed', () => {
+test('ids are unique, and reproducible from the seed', () => {
   const ids = Array.from(
     { length: 10_000 },
     (

@@ -46,13 +46,13 @@ test('waits are spread over the whole of a window that doubles up to its cap', (
   expect(windows.every((window, at) => (longest[at] ?? 0) > window * 0.9)).toBe(true);
 });
 
-test('what the node asks for comes on top of the jitter', () => {
+test('the node’s retry delay is added to the jitter', () => {
   const backoff = new Backoff({ next: () => 0.5 });
   expect(backoff.next(300)).toBe(300 + BACKOFF_BASE_MS / 2);
   expect(backoff.longest(700)).toBe(700 + BACKOFF_CAP_MS / 4);
 });
 
-test('a short wait that the node asks for adds nothing to that of a spent budget', () => {
+test('a short retry delay from the node does not lengthen the backoff of a spent budget', () => {
   expect(new Backoff({ next: () => 0.5 }).longest(200)).toBe(BACKOFF_CAP_MS * 0.75);
 });
 

@@ -77,7 +77,7 @@ const failure = (reason: Reason, retryAfterMs = 0): RailkvError =>
   new RailkvError(reason, 'as the test has it', { retryAfterMs });
 const asked = ({ attempts }: Outcome): string[] => attempts.map(({ address }) => address);
 
-describe('what an error says of trying again', () => {
+describe('the retry policy of an error', () => {
   test.each(['INVALID_REQUEST', 'PERMISSION_DENIED', 'SOLD_OUT'] as const)(
     '%s: never, and the caller hears it',
     async (reason) => {
@@ -88,7 +88,7 @@ describe('what an error says of trying again', () => {
     },
   );
 
-  test('elsewhere: at once at another address, and after all of them only once it waited', async () => {
+  test('elsewhere: retries immediately at another address, and backs off after trying all', async () => {
     const outcome = await called([failure('NOT_LEADER'), failure('NOT_LEADER'), 'ok']);
     expect(asked(outcome)).toEqual(['n1:1', 'n2:1', 'n1:1']);
     const [first, second, third] = outcome.attempts;
@@ -96,7 +96,7 @@ describe('what an error says of trying again', () => {
     expect(third?.atMs).toBeGreaterThan(0);
   });
 
-  test('elsewhere: at once at the same address where the picture changed for certain', async () => {
+  test('elsewhere: retries immediately at the same address if the routing changed', async () => {
     const outcome = await called([failure('EPOCH_STALE'), 'ok'], { learns: true });
     expect(outcome.attempts.map(({ address, atMs }) => [address, atMs])).toEqual([
       ['n1:1', 0],
@@ -113,7 +113,7 @@ describe('what an error says of trying again', () => {
     },
   );
 
-  test('ACK_QUORUM_AWAY: at once elsewhere where somebody else is known to lead', async () => {
+  test('ACK_QUORUM_AWAY: retries immediately if another leader is known', async () => {
     const outcome = await called([failure('ACK_QUORUM_AWAY', 300), 'ok'], { learns: true });
     expect(outcome.attempts.map(({ address, atMs }) => [address, atMs])).toEqual([
       ['n1:1', 0],
@@ -121,7 +121,7 @@ describe('what an error says of trying again', () => {
     ]);
   });
 
-  test('what is no error of railkv ends the call', async () => {
+  test('an error that is not a RailkvError ends the call', async () => {
     const thrown = new TypeError('a fault of the program');
     const outcome = await called([thrown, 'ok']);
     expect(outcome.error).toBe(thrown);
@@ -130,13 +130,13 @@ describe('what an error says of trying again', () => {
 });
 
 describe('the deadline', () => {
-  test('is met by the last error, at once, where the wait that is asked for would outlast it', async () => {
+  test('fails the call immediately with the last error if the retry delay would exceed it', async () => {
     const busy = failure('SERVER_BUSY', 5_000);
     const outcome = await called([busy], { timeoutMs: 4_000 });
     expect(outcome).toMatchObject({ error: busy, endedMs: 0 });
   });
 
-  test('that passes while a destination is looked for sends nothing any more', async () => {
+  test('stops the attempt if it passes while a destination is being chosen', async () => {
     const outcome = await called(['ok'], { timeoutMs: 1_000, choosingMs: 1_500 });
     expect(outcome.attempts).toEqual([]);
     expect(outcome.error).toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
@@ -145,12 +145,12 @@ describe('the deadline', () => {
     expect(later).toMatchObject({ error: away, attempts: [{ atMs: 900 }] });
   });
 
-  test('gives an attempt no longer than is left of it', async () => {
+  test('limits the timeout of an attempt', async () => {
     const outcome = await called([failure('NOT_LEADER'), 'ok'], { timeoutMs: 3_000, takesMs: 1_800 });
     expect(outcome.attempts.map(({ timeoutMs }) => timeoutMs)).toEqual([2_000, 1_200]);
   });
 
-  test('of an attempt alone says that this node does not answer, and another is asked at once', async () => {
+  test('of a single attempt marks the node unreachable, and another is tried immediately', async () => {
     const outcome = await called([failure('DEADLINE_EXCEEDED'), 'ok'], { takesMs: 2_000 });
     expect(asked(outcome)).toEqual(['n1:1', 'n2:1']);
     expect(outcome.answer).toBe('from n2:1');
@@ -171,7 +171,7 @@ describe('a spent retry budget', () => {
     },
   );
 
-  test('makes what waits for an election wait longest, and go on', async () => {
+  test('uses the longest backoff during an election, and keeps retrying', async () => {
     const outcome = await called([failure('NO_LEADER'), 'ok'], { budgetSpent: true });
     expect(outcome.answer).toBe('from n1:1');
     expect(outcome.attempts[1]?.atMs).toBeGreaterThanOrEqual(500);

@@ -41,7 +41,7 @@ describe('the route cache', () => {
     ]);
   });
 
-  test('a split replaces the parent, and says what it took keys from', () => {
+  test('a split replaces the parent, and reports which group lost keys', () => {
     const cache = new RouteCache();
     cache.insert(route(1, 0, 20, 1), FOREVER);
     const insertion = cache.insert(route(2, 10, 20, 2), FOREVER);
@@ -64,7 +64,7 @@ describe('the route cache', () => {
     expect(cache.lookup(Uint8Array.of(5), 0)?.epoch.confVersion).toBe(5);
   });
 
-  test('the same epoch again is no news, keeps the leader, and lives on', () => {
+  test('the same epoch is not a change, keeps the leader, and extends the expiry', () => {
     const cache = new RouteCache();
     cache.insert(route(1, 0, 20), 100);
     cache.leaders.set(1, 'n2');

@@ -50,7 +50,7 @@ describe('routes', () => {
     ]);
   });
 
-  test('of a group are asked for by its id, also of a node that answers with all it has', async () => {
+  test('of a group are selected by its id, even if the node returns all routes', async () => {
     const { cluster, railkv, run } = await testClient();
     lines(cluster, 20);
     const pages = answerInPages(cluster);
@@ -62,7 +62,7 @@ describe('routes', () => {
     expect(await run(railkv.cluster.routes({ groups: [] }))).toEqual([]);
   });
 
-  test('come from no node that knows less than the one before', async () => {
+  test('never come from a node that is behind the previous page', async () => {
     const { cluster, railkv, run } = await testClient();
     lines(cluster, 3_500);
     const seen: number[] = [];
@@ -79,7 +79,7 @@ describe('routes', () => {
     expect(seen).toContain(4);
   });
 
-  test('are whole though a group was split between two pages', async () => {
+  test('are complete even if a group was split between two pages', async () => {
     const { cluster, railkv, run } = await testClient();
     lines(cluster, 1_200);
     const pages = answerInPages(cluster, {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../proto/errors.js';
-import { CALLS, NOTIFICATIONS, ORDERS, PLACEMENT } from '../proto/services.js';
+import { CALLS, NOTIFICATIONS, ORDERS, PAYMENTS, PLACEMENT } from '../proto/services.js';
 import { SERVICES_REFRESH_MS, UNSUPPORTED_MS } from './service-directory.js';
 import { addressOf, NODES } from './testing/fake-cluster.js';
 import { testClient } from './testing/test-client.js';
@@ -28,26 +28,52 @@ async function withServices(...services: string[]) {
 }
 
 describe('a call of a service', () => {
-  it('goes where nodes say that services are', async () => {
+  it('goes to an address that the nodes report', async () => {
     const { railkv, run, asked } = await withServices('a.test:1');
     expect(await run(railkv.messages.list())).toMatchObject([{ id: MESSAGE.id, state: 'told' }]);
     expect(asked()).toEqual(['a.test:1']);
   });
 
-  it('goes elsewhere where one does not answer, or has not that service', async () => {
+  it('fails over if a process does not respond or lacks the service', async () => {
     const { railkv, run, cluster, asked } = await withServices('payments.test:1', 'gone.test:1', 'a.test:1');
     cluster.down.add('gone.test:1');
     expect(await run(railkv.messages.list())).toHaveLength(1);
     expect(asked().at(-1)).toBe('a.test:1');
   });
 
-  it('says so at once where there are none, or only others', async () => {
+  it('fails immediately if no process runs the service', async () => {
     for (const services of [[], ['payments.test:1']]) {
       const { railkv, run, clock } = await withServices(...services);
       const beganMs = clock.wallMs();
       await expect(run(railkv.messages.list())).rejects.toMatchObject({ reason: 'SERVICES_AWAY' });
       expect(clock.wallMs() - beganMs).toBeLessThan(1_000);
     }
+  });
+});
+
+describe('the payments API', () => {
+  it.each(['retryRefunds', 'payBackAgain'] as const)('retries failed refunds with %s', async (method) => {
+    const { railkv, run, cluster } = await withServices('a.test:1');
+    const reference = 'jinghu/G1/2026-12-01/o1';
+    cluster.answer(PAYMENTS.payBackAgain, () => ({ order: { reference, state: 'refunded' } }));
+    expect(await run(railkv.payments[method](reference, { buyer: 'bob' }))).toMatchObject({ reference });
+    expect(cluster.calls.at(-1)?.request).toMatchObject({ reference, buyer: 'bob' });
+  });
+
+  it.each([
+    [{}, false],
+    [{ dryRun: true }, true],
+    [{ onlyLook: true }, true],
+    [{ dryRun: false, onlyLook: true }, true],
+  ])('reconciles with the options %j as a dry run: %s', async (options, expected) => {
+    const { railkv, run, cluster } = await withServices('a.test:1');
+    const dryRuns: boolean[] = [];
+    cluster.answer(PAYMENTS.reconcile, ({ onlyLook }) => {
+      dryRuns.push(onlyLook);
+      return { compared: 1, done: true };
+    });
+    await run(railkv.payments.reconcile(options)[Symbol.asyncIterator]().next());
+    expect(dryRuns).toEqual([expected]);
   });
 });
 

@@ -75,7 +75,7 @@ function lineQueries({ cluster }: TestClient): string[] {
 }
 
 describe('a search', () => {
-  test('that is wider prefers for each train the stations called exactly so, and says which were too many', async () => {
+  test('with wider prefers exact station matches for each train, and lists the skipped stations', async () => {
     const { cluster, railkv, run } = await onLines();
     const of = (
       asked: string,
@@ -115,7 +115,7 @@ describe('a search', () => {
     expect(unanswered).toEqual([]);
   });
 
-  test('takes a name for every station that bears it, and merges over lines', async () => {
+  test('matches every station with the given name, and merges the results of all lines', async () => {
     const client = await onLines();
     const { railkv, run } = client;
     const { offers, ageMs } = await run(railkv.tickets.search({ from: '北京南', to: '天津', date: DAY }));
@@ -124,7 +124,7 @@ describe('a search', () => {
     expect(ageMs).toBe(40);
   });
 
-  test('says what may have been meant by an unknown station', async () => {
+  test('suggests similar names for an unknown station', async () => {
     const { railkv, run } = await onLines();
     const search = railkv.tickets.search({ from: '北京难', to: '上海虹桥', date: DAY });
     await expect(run(search)).rejects.toMatchObject({
@@ -222,7 +222,7 @@ describe('buying', () => {
     await expect(run(bought)).rejects.toMatchObject({ reason: 'RUN_NOT_FOUND' });
   });
 
-  test('a hold says until when it waits', async () => {
+  test('a hold reports when it expires', async () => {
     const { railkv, run } = await onLines();
     const order = await run(railkv.tickets.hold({ ...PURCHASE, holdMs: 60_000 }));
     expect(order.state).toBe('held');
@@ -238,7 +238,7 @@ describe('buying', () => {
     expect(cluster.calls).toHaveLength(asked);
   });
 
-  test('what is not an order reference is refused before anything is sent', async () => {
+  test('an invalid order reference is rejected before anything is sent', async () => {
     const { cluster, railkv, run } = await onLines();
     await expect(run(railkv.tickets.confirm('G1 tomorrow'))).rejects.toMatchObject({
       reason: 'INVALID_REQUEST',
@@ -297,7 +297,7 @@ describe('registering lines', () => {
     expect(calls.length).toBeLessThanOrEqual(3);
   });
 
-  test('is repeated when an attempt does not answer, and later reads see what it made', async () => {
+  test('is retried after a timeout, and later reads see the new lines', async () => {
     const { cluster, railkv, run } = await testClient();
     let attempts = 0;
     cluster.answer(PLACEMENT.registerLines, () => {

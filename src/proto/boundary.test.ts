@@ -14,7 +14,7 @@ describe('a boundary', () => {
     expect(boundaryOf(boundaryKey(boundary))).toEqual(boundary);
   });
 
-  it('is no part of a component, nothing longer than a run, and no nameless part', () => {
+  it('is not a partial component, longer than a run key, or an empty component', () => {
     const run = runKey('jinghu', 'G1', '2026-12-01');
     for (const key of [
       run.subarray(0, run.length - 1),
@@ -26,7 +26,7 @@ describe('a boundary', () => {
       expect(boundaryOf(key)).toBeUndefined();
   });
 
-  it('is no plain key that is empty, too long, or another one once an SDK has decoded it', () => {
+  it('is not a plain key that is empty, too long, or changed by decoding in the SDK', () => {
     for (const key of [
       Uint8Array.of(SPACE_PLAIN),
       plainKey(''),
@@ -47,7 +47,7 @@ describe('a boundary', () => {
     for (const text of ['', 'jinghu/', 'a/b/c/d', '%']) expect(parseBoundary(text)).toBeUndefined();
   });
 
-  it('is said in words, and so is what lies between two', () => {
+  it('is described in words, and so is a range', () => {
     expect(describeKey(runKey('jinghu', 'G1', '2026-12-01'))).toBe('train G1 of jinghu on 2026-12-01');
     expect(describeKey(plainKey('a'))).toBe('plain key "a"');
     expect(describeKey(Uint8Array.of(0x20, 0x61))).toBe('key 0x2061');

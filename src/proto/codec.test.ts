@@ -21,7 +21,7 @@ describe('the codec', () => {
     ]);
   });
 
-  it('gives back every number that can be held', () => {
+  it('round-trips every safe integer', () => {
     const index = fc.oneof(
       fc.maxSafeNat(),
       fc.integer({ min: 0, max: 52 }).map((bits) => 2 ** bits),
@@ -35,7 +35,7 @@ describe('the codec', () => {
     );
   });
 
-  it('encodes each message by itself, also after one that it gave up half way, or a large one', () => {
+  it('encodes each message independently, even after a failed or a large one', () => {
     const order = (orderId: string): pb.OrderRef.$Properties => ({ run: { line: 'jinghu' }, orderId });
     const first = pb.OrderRef.encode(order('first')).finish();
     expect(() => pb.OrderRef.encode({ run: { line: '\ud800' } })).toThrow();
@@ -49,7 +49,7 @@ describe('the codec', () => {
     expect(Buffer.compare(pb.KvPut.decode(large).value, value)).toBe(0);
   });
 
-  it('refuses a number that is cut off or has no end', () => {
+  it('rejects a truncated or unterminated varint', () => {
     expect(() => pb.Position.decode(Buffer.from([0x10, 0x80, 0x80]))).toThrow(RangeError);
     expect(() => pb.Position.decode(Buffer.from([0x10, ...Array(11).fill(0x80), 1]))).toThrow();
   });
@@ -69,9 +69,9 @@ describe('text on the wire', () => {
     }
   });
 
-  it('is never written with half a character: two texts would be one', () => {
+  it('is never written with a lone surrogate, which would make two strings equal', () => {
     for (const key of ['\ud83d', `${'x'.repeat(60)}\udc00`, `${'x'.repeat(200)}\ud800`])
-      expect(() => pb.KvPut.encode({ key })).toThrow(/half a character/);
+      expect(() => pb.KvPut.encode({ key })).toThrow(/lone surrogate/);
     const key = `${'铁'.repeat(60)}\u{1F684}`;
     expect(pb.KvPut.decode(pb.KvPut.encode({ key }).finish()).key).toBe(key);
   });

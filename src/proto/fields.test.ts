@@ -4,7 +4,7 @@ import { Fields } from './fields.js';
 import { pb } from './index.js';
 
 describe('the fields of an encoded message', () => {
-  it('are told with where they stand, in the order in which they came', () => {
+  it('are reported in order, with their offsets', () => {
     const command = Uint8Array.of(1, 2, 3);
     const bytes = pb.SequencedCommand.encode({
       sequence: 2 ** 40 + 5,
@@ -21,7 +21,7 @@ describe('the fields of an encoded message', () => {
     expect([fields.next(), fields.isBroken]).toEqual([false, false]);
   });
 
-  it('end soon for any bytes, and say so where these are no message', () => {
+  it('end promptly for any bytes, and report a malformed message', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         const fields = new Fields(bytes);

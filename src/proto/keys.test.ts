@@ -56,8 +56,8 @@ describe('keys', () => {
 
   it('that are cut short or wrongly escaped are refused', () => {
     expect(() => decodeKey(new Uint8Array(0))).toThrow(RangeError);
-    expect(() => decodeKey(lineKey('jinghu').subarray(0, 4))).toThrow('has no end');
-    expect(() => decodeKey(Uint8Array.of(SPACE_LINES, 0, 7))).toThrow('neither escaped nor an end');
+    expect(() => decodeKey(lineKey('jinghu').subarray(0, 4))).toThrow('has no terminator');
+    expect(() => decodeKey(Uint8Array.of(SPACE_LINES, 0, 7))).toThrow('neither an escape nor a terminator');
   });
 
   it('have no upper end above the last byte', () => {

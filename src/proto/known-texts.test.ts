@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KnownTexts } from './known-texts.js';
 
-test('a text is what its bytes say, whatever came before it', () => {
+test('a string is decoded correctly whatever is in the cache', () => {
   const texts = new KnownTexts();
   const text = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 30 }),
@@ -17,7 +17,7 @@ test('a text is what its bytes say, whatever came before it', () => {
   );
 });
 
-test('bytes that are no UTF-8 are refused each time', () => {
+test('invalid UTF-8 is rejected every time', () => {
   const texts = new KnownTexts();
   for (const bytes of [[0xff], [0xe5, 0x8d], [0xed, 0xa0, 0x80]])
     for (let time = 0; time < 2; time += 1)

@@ -27,7 +27,7 @@ describe('an order reference', () => {
     expect(reference).toContain('京');
   });
 
-  it('is refused when it is something else', () => {
+  it('is rejected if it is malformed', () => {
     for (const text of [
       '',
       'G1',

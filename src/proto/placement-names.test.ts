@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from './index.js';
 import { NODE_HEALTHS, NODE_STATES, OPERATOR_KINDS, OPERATOR_RESULTS } from './placement-names.js';
 
-describe('the names of what placement numbers', () => {
+describe('the names of the placement enums', () => {
   it.each([
     ['NODE_STATE_', NODE_STATES, pb.NodeState],
     ['NODE_HEALTH_', NODE_HEALTHS, pb.NodeHealth],

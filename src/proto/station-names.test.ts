@@ -17,13 +17,13 @@ describe('a folded name', () => {
     expect(foldName(name)).toBe(folded);
   });
 
-  it('is also that of two letters for an umlaut', () => {
+  it('also has a spelling with two letters for an umlaut', () => {
     expect(foldedSpellings('Zürich HB')).toEqual(['zurich hb', 'zuerich hb']);
     expect(foldedSpellings('Bern')).toEqual(['bern']);
     expect(foldedSpellings('--')).toEqual([]);
   });
 
-  it('begins another where a new word follows, or in scripts that have no spaces', () => {
+  it('is a prefix of another only at a word boundary, or in scripts without spaces', () => {
     expect(beginsWith('wien hbf', 'wien')).toBe(true);
     expect(beginsWith('wiener neustadt', 'wien')).toBe(false);
     expect(beginsWith('北京南', '北京')).toBe(true);

@@ -70,7 +70,7 @@ describe('an error on the wire', () => {
     });
   });
 
-  it('without details of ours gets the reason nearest to its code', () => {
+  it('without railkv details gets the reason closest to its status code', () => {
     const reasonOf = (code: number): Reason => errorFromStatus(code, 'said by a proxy', undefined).reason;
     expect([3, 4, 7, 8, 12, 14, 16].map(reasonOf)).toEqual([
       'INVALID_REQUEST',
@@ -97,7 +97,7 @@ describe('an error on the wire', () => {
     expect(errorFromStatus(8, 'no more streams', undefined).reason).toBe('SERVER_BUSY');
   });
 
-  it('is never an exception, whatever the bytes', () => {
+  it('is decoded without an exception, whatever the bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 0, max: 20 }), (bytes, code) => {
         expect(errorFromStatus(code, 'm', bytes)).toBeInstanceOf(RailkvError);
@@ -105,7 +105,7 @@ describe('an error on the wire', () => {
     );
   });
 
-  it('is cut to what fits into trailers, keeping reason and wait', () => {
+  it('is truncated to fit into trailers, keeping its reason and retry delay', () => {
     const routes = Array.from({ length: 500 }, (_, group) => ({
       group,
       range: { start: new Uint8Array(100) },
@@ -164,7 +164,7 @@ describe('docs/errors.md', () => {
     expect(section).toContain(`\`${ERRORS[reason].retry}\``);
   });
 
-  it('has no heading for a reason that there is not', () => {
+  it('has no heading for an unknown reason', () => {
     expect([...headings].filter((heading) => !reasons.includes(heading as Reason))).toEqual([]);
   });
 });

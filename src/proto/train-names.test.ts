@@ -6,11 +6,11 @@ it.each(['C2909', 'c2912', 'c 2909', 'C-2912', 'c2909/c2912', 'Ｃ２９０９']
   (asked) => expect(isNearlyCalled('C2909/C2912', asked)).toBe(true),
 );
 
-it.each(['', ' ', '2909', 'C29', 'C29091'])('C2909/C2912 is not meant by "%s"', (asked) =>
+it.each(['', ' ', '2909', 'C29', 'C29091'])('C2909/C2912 does not match "%s"', (asked) =>
   expect(isNearlyCalled('C2909/C2912', asked)).toBe(false),
 );
 
-it('a train that is called exactly so goes before those that nearly are', () => {
+it('an exact match takes precedence over approximate matches', () => {
   const called = (asked: string) => trainsCalled(['ic1', 'IC1/IC2', 'IC 3'], asked, (train) => train);
   expect(called('IC1')).toEqual(['IC1/IC2']);
   expect(called('Ic1')).toEqual(['ic1', 'IC1/IC2']);

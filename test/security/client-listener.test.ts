@@ -185,10 +185,10 @@ describe('nobody is let in', () => {
   });
 
   it('and a token is never sent without TLS', () => {
-    expect(() => new GrpcTransport({ token: 'x' })).toThrow(/would travel readably without TLS/);
-    expect(() => new GrpcTransport({ tls: { ca: 'no certificate' } })).toThrow(/no certificates and key/);
+    expect(() => new GrpcTransport({ token: 'x' })).toThrow(/would be sent unencrypted without TLS/);
+    expect(() => new GrpcTransport({ tls: { ca: 'no certificate' } })).toThrow(/not valid PEM/);
     expect(() => new GrpcTransport({ tls: { ca: ca(), certificate: 'x', key: 'y' } })).toThrow(
-      /no certificates and key/,
+      /not valid PEM/,
     );
   });
 });
@@ -201,12 +201,12 @@ describe('a token that cannot be had', () => {
     [
       'since its function throws',
       sealed,
-      'UNAUTHENTICATED: the token could not be had: the vault is sealed; nothing was sent',
+      'UNAUTHENTICATED: the token function failed: the vault is sealed; nothing was sent',
     ],
     [
       'since no header can hold it',
       () => 'a-secret\n',
-      'INVALID_REQUEST: the token holds a blank, a line break or what is not ASCII; nothing was sent',
+      'INVALID_REQUEST: the token contains a space, a line break or a non-ASCII character; nothing was sent',
     ],
   ])('%s, fails calls and streams, and is not told', async (_, bearer, says) => {
     const made = transport({ tls: { ca: ca() }, token: bearer });

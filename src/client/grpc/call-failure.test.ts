@@ -30,8 +30,8 @@ const RAW = [
   ['INVALID_REQUEST', 'Error deserializing request: index out of range'],
 ] as const;
 
-describe('a call that failed without a word of ours', () => {
-  it.each(RAW)('is told in our words: %s, %s', (reason, details) => {
+describe('a call that failed before a node responded', () => {
+  it.each(RAW)('gets a message without gRPC internals: %s, %s', (reason, details) => {
     const message = said(reason, details);
     expect(message).toContain('h1:7200');
     expect(message).not.toMatch(
@@ -40,27 +40,29 @@ describe('a call that failed without a word of ours', () => {
   });
 
   it('says why a node cannot be reached', () => {
-    expect(said('UNREACHABLE', RAW[0][1])).toBe('h1:7200 cannot be reached: nobody listens there');
+    expect(said('UNREACHABLE', RAW[0][1])).toBe('h1:7200 cannot be reached: connection refused');
     expect(said('UNREACHABLE', 'no connection in time')).toBe(
-      'h1:7200 cannot be reached: it does not answer',
+      'h1:7200 cannot be reached: the connection timed out',
     );
-    expect(said('UNREACHABLE', 'Connection dropped')).toBe('h1:7200 cannot be reached: the connection broke');
+    expect(said('UNREACHABLE', 'Connection dropped')).toBe(
+      'h1:7200 cannot be reached: the connection was lost',
+    );
     expect(said('UNREACHABLE', 'no connection')).toBe('h1:7200 cannot be reached');
   });
 
-  it('tells a node that was never connected to from one that did not answer', () => {
-    expect(said('DEADLINE_EXCEEDED', RAW[6][1], 4)).toBe('h1:7200 did not answer within 2000 ms');
-    expect(said('DEADLINE_EXCEEDED', RAW[7][1], 4)).toBe('h1:7200 could not be connected to within 2000 ms');
+  it('distinguishes a failure to connect from a missing response', () => {
+    expect(said('DEADLINE_EXCEEDED', RAW[6][1], 4)).toBe('h1:7200 did not respond within 2000 ms');
+    expect(said('DEADLINE_EXCEEDED', RAW[7][1], 4)).toBe('could not connect to h1:7200 within 2000 ms');
   });
 
   it('says what to do about a certificate', () => {
     const expired = 'No connection established. Last error: Error: certificate has expired.';
     expect(said('UNREACHABLE', expired, 14, true)).toMatch(
-      /TLS; its certificate has expired: railkv cert node/,
+      /TLS handshake failed; its certificate has expired: renew it with railkv cert node/,
     );
   });
 
-  it('keeps what gRPC said as the cause', () => {
+  it('keeps the gRPC error as the cause', () => {
     const cause = new Error('14 UNAVAILABLE: Connection dropped');
     const call = { address: 'h1:7200', isSecure: false };
     const error = callFailure(

@@ -111,7 +111,7 @@ test('a unary call carries caller and cluster', async () => {
   expect(seen[0]?.metadata.get(CLUSTER_METADATA)).toEqual(['test']);
 });
 
-test('a failure comes back with its reason, its wait and its routes', async () => {
+test('an error keeps its reason, retry delay and routes', async () => {
   const call = transport.unary(address, KV.get, { key: 'k' }, attempt);
   await expect(call).rejects.toMatchObject({
     reason: 'EPOCH_STALE',
@@ -126,7 +126,7 @@ test('a call that is not answered in time ends with DEADLINE_EXCEEDED', async ()
   await expect(call).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
 });
 
-test('a call that is given up throws the reason of the signal', async () => {
+test('an aborted call throws the reason of the signal', async () => {
   const controller = new AbortController();
   const call = transport.unary(address, KV.get, { key: 'never' }, { ...attempt, signal: controller.signal });
   const reason = new Error('the page was left');
@@ -134,7 +134,7 @@ test('a call that is given up throws the reason of the signal', async () => {
   await expect(call).rejects.toBe(reason);
 });
 
-test('a node that is not there is UNREACHABLE, and named', async () => {
+test('a missing node fails with UNREACHABLE, and the error names it', async () => {
   const call = transport.unary('127.0.0.1:1', PLACEMENT.getCluster, {}, attempt);
   await expect(call).rejects.toMatchObject({
     reason: 'UNREACHABLE',
@@ -142,7 +142,7 @@ test('a node that is not there is UNREACHABLE, and named', async () => {
   });
 });
 
-test('a server stream is iterated, and its failure thrown after what came', async () => {
+test('a server stream yields its messages before it throws its error', async () => {
   const chunks: pb.SnapshotChunk[] = [];
   for await (const chunk of transport.serverStream(address, ADMIN.scanReplica, { group: 4 }, attempt))
     chunks.push(chunk);
@@ -190,7 +190,7 @@ function openStream(to: string) {
   return { stream, messages, state, isOpen: () => opened };
 }
 
-test('a stream opens, carries batches both ways, and ends in good order', async () => {
+test('a stream opens, carries batches both ways, and closes cleanly', async () => {
   const { stream, messages, state, isOpen } = openStream(address);
   await until(isOpen);
   stream.write({ commands: [{ sequence: 1 }, { sequence: 2 }] });
@@ -201,14 +201,14 @@ test('a stream opens, carries batches both ways, and ends in good order', async 
   expect(state.error).toBeUndefined();
 });
 
-test('a stream to nobody closes as UNREACHABLE and never opens', async () => {
+test('a stream to a closed port fails with UNREACHABLE and never opens', async () => {
   const { state, isOpen } = openStream('127.0.0.1:1');
   await until(() => state.closed);
   expect(isOpen()).toBe(false);
   expect(state.error?.reason).toBe('UNREACHABLE');
 });
 
-test('a stream whose server goes is closed once, with an error', async () => {
+test('a stream whose server stops is closed once, with an error', async () => {
   const { stream, messages, state, isOpen } = openStream(address);
   await until(isOpen);
   stream.write({ commands: [{ sequence: 1 }] });
@@ -225,7 +225,7 @@ test('a closed transport refuses calls', async () => {
   });
 });
 
-test('a stream on a closed transport says so, and throws at nobody', async () => {
+test('a stream on a closed transport reports the error without throwing', async () => {
   await transport.close();
   const { state } = openStream(address);
   expect(state.closed).toBe(false);
@@ -233,7 +233,7 @@ test('a stream on a closed transport says so, and throws at nobody', async () =>
   expect(state.error?.reason).toBe('SHUTTING_DOWN');
 });
 
-test('a purchase that begins in the turn in which its client is closed is told so', async () => {
+test('a purchase fails cleanly if its client is closed in the same turn', async () => {
   const commands = new CommandStream(transport, nodeEnv().clock, address, () => METADATA);
   const told: string[] = [];
   commands.submit({

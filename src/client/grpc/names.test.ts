@@ -53,7 +53,7 @@ test('a name with several records is reached at whichever of them answers', asyn
   expect(answeredBy).toBe('127.0.0.3');
 });
 
-test('a name is looked up anew once nobody answers at what it stood for', async () => {
+test('a DNS name is resolved again once none of its addresses responds', async () => {
   const first = await node('127.0.0.2');
   resolveTo(['127.0.0.2']);
   const open = new GrpcTransport();

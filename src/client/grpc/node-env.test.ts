@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeEnv } from './node-env.js';
 
-test('a time longer than the system can wait is not over at once', async () => {
+test('a delay above the limit of setTimeout does not fire immediately', async () => {
   const { clock } = nodeEnv();
   let fired = 0;
   const timers = [2 ** 31, Number.POSITIVE_INFINITY].map((ms) => clock.after(ms, () => (fired += 1)));

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { goesDirect } from './proxy.js';
 
-describe('a proxy of the environment', () => {
+describe('a proxy set in the environment', () => {
   it.each(['127.0.0.1:7201', '127.0.0.5:7201', '[::1]:7201', 'localhost:7201', 'n1.localhost:7201'])(
     'is not asked for %s, which is this machine',
     (address) => expect(goesDirect(address, {})).toBe(true),
   );
 
-  it.each(['10.0.0.1:7201', 'n1.example:7201', '[2001:db8::7]:7201'])('is asked for %s', (address) =>
+  it.each(['10.0.0.1:7201', 'n1.example:7201', '[2001:db8::7]:7201'])('is used for %s', (address) =>
     expect(goesDirect(address, { NO_PROXY: 'other.example,10.0.0.2,2001:db8::8' })).toBe(false),
   );
 
@@ -22,7 +22,7 @@ describe('a proxy of the environment', () => {
     ['10.1.2.3:7201', '192.168.0.0/16 10.0.0.0/8'],
     ['[2001:db8::7]:7201', '2001:db8::/32'],
     ['[2001:db8::7]:7201', '[2001:db8::7]:7201'],
-  ])('is not asked for %s where NO_PROXY is %s', (address, named) => {
+  ])('is bypassed for %s if NO_PROXY is %s', (address, named) => {
     expect(goesDirect(address, { NO_PROXY: named })).toBe(true);
     expect(goesDirect(address, { no_proxy: named })).toBe(true);
   });
@@ -32,7 +32,7 @@ describe('a proxy of the environment', () => {
     ['myexample:7201', 'example'],
     ['110.0.0.1:7201', '10.0.0.1'],
     ['10.0.0.1:7201', '10.0.0.1/99'],
-  ])('is asked for %s though NO_PROXY is %s', (address, named) =>
+  ])('is used for %s although NO_PROXY is %s', (address, named) =>
     expect(goesDirect(address, { NO_PROXY: named })).toBe(false),
   );
 });
