@@ -23,8 +23,8 @@ export type ReadLevel = 'stale' | 'session' | 'linearizable';
 export interface BuyerOption {
   /**
    * The caller id of the buyer who owns the order (1 to 64 printable ASCII characters). Defaults to the caller itself. The order
-   * belongs to that buyer alone, and the audit log records the seller. A caller whose role may not act for others (as `seller`
-   * and `operator` may) gets PERMISSION_DENIED.
+   * belongs to that buyer alone, and the audit log records the seller. Only the roles `seller`, `operator` and `service` may name
+   * another buyer. Other roles get PERMISSION_DENIED.
    */
   readonly buyer?: string;
 }
