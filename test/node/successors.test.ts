@@ -23,8 +23,8 @@ const groups = (): readonly number[] =>
 const ledBy = (node: SimNode): readonly number[] =>
   groups().filter((group) => node.replica(group)?.isLeader === true);
 
-async function spread(): Promise<SimNode> {
-  cluster = await Cluster.start({ seed: 7 });
+async function spread(seed = 7): Promise<SimNode> {
+  cluster = await Cluster.start({ seed });
   await cluster.registerLines(Array.from({ length: LINES }, (_, at) => lineEntry(`line-${at}`)));
   const allLed = (): boolean =>
     groups().length > LINES && groups().every((group) => cluster.leaderOf(group) !== undefined);
@@ -42,16 +42,26 @@ async function pauseOf(lost: readonly number[]): Promise<number> {
   return cluster.time.nowMs - fromMs;
 }
 
-it.each(REST)('a process that ends is succeeded before anybody misses it, groups %s', async (_, restMs) => {
-  const node = await spread();
-  await cluster.run(restMs);
-  const lost = ledBy(node);
-  expect(lost.length).toBeGreaterThan(LINES / 4);
-  node.kill();
-  expect(await pauseOf(lost)).toBeLessThan(600);
-  const [most, fewest] = cluster.live().map((other) => ledBy(other).length);
-  expect(Math.abs(most! - fewest!)).toBeLessThan(LINES / 3);
-});
+// The survivors learn of the exit at different times. In about one schedule of eight one of them is so late that the other wins every
+// election, and placement has to balance the leaders afterwards. The spread is therefore checked over several schedules.
+it.each(REST)(
+  'a process that exits is replaced before any election timeout, groups %s',
+  async (_, restMs) => {
+    const differences: number[] = [];
+    for (const seed of [5, 6, 7]) {
+      if (differences.length > 0) await cluster.shutDown();
+      const node = await spread(seed);
+      await cluster.run(restMs);
+      const lost = ledBy(node);
+      expect(lost.length).toBeGreaterThan(LINES / 4);
+      node.kill();
+      expect(await pauseOf(lost)).toBeLessThan(600);
+      const [most, fewest] = cluster.live().map((other) => ledBy(other).length);
+      differences.push(Math.abs(most! - fewest!));
+    }
+    expect(differences.sort((a, b) => a - b)[1]).toBeLessThan(LINES / 10);
+  },
+);
 
 it('one that is back before anybody asked leads nothing that its last process led', async () => {
   const node = await spread();

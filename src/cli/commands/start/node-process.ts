@@ -53,7 +53,7 @@ export function spawnRailkv(
   onStderr?: (text: string) => void,
 ): NodeProcess {
   const log = openLog(logPath);
-  const child = spawn(process.execPath, ['--enable-source-maps', main, ...args], {
+  const child = spawn(process.execPath, [main, ...args], {
     stdio: ['pipe', log, onStderr === undefined ? log : 'pipe'],
     detached: true,
     env: { ...process.env, UV_THREADPOOL_SIZE: THREADPOOL_SIZE, [PARENT_PIPE_ENV]: '1', NO_COLOR: '1' },
