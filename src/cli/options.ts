@@ -63,6 +63,17 @@ export function securityOptions(): Option[] {
   ];
 }
 
+/** Makes the flag `alias` another name of the option `flag`, which `command` already has. The help does not list the alias. */
+export function aliasOption(command: Command, alias: string, flag: string): Command {
+  const target = command.options.find(({ long }) => long === flag);
+  if (target === undefined) throw new Error(`${command.name()} has no option ${flag}`);
+  return command
+    .addOption(new Option(target.flags.replace(flag, alias)).hideHelp())
+    .on(`option:${alias.slice(2)}`, (value: string | undefined) =>
+      command.setOptionValueWithSource(target.attributeName(), value ?? true, 'cli'),
+    );
+}
+
 export function timezoneOption(command: Command): Command {
   return command.addOption(
     new Option(

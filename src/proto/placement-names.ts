@@ -15,6 +15,12 @@ const SALES_MODE_NUMBERS = { open: 1, told: 2, paid: 3 } as const;
 export type SalesMode = keyof typeof SALES_MODE_NUMBERS;
 export const SALES_MODES = Object.keys(SALES_MODE_NUMBERS) as readonly SalesMode[];
 
+/** The modes as users write them. `notify` is the documented name of the mode that JSON and the SDK call `told`. */
+export const SALES_MODE_INPUTS = ['open', 'notify', 'paid', 'told'] as const;
+export const salesModeOf = (input: (typeof SALES_MODE_INPUTS)[number]): SalesMode =>
+  input === 'notify' ? 'told' : input;
+export const salesModeName = (mode: SalesMode): string => (mode === 'told' ? 'notify' : mode);
+
 export const salesToWire = (mode: SalesMode): number => SALES_MODE_NUMBERS[mode];
 export const salesFromWire = (wire: number | null | undefined): SalesMode =>
   SALES_MODES.find((mode) => SALES_MODE_NUMBERS[mode] === wire) ?? 'open';

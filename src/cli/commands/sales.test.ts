@@ -21,9 +21,16 @@ describe('sales', () => {
   it('are shown, with the services that follow', async () => {
     const { set, ...cluster } = apis({ sales: 'paid', services: ['orders.example:7300'] });
     const { stdout } = await runWith(['sales'], cluster);
-    expect(stdout).toContain('sales are paid: buyers buy through the order service');
+    expect(stdout).toContain('sales mode is paid: buyers must order through the order service');
     expect(stdout).toContain('orders.example:7300');
     expect(set).toEqual([]);
+  });
+
+  it.each(['notify', 'told'])('accept the mode %s, which JSON calls told', async (mode) => {
+    const { set, ...cluster } = apis();
+    const ran = await runWith(['sales', mode, '-o', 'json'], cluster);
+    expect(JSON.parse(ran.stdout)).toMatchObject({ sales: 'told', changed: true });
+    expect(set).toEqual([{ sales: 2 }]);
   });
 
   it('are set once, and name what buyers then need', async () => {

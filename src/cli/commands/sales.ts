@@ -1,36 +1,46 @@
-/** `railkv sales`: whether orders are paid, and whether their buyers are told. */
+/** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from 'commander';
-import { SALES_MODES, type SalesMode, salesToWire } from '../../proto/placement-names.js';
+import {
+  SALES_MODE_INPUTS,
+  SALES_MODES,
+  type SalesMode,
+  salesModeName,
+  salesModeOf,
+  salesToWire,
+} from '../../proto/placement-names.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import { tryServices } from '../output/next-steps.js';
 
 const MEANING: Readonly<Record<SalesMode, string>> = {
-  open: 'whoever may buy does; nobody is asked for money or told of anything',
-  told: 'orders note what happens to them until their buyers were told',
-  paid: 'buyers buy through the order service alone, which names a price, and are told',
+  open: 'tickets are sold without payment, and buyers are not notified',
+  told: 'order changes are recorded, and buyers are notified of them',
+  paid: 'buyers must order through the order service and pay, and are notified',
 };
 
 export function addSales(parent: Command, cli: Cli): void {
   const command = parent
     .command('sales')
     .helpGroup('Cluster:')
-    .description('Show or set whether orders are paid, and whether their buyers are told.')
-    .addArgument(new Argument('[mode]', 'what is to hold from now on').choices(SALES_MODES));
+    .description('Show or set the sales mode: whether orders need payment, and whether buyers are notified.')
+    .addArgument(new Argument('[mode]', 'the new sales mode').choices(SALES_MODE_INPUTS));
   clusterOptions(command)
     .addHelpText(
       'after',
       examples(
-        ['railkv sales', 'railkv sales told', 'railkv sales paid'],
-        `${SALES_MODES.map((mode) => `${mode}  ${MEANING[mode]}`).join('\n')}
+        ['railkv sales', 'railkv sales notify', 'railkv sales paid'],
+        `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
-told and paid need services that look after messages and money: railkv services. Orders that were sold before stay as they are.
-Sellers, services and operators with a certificate or token may sell without a price in every mode.`,
+"told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
+railkv services --help). Existing orders are not changed. In every mode, callers whose certificate or token has the role seller,
+service or operator may sell without a price.`,
       ),
     )
-    .action((mode: SalesMode | undefined) =>
-      cli.run(command, mode === undefined ? 'reads' : 'changes', (invocation) => run(invocation, mode)),
+    .action((mode: (typeof SALES_MODE_INPUTS)[number] | undefined) =>
+      cli.run(command, mode === undefined ? 'reads' : 'changes', (invocation) =>
+        run(invocation, mode && salesModeOf(mode)),
+      ),
     );
 }
 
@@ -45,12 +55,12 @@ async function run(invocation: Invocation, wanted: SalesMode | undefined): Promi
     : wanted === undefined
       ? ''
       : 'nothing to do: ';
-  const where = services.length === 0 ? '' : `services follow this cluster at ${services.join(', ')}\n`;
+  const where = services.length === 0 ? '' : `order services: ${services.join(', ')}\n`;
   return {
-    human: `${done}sales are ${invocation.colours.bold(sales)}: ${MEANING[sales]}\n${where}`,
+    human: `${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${where}`,
     ...(sales === 'paid' &&
       services.length === 0 && {
-        next: `no order service is there, and buyers need one; with a bank that takes no real money: ${tryServices(clusterId)}`,
+        next: `buyers need an order service, and none is running. To start one with a test bank: ${tryServices(clusterId)}`,
       }),
     json: { sales, changed, services: [...services] },
   };

@@ -57,6 +57,22 @@ function clusterOf(seen: Seen): FakeApis {
 const rowOf = (text: string, node: string): string =>
   text.split('\n').find((line) => line.startsWith(`${node} `)) ?? '';
 
+describe('railkv status during a rolling upgrade', () => {
+  it.each([{ version: '0.2.0' }, { level: 99 }])('notes a node with %o, and exits with 0', async (n1) => {
+    const apis = clusterOf({ nodes: {}, status: { n1 } });
+    const ran = await runWith(['status'], apis);
+    expect(ran.code).toBe(EXIT.ok);
+    expect(ran.stdout).toContain('note: nodes run different versions');
+    const json = await runWith(['status', '-o', 'json'], apis);
+    expect(JSON.parse(json.stdout).problems).toMatchObject([{ kind: 'versions-differ' }]);
+  });
+
+  it('exits with 5 until the restarted node responds', async () => {
+    const apis = clusterOf({ nodes: {}, status: { n1: { version: '0.2.0' } }, silent: ['n2'] });
+    expect((await runWith(['status'], apis)).code).toBe(EXIT.attention);
+  });
+});
+
 describe('the nodes in railkv status', () => {
   it('have no column for what there is nothing to say about', async () => {
     const ran = await runWith(['status'], clusterOf({ nodes: {} }));

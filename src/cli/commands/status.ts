@@ -1,5 +1,6 @@
 /** `railkv status`: what needs attention, then the nodes, then the groups. */
 import type { Command } from 'commander';
+import { salesModeName } from '../../proto/placement-names.js';
 import { type Cli, examples } from '../cli.js';
 import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -21,7 +22,7 @@ import { nodeJson, renderNodes } from '../status/node-table.js';
 import { stateOf } from '../status/node-words.js';
 import { owedOf, sayOwed } from '../status/owed.js';
 import { askPlacement, type PlacementSays, type PlacementSilence } from '../status/placement.js';
-import { type Problem, problemsOf } from '../status/problems.js';
+import { needsAttention, type Problem, problemsOf } from '../status/problems.js';
 import { askUnseen } from '../status/unseen-groups.js';
 import { type WeakerGroup, weakerGroups } from '../status/weaker-groups.js';
 import { sayUnderWay } from './operator/words.js';
@@ -98,7 +99,7 @@ function present(
       migratingGroups: migrating,
       ...(withGroups ? { groups: groups.map(groupJson) } : {}),
     },
-    exitCode: problems.length === 0 ? EXIT.ok : EXIT.attention,
+    exitCode: problems.some(needsAttention) ? EXIT.attention : EXIT.ok,
   };
 }
 
@@ -112,20 +113,20 @@ function nextOfLeaving({ kind, subject }: Problem, placement: PlacementSays | un
 /** Nothing where whoever may buy does, and nobody offers otherwise. */
 function salesOf({ sales, services }: ClusterView['cluster']): string {
   if (sales === 'open' && services.length === 0) return '';
-  return `sales are ${sales}${services.length === 0 ? '' : `, orders are placed at ${services.join(', ')}`}\n`;
+  return `sales mode ${salesModeName(sales)}${services.length === 0 ? '' : `, order services at ${services.join(', ')}`}\n`;
 }
 
 /** So many of one kind are listed; the rest is counted. */
 const SHOWN_PER_KIND = 5;
 
 function renderProblems(problems: readonly Problem[], colours: Colours, width: number | undefined): string {
-  if (problems.length === 0) return `${colours.green('ok')} nothing needs attention\n`;
-  const shown: string[] = [];
+  const shown = problems.some(needsAttention) ? [] : [`${colours.green('ok')} nothing needs attention\n`];
+  if (problems.length === 0) return shown.join('');
   for (const kind of new Set(problems.map((problem) => problem.kind))) {
     const alike = problems.filter((problem) => problem.kind === kind);
     for (const problem of alike.slice(0, SHOWN_PER_KIND)) {
       shown.push(
-        `${colours.red('problem:')} ${hanging(problem.message, 9, width)}\n   ${colours.cyan('next:')} ${hanging(problem.next, 9, width)}\n`,
+        `${needsAttention(problem) ? colours.red('problem:') : colours.yellow('   note:')} ${hanging(problem.message, 9, width)}\n   ${colours.cyan('next:')} ${hanging(problem.next, 9, width)}\n`,
       );
     }
     if (alike.length > SHOWN_PER_KIND)

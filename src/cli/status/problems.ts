@@ -46,6 +46,12 @@ const CERTIFICATE_DAYS = 14;
 /** A full cache that evicts is normal. It is too small once reloading takes this part of a node's time. */
 const RELOAD_SHARE_MAX = 0.2;
 
+/**
+ * Whether a problem makes `railkv status` exit with code 5. Mixed versions do not, because they are the normal state during a
+ * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade.
+ */
+export const needsAttention = ({ kind }: Problem): boolean => kind !== 'versions-differ';
+
 export const problemsOf = (view: ClusterView): Problem[] => [...nodeProblems(view), ...orderProblems(view)];
 
 /** Of nodes and their groups. */

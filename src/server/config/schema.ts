@@ -1,7 +1,7 @@
 /** The shape of cluster.yaml: which keys there are, and what each value alone must be. What keys say about each other is
  *  `cross-checks.ts`. */
 import { z } from 'zod';
-import { SALES_MODES } from '../../proto/placement-names.js';
+import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
 import { LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
 import { address, file, limit, servicesSchema } from './services-section.js';
@@ -56,7 +56,10 @@ export const clusterSchema = z.strictObject({
     name: name('the name of the cluster'),
     replicas: whole(1, REPLICAS_MAX).default(3),
     ackQuorum: whole(1, 9).optional(),
-    sales: z.enum(SALES_MODES, `must be one of ${SALES_MODES.join(', ')}`).default('open'),
+    sales: z
+      .enum(SALES_MODE_INPUTS, 'must be one of open, notify, paid')
+      .default('open')
+      .transform(salesModeOf),
   }),
   insecure: z.literal(true, 'must be true, or absent where there is a security section').optional(),
   security: securitySchema.optional(),

@@ -14,5 +14,8 @@ nodes: [{ id: n1, peer: 127.0.0.1:1, client: 127.0.0.1:2, http: 127.0.0.1:3 }]`;
     return differencesOf(parseClusterConfig(text, 'cluster.yaml'), real, []).map(({ where }) => where);
   };
   expect(inFile('', 'told')).not.toContain('cluster.sales');
+  expect(inFile(', sales: notify', 'told')).not.toContain('cluster.sales');
+  expect(inFile(', sales: told', 'told')).not.toContain('cluster.sales');
+  expect(inFile(', sales: notify', 'paid')).toContain('cluster.sales');
   expect(inFile(', sales: paid', 'told')).toContain('cluster.sales');
 });

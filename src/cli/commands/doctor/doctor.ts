@@ -6,7 +6,7 @@ import { type Cli, examples } from '../../cli.js';
 import { parseSpan } from '../../dates.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
-import { clusterOptions } from '../../options.js';
+import { aliasOption, clusterOptions } from '../../options.js';
 import { plural } from '../../output/quantities.js';
 import { hanging } from '../../output/table.js';
 import { type Diagnosis, diagnose, inBoth } from './diagnosis.js';
@@ -22,16 +22,16 @@ export function addDoctor(parent: Command, cli: Cli): void {
     .helpGroup('Cluster:')
     .description('Look for what is wrong, and say what to do about it. Changes nothing.')
     .option(
-      '--again <span>',
-      'look again after this long, and tell what was there both times; 0: look once',
+      '--recheck <duration>',
+      'repeat the checks after this delay, and report only problems found both times (0: check once)',
       '2s',
     );
-  clusterOptions(command)
+  clusterOptions(aliasOption(command, '--again', '--recheck'))
     .addHelpText('after', examples(['railkv doctor', 'railkv doctor -o json'], NOTES))
-    .action((values: { readonly again: string }) =>
+    .action((values: { readonly recheck: string }) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
-        const againMs = parseSpan(values.again);
+        const againMs = parseSpan(values.recheck);
         let examination = await examine(client, invocation.call);
         let diagnoses = diagnose(examination);
         if (againMs > 0 && diagnoses.some(({ findings }) => findings.length > 0)) {

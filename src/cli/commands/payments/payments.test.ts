@@ -116,6 +116,8 @@ describe('railkv payments reconcile', () => {
     );
     expect(await run('y')).toMatchObject({ code: EXIT.ok, looks: [true, false] });
     expect(await run('n', '--yes')).toMatchObject({ code: EXIT.ok, looks: [false] });
+    for (const flag of ['--dry-run', '--only-look'])
+      expect(await run('y', flag)).toMatchObject({ code: EXIT.attention, looks: [true] });
   });
 
   it('exits 0 when all differences were repaired, and 5 when some remain', async () => {

@@ -6,7 +6,7 @@ import { confirm } from '../../confirm.js';
 import { parseSpan } from '../../dates.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions } from '../../options.js';
+import { aliasOption, clusterOptions } from '../../options.js';
 import { plural } from '../../output/quantities.js';
 import { renderTable } from '../../output/table.js';
 
@@ -18,7 +18,7 @@ const PROGRESS_EVERY_MS = 2_000;
 
 interface ReconcileValues {
   readonly last?: string;
-  readonly onlyLook?: boolean;
+  readonly dryRun?: boolean;
   readonly yes?: true;
 }
 
@@ -29,22 +29,22 @@ export function addReconcile(parent: Command, cli: Cli): void {
       "Compare the provider's payments with the orders, and repair the differences. Exit code 5 if any remain.",
     )
     .option('--last <duration>', 'only payments created or changed within this period, such as 48h')
-    .option('--only-look', 'dry run: report the differences and change nothing')
+    .option('--dry-run', 'report the differences and change nothing')
     .option('--yes', 'repair without asking for confirmation');
-  clusterOptions(command)
+  clusterOptions(aliasOption(command, '--only-look', '--dry-run'))
     .addHelpText(
       'after',
-      examples(['railkv payments reconcile --only-look', 'railkv payments reconcile --last 48h'], NOTES),
+      examples(['railkv payments reconcile --dry-run', 'railkv payments reconcile --last 48h'], NOTES),
     )
     .action((values: ReconcileValues) =>
-      cli.run(command, values.onlyLook === true ? 'reads' : 'changes', (invocation) =>
+      cli.run(command, values.dryRun === true ? 'reads' : 'changes', (invocation) =>
         reconcile(values, invocation),
       ),
     );
 }
 
 async function reconcile(
-  { last, onlyLook = false, yes }: ReconcileValues,
+  { last, dryRun: onlyLook = false, yes }: ReconcileValues,
   invocation: Invocation,
 ): Promise<Result> {
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseSpan(last);

@@ -17,7 +17,7 @@ import { type Cli, examples } from '../../cli.js';
 import { isoIn } from '../../dates.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { outputOption, parseCount } from '../../options.js';
+import { aliasOption, outputOption, parseCount } from '../../options.js';
 import { CommandFailed } from '../../output/errors.js';
 import { renderJson } from '../../output/json.js';
 import { plural } from '../../output/quantities.js';
@@ -38,7 +38,7 @@ interface SandboxValues {
   readonly directory: string;
   readonly listen: string;
   readonly secret?: string;
-  readonly trouble: string;
+  readonly faultRate: string;
   readonly seed: string;
 }
 
@@ -52,16 +52,12 @@ export function addSandbox(payments: Command, cli: Cli): void {
       '--secret <file>',
       'file with the secret that merchants authenticate with (default: secret in --directory, created if missing)',
     )
-    .option(
-      '--trouble <percent>',
-      'fault rate: the percentage of API calls, good cards and webhooks that fail',
-      '0',
-    )
+    .option('--fault-rate <percent>', 'the percentage of API calls, good cards and webhooks that fail', '0')
     .option('--seed <number>', 'random seed of the injected faults', '1');
-  outputOption(command)
+  outputOption(aliasOption(command, '--trouble', '--fault-rate'))
     .addHelpText(
       'after',
-      examples(['railkv payments sandbox', 'railkv payments sandbox --trouble 20 --seed 7'], CARD_NOTES),
+      examples(['railkv payments sandbox', 'railkv payments sandbox --fault-rate 20 --seed 7'], CARD_NOTES),
     )
     .action((values: SandboxValues) =>
       cli.run(command, 'reads', (invocation) => serveBank(values, invocation)),
@@ -73,7 +69,7 @@ async function serveBank(values: SandboxValues, { terminal, json }: Invocation):
   const address = parseAddress(listen);
   if (address === undefined)
     throw new UsageError(`--listen ${listen} is not a valid address`, 'write it as 127.0.0.1:7400');
-  const trouble = parseCount(values.trouble, '--trouble', 0, 100) / 100;
+  const trouble = parseCount(values.faultRate, '--fault-rate', 0, 100) / 100;
   const seed = parseCount(values.seed, '--seed', 0, SEED_MAX);
   const secretFile = values.secret ?? join(directory, 'secret');
   const secret = bankSecret(secretFile, values.secret === undefined);
@@ -122,7 +118,7 @@ export function addLedger(payments: Command, cli: Cli): void {
     .command('ledger')
     .description("List every payment in a sandbox bank's ledger. The bank does not have to be running.")
     .argument('[dir]', "the bank's directory", BANK_DIRECTORY);
-  outputOption(command)
+  outputOption(aliasOption(command, '--trouble', '--fault-rate'))
     .addHelpText('after', examples(['railkv payments ledger', 'railkv payments ledger -o json']))
     .action((directory: string) =>
       cli.run(command, 'reads', async (invocation) => {
