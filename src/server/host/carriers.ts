@@ -1,9 +1,9 @@
-/** Which other nodes carry a group, as far as this one knows. */
+/** Lists the other nodes that host a replica of a group, according to this node's view of the placement. */
 import type { GroupId } from '../../raft/ids.js';
 import { isPlacement } from './new-group.js';
 import type { NodeView } from './node-view.js';
 
-/** In the order to ask them: those that are heard come first. */
+/** Returns node ids in the order in which to try them: reachable nodes first. */
 export function carriersOf({ view, config, liveness }: NodeView, group: GroupId): string[] {
   const placed = view.group(group)?.replicas.map(({ node }) => node);
   const first = isPlacement(group) ? config.nodes.filter(({ placement }) => placement) : [];

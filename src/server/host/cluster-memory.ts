@@ -1,10 +1,12 @@
-/** What a node remembers of its cluster beyond its store, between one process and the next. The adapter keeps it on disk; a
- *  simulated node does without. */
+/**
+ * Facts about the cluster that a node keeps across restarts, outside its store. The production adapter writes them to disk. A
+ * simulated node does not keep them.
+ */
 import type { NodeAddress } from './node-config.js';
 
 export interface ClusterMemory {
-  /** The nodes there are, this one included, as of a revision of group 0. Durable when it returns. */
+  /** Records the cluster's nodes, including this one, as of a revision of group 0. The list is durable when the call returns. */
   known(nodes: readonly NodeAddress[], revision: number): void;
-  /** This node was removed, for good: it stops, and never starts again. */
+  /** Records that this node was permanently removed from the cluster. The node stops and refuses to start again. */
   removed(why: string): void;
 }

@@ -1,4 +1,4 @@
-/** The first state of a group, the same on each of its nodes: a function of its descriptor alone. */
+/** Builds the initial state of a new group. It depends only on the group's descriptor, so it is identical on all of its nodes. */
 
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -8,8 +8,10 @@ import type { PlacedGroup } from '../../shard/descriptor.js';
 import type { GroupSeed } from '../../store/group-meta.js';
 import type { NodeConfig } from './node-config.js';
 
-/** As if a snapshot of nothing at (index 1, term 1) had been installed.
- *  @returns undefined when the node carries no replica of the group */
+/**
+ * Returns the metadata that a replica would have after installing an empty snapshot at index 1, term 1.
+ * @returns undefined if the node has no replica of the group
+ */
 export function firstMeta(placed: PlacedGroup, node: string): GroupSeed | undefined {
   const own = placed.replicas.find((replica) => replica.node === node);
   if (own === undefined) return undefined;
@@ -37,10 +39,10 @@ export function firstMeta(placed: PlacedGroup, node: string): GroupSeed | undefi
   };
 }
 
-/** Group 0 is never asleep and never split; the others hold tickets and plain keys. */
+/** Group 0, the placement driver, is never quiesced or split. All other groups store tickets or plain keys. */
 export const isPlacement = (group: number): boolean => group === PLACEMENT_GROUP;
 
-/** What group 0 begins with. */
+/** Builds the command that initializes group 0 from the node's configuration. */
 export const bootstrapOf = ({ sales = 'open', ...config }: NodeConfig): pb.BootstrapCluster.$Properties => ({
   clusterId: config.clusterId,
   nodes: config.nodes.map((node) => ({

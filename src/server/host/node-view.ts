@@ -1,5 +1,7 @@
-/** What the parts of a node look up about the rest of it. It only reads: a part that changes another one names that one in its own
- *  interface. */
+/**
+ * The read-only view that each part of a node has of the other parts. A part that needs to modify another one declares the
+ * methods that it calls in an interface of its own.
+ */
 import type { Env } from '../../env/env.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementView } from '../../shard/placement-view.js';
@@ -10,16 +12,16 @@ import type { HostedReplica } from './replica/hosted-replica.js';
 export interface NodeView {
   readonly config: NodeConfig;
   readonly env: Env;
-  /** The replicas that run here. */
+  /** The replicas that are running on this node. */
   readonly host: {
     get(group: GroupId): HostedReplica | undefined;
     replicas(): Iterable<HostedReplica>;
   };
-  /** Groups whose replica here has stopped for good, and why. */
+  /** The groups whose local replica has halted permanently, with the reason. */
   readonly damaged: ReadonlyMap<GroupId, string>;
-  /** Which nodes are heard, which of them respond, and whose clocks agree with ours. */
+  /** Reports which nodes are reachable, whether their replicas respond, and whose clocks agree with this node's. */
   readonly liveness: Omit<PeerLiveness, 'expect' | 'greet' | 'heard' | 'ended' | 'sweep' | 'lasting'>;
-  /** What placement says, as far as this node has heard of it. */
+  /** This node's copy of the state of group 0. It may be out of date. */
   readonly view: PlacementView;
   readonly stopping: boolean;
 }

@@ -1,26 +1,28 @@
-/** Commands of one caller that wait together: a whole batch where it came as one. One reply callback, one deadline; no
- *  object per command. A part is cut into shares where an entry ends in the middle of it. */
+/**
+ * Holds queued commands without allocating an object for each one. A part is a batch of commands from one caller, with one reply
+ * callback and one deadline. A share is a slice of a part. A part has several shares if it is divided between log entries.
+ */
 import type { pb } from '../../../proto/index.js';
 import type { Sender } from '../../../store/tickets/command-entry.js';
 import type { Reply } from '../../node-api.js';
 
-/** Whose commands they are, until when, and how they are answered. */
+/** The sender of a batch of commands, with its deadline and its reply callback. */
 export interface Asker extends Sender {
-  /** Monotonic. */
+  /** On the monotonic clock. */
   readonly deadlineMs: number;
   readonly reply: Reply;
 }
 
 export class CommandPart {
-  /** Encoded, as they came; until they are proposed. */
+  /** The encoded commands, as received. Each is cleared once it has been proposed. */
   readonly commands: (Uint8Array | undefined)[] = [];
-  /** The same, decoded and valid, where it is a purchase. */
+  /** The decoded and validated command if it is a purchase, otherwise undefined. */
   readonly purchases: (pb.Command.$Properties | undefined)[] = [];
-  /** The caller's, echoed in the outcomes. */
+  /** The caller's sequence numbers, which are echoed in the outcomes. */
   readonly sequences: number[] = [];
-  /** The caller and its request id, of what is about a run; empty for a plain key. */
+  /** The caller and request id of a command on a run. Empty for a command on a plain key. */
   readonly ids: string[] = [];
-  /** Whether its id was sent before and may have run. */
+  /** True if the request id was sent before, so that the command may already have run. */
   readonly maybeDone: boolean[] = [];
 
   constructor(readonly asker: Asker) {}
@@ -39,13 +41,13 @@ export class CommandPart {
     this.maybeDone.push(maybeDone);
   }
 
-  /** All of them. */
+  /** A share that covers the whole part. */
   get share(): Share {
     return new Share(this, 0, this.commands.length);
   }
 }
 
-/** Commands [from, to) of a part. Ends once: answered, or failed. */
+/** The commands [from, to) of a part. Only the first call of `answer` or `fail` has an effect. */
 export class Share {
   readonly size: number;
   #open = true;
@@ -62,14 +64,18 @@ export class Share {
     return this.#open;
   }
 
-  /** The entry has the commands: the garbage collector need not copy them while it is under way. */
+  /** Releases the commands, which the entry now contains, so that the garbage collector need not copy them while it is in flight. */
   proposed(): void {
     this.part.commands.fill(undefined, this.from, this.to);
     this.part.purchases.fill(undefined, this.from, this.to);
   }
 
-  /** @param at of the share's first answer among the entry's
-   *  @param stale for those that were routed to a range that was another by then: not an answer, the command was not done */
+  /**
+   * Replies with the share's answers.
+   * @param at the position of the share's first answer in `answers`
+   * @param stale builds the failure for a command whose key had left the group's range when it was applied. That command did not
+   *   run.
+   */
   answer(answers: readonly pb.Answer.$Properties[], at: number, stale: () => pb.Failure.$Properties): void {
     if (!this.#open) return;
     this.#open = false;
@@ -96,5 +102,5 @@ export class Share {
 
 const NO_ANSWER: pb.Failure.$Properties = {
   reason: 'INTERNAL',
-  message: 'the entry gave fewer answers than it had commands: ask again with the same request id',
+  message: 'the log entry produced fewer answers than it had commands: retry with the same request id',
 };

@@ -1,6 +1,10 @@
-/** Which key is due next: one heap for all groups of a node, so that thousands of sleeping groups cost nothing.
- *  A key has at most one deadline; setting another replaces it (the old heap slot is skipped when it surfaces).
- *  Ties are broken by key, so that the order is the same in every run. */
+/**
+ * A priority queue with at most one deadline for each key. One heap serves all groups of a node, so that thousands of quiesced
+ * groups need no polling.
+ *
+ * Setting a key's deadline replaces its previous one. The outdated slot stays in the heap and is skipped when it reaches the top.
+ * Ties are broken by key, so that the order is deterministic.
+ */
 
 import { Heap } from '../../../store/tickets/heap.js';
 
@@ -13,7 +17,7 @@ export class DeadlineHeap {
   #heap = new Heap<Slot>(before);
   readonly #due = new Map<number, number>();
 
-  /** @param dueMs undefined: none any more. */
+  /** @param dueMs the new deadline, or undefined to remove the key's deadline */
   set(key: number, dueMs: number | undefined): void {
     if (dueMs === undefined) {
       this.#due.delete(key);
@@ -25,7 +29,7 @@ export class DeadlineHeap {
     if (this.#heap.size > 64 && this.#heap.size > 4 * this.#due.size) this.#rebuild();
   }
 
-  /** Takes a key whose deadline is at or before `nowMs`; it has none then. */
+  /** Removes and returns a key whose deadline is at or before `nowMs`. */
   takeDue(nowMs: number): number | undefined {
     for (;;) {
       const top = this.#heap.peek();

@@ -1,4 +1,7 @@
-/** What this node refuses before anything is proposed, why, and where to go instead. It decides; it changes nothing. */
+/**
+ * The checks that reject a command before it is proposed, and the errors that explain why and where to retry. They change no
+ * state.
+ */
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
@@ -17,15 +20,15 @@ export class Gates {
   constructor(
     private readonly node: NodeView & {
       readonly installs: { isInstalling(group: GroupId): boolean };
-      /** Who follows what orders owe, and where they serve buyers. */
+      /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
       readonly handingOut: { readonly followers: { readonly addresses: readonly string[] } };
     },
   ) {}
 
-  /** What keeps a leader from proposing sales now. */
+  /** Returns the reason why a leader must not propose commands now, or undefined if it may. */
   obstacle(replica: HostedReplica): RailkvError | undefined {
     const { stopping, liveness, config } = this.node;
-    if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another');
+    if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
     if (replica.divergence !== undefined)
       return new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: nothing was done`);
     const { group, members, raft } = replica;
@@ -36,13 +39,13 @@ export class Gates {
     if (responding < configuration.ackQuorum)
       return new RailkvError(
         'ACK_QUORUM_AWAY',
-        `${responding} of ${configuration.voters.length} replicas of group ${group} respond and a sale needs ${configuration.ackQuorum}: nothing was done`,
+        `${responding} of ${configuration.voters.length} replicas of group ${group} respond, but a sale needs ${configuration.ackQuorum}: nothing was done`,
         { retryAfterMs: 1_000 },
       );
     if (liveness.clockSuspect())
       return new RailkvError(
         'CLOCK_SUSPECT',
-        `the clock of node ${config.nodeId} is far from its peers': nothing was done`,
+        `the clock of node ${config.nodeId} differs too much from its peers' clocks: nothing was done`,
         { retryAfterMs: 1_000 },
       );
     return undefined;
@@ -61,29 +64,36 @@ export class Gates {
   }
 
   epochStale(replica: HostedReplica): RailkvError {
-    return new RailkvError('EPOCH_STALE', `the range of group ${replica.group} is another now`, {
+    return new RailkvError('EPOCH_STALE', `the key range of group ${replica.group} has changed`, {
       routes: siblingRoutes(replica, this.node.host),
     });
   }
 
-  /** Undefined when it may be asked now what became of an id. After a start the level is not known until group 0 is heard: an outcome told by an entry of the first format could change. */
+  /**
+   * Returns the reason why GetOutcome cannot be served now, if any. After a restart, the cluster level is unknown until the node
+   * has received the state of group 0. Until then it writes entries in the first format, whose reported outcomes could still
+   * change.
+   */
   outcomeObstacle(): RailkvError | undefined {
-    return this.node.view.revision > 0 ? undefined : this.#unheard('tell outcomes');
+    return this.node.view.revision > 0 ? undefined : this.#placementUnknown('report outcomes');
   }
 
-  /** Of an entry of commands, as every replica of this cluster reads it. */
+  /** The latest format for an entry of commands that every replica in this cluster can read. */
   commandFormat(): number {
     const { entry } = formatsOf(this.node.view.level);
-    return entry === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : entry; // an order to split has no commands
+    return entry === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : entry; // the split format is not used for commands
   }
 
-  /** Undefined when every replica knows all of the command. A node of an older version would keep the run without its rules, and sell what nobody may travel; or it would refuse a long
-   *  one that others publish. */
+  /**
+   * Rejects a command that uses a feature above the cluster's level, because replicas would apply it differently. For example, an
+   * older node would store a run without its stop rules and sell forbidden journeys, or reject a long run that the others
+   * publish.
+   */
   levelObstacle(command: pb.Command.$Properties): RailkvError | undefined {
     const { level, revision } = this.node.view;
-    if (level >= LEVEL_OF.ledger) return undefined; // the last of these
+    if (level >= LEVEL_OF.ledger) return undefined; // the highest of the levels below
     const needed = [
-      isOfLedger(command) ? { level: LEVEL_OF.ledger, why: 'it is about money or messages' } : undefined,
+      isOfLedger(command) ? { level: LEVEL_OF.ledger, why: 'the command involves payments or notifications' } : undefined,
       isOfLongRun(command)
         ? {
             level: LEVEL_OF.longRuns,
@@ -93,27 +103,29 @@ export class Gates {
       command.publish && hasStopRules(command.publish)
         ? {
             level: LEVEL_OF.stopRules,
-            why: 'the run says who may board or alight at a stop, or what its clocks show',
+            why: 'the run has boarding or alighting rules, or local times, for its stops',
           }
         : undefined,
     ].find((each) => each !== undefined && level < each.level);
     if (needed === undefined) return undefined;
-    if (revision === 0) return this.#unheard('take this command');
+    if (revision === 0) return this.#placementUnknown('accept this command');
     return new RailkvError(
       'VERSION_TOO_OLD',
-      `${needed.why}: that needs the cluster to be at level ${needed.level}, and it is at level ${level}. It is switched on by itself once every node runs a version that knows it (railkv status shows who does not)`,
+      `${needed.why}: that needs the cluster to be at level ${needed.level}, and it is at level ${level}. The level rises automatically once every node runs a version that supports it (railkv status shows the nodes that do not)`,
     );
   }
 
-  /** Whether orders note what happens to them until their buyers were told. */
+  /** True if orders record their changes until the buyer has been notified of them. */
   get notesOrders(): boolean {
     return this.node.view.sales !== 'open';
   }
 
-  /** Undefined when it may be sold here. Where sales are paid, buyers buy through the order service alone. Without TLS everybody
-   *  is an operator: there, who names no price and acts for nobody else is taken for a buyer.
-   *  @param notes whether orders of the group note what happens to them: after a start, all that is known of its sales until
-   *    group 0 is heard */
+  /**
+   * Rejects a buyer's direct purchase or confirmation if sales are paid, because buyers must then use the order service. Without
+   * TLS every caller has the operator role, so an operator who gives no fares and acts for no other user counts as a buyer.
+   * @param notes whether the group's orders record their changes. After a restart, this is the only hint of the sales mode until
+   *   the node has received the state of group 0.
+   */
   paymentObstacle(
     notes: boolean,
     { role, seller }: { readonly role: CallerRole; readonly seller: string },
@@ -125,29 +137,33 @@ export class Gates {
     const isBuyer =
       role === 'buyer' || (role === 'operator' && seller === '' && (purchase?.fares ?? []).length === 0);
     if (!isBuyer) return undefined;
-    if (revision === 0) return this.#unheard('tell whether its tickets are to be paid for');
+    if (revision === 0) return this.#placementUnknown('determine whether tickets require payment');
     const { addresses } = this.node.handingOut.followers;
     const where =
       addresses.length === 0
-        ? 'none is there just now: try again later, or ask whoever runs the cluster'
+        ? "no order service is connected: try again later, or contact the cluster's operator"
         : `it is at ${addresses.join(', ')}`;
     return new RailkvError(
       'PAYMENT_REQUIRED',
-      `tickets of this cluster are sold by its order service, which says what they cost; ${where}`,
+      `tickets of this cluster are sold by its order service, which sets their price; ${where}`,
       { metadata: { services: addresses.join(',') } },
     );
   }
 
-  #unheard(what: string): RailkvError {
+  #placementUnknown(action: string): RailkvError {
     return new RailkvError(
       'NO_LEADER',
-      `node ${this.node.config.nodeId} has not heard of group 0 yet, and cannot ${what} before: try again`,
+      `node ${this.node.config.nodeId} has not received the state of group 0 yet, so it cannot ${action}: try again`,
       { retryAfterMs: 200 },
     );
   }
 
-  /** What no right clock shows more than while ours shows `timeMs`; 0: nobody can tell. Whoever led the group with a clock that was right wrote no later time: two of them are each at most `clockOffsetMsMax`
-   *  from most others. */
+  /**
+   * Returns the latest time that any correct clock can show while this node's clock shows `timeMs`. Two correct clocks are each
+   * within `clockOffsetMsMax` of the majority, so they differ by at most twice that. A later time in the log must therefore come
+   * from a leader with a wrong clock.
+   * @returns 0 if there is no such bound, because a majority of the voters does not agree with this node's clock
+   */
   latestMs({ raft, members }: HostedReplica, timeMs: number): number {
     const { voters } = raft.configuration;
     const { liveness, config } = this.node;
@@ -156,7 +172,7 @@ export class Gates {
     return 2 * agreeing > voters.length ? timeMs + 2 * config.limits.clockOffsetMsMax : 0;
   }
 
-  /** Why there is no running replica of a group here, and where there are some. */
+  /** Builds the error for a group that has no running replica on this node. It gives the reason or the route to other replicas. */
   absent(group: GroupId): RailkvError {
     const { config, damaged, installs, view } = this.node;
     const damage = damaged.get(group);

@@ -1,23 +1,30 @@
-/** Holds that fall due while nobody buys: the leader of their group writes an entry that expires them. One heap wakes it,
- *  however many groups sleep. */
+/**
+ * Expires holds in groups that receive no commands. Holds expire only when a log entry is applied, so the leader of an idle group
+ * has to propose an entry for that purpose. One heap tracks the next deadline of every group, including quiesced ones.
+ */
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DeadlineHeap } from './deadline-heap.js';
 import { NOBODY } from './proposals.js';
 
-/** Then it is tried again: the clock was in doubt, or the group could take no entry. By the clock that never steps: the one
- *  that is in doubt may be an hour ahead just now. */
+/**
+ * The delay before a retry if the wall clock was suspect or the group could not accept an entry. It is measured on the monotonic
+ * clock, because a suspect wall clock may be an hour ahead at that moment.
+ */
 const RETRY_MS = 1_000;
 
 export class HoldDeadlines {
   readonly #due = new DeadlineHeap();
-  /** Groups whose entry is to be written whatever is due there, and when, by the monotonic clock. */
+  /** The groups that get an expiry entry even if no hold is known to be due, with the monotonic time at which to propose it. */
   readonly #ordered = new Map<GroupId, number>();
 
   constructor(private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness'>) {}
 
-  /** At the next tick, as soon as the clock is not in doubt; what is due is known again once the rows of the group are loaded. */
+  /**
+   * Requests an expiry entry at the next tick at which the clock is not suspect. Applying it loads the group's rows, after which
+   * its next deadline is known again.
+   */
   order(group: GroupId): void {
     this.#ordered.set(group, this.node.env.clock.monotonicMs());
   }
@@ -27,7 +34,7 @@ export class HoldDeadlines {
     const { clock } = this.node.env;
     const nowMs = clock.monotonicMs();
     const wallMs = Math.floor(clock.wallMs());
-    // Until all is applied that was proposed, the state does not show what it expires.
+    // Skip a group with unapplied proposals, because its state does not yet show which holds they expire.
     for (const { group, isLeader, machine, inFlight } of awake)
       if (inFlight.unapplied === 0) this.#due.set(group, isLeader ? machine.nextDeadlineMs() : undefined);
     for (const [group, atMs] of [...this.#ordered]) {

@@ -1,15 +1,19 @@
-/** Changes of groups that were carried out here, by the ids of those who asked for them. Whoever still waits for one is told that it
- *  is done, also when another followed. Otherwise two people who want different things would undo each other's change for ever,
- *  each by asking whether his own is done. Only in memory: a new leader begins the change once more. */
+/**
+ * Remembers which requests for a group change have been completed, by the id that the requester sends with each poll.
+ *
+ * A client polls by repeating its request. Without this record, two clients with conflicting changes would undo each other's
+ * change forever, because each poll would start the change again. With it, a poll reports success even if another change has
+ * followed. The record is only in memory, so a new leader performs the change once more.
+ */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
 
-/** Who waits asks several times a second. */
+/** This is ample, because a waiting client polls several times a second. */
 const KEPT_MS = 10 * 60_000;
 const KEPT_MAX = 1_024;
 
 export class EndedChanges {
-  /** Since when, the oldest first. */
+  /** The completion time of each request, oldest first. */
   readonly #ended = new Map<string, number>();
 
   constructor(private readonly clock: Clock) {}

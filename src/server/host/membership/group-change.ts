@@ -1,12 +1,14 @@
-/** A change of one group, in the words of Admin.ChangeGroup: what a person asks for and what placement orders become one of these,
- *  and plan-change.ts finds the steps to it. */
+/**
+ * Describes a change to one group. Both an administrator's Admin.ChangeGroup request and a step ordered by the placement driver
+ * are converted to this type. plan-change.ts computes the steps that achieve it.
+ */
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 
 export type GroupChange =
   | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number }
-  /** Here and below an `ackQuorum` of 0 leaves it as it is. */
+  /** In this and the following changes, an `ackQuorum` of 0 leaves the ack quorum unchanged. */
   | {
       readonly kind: 'addReplica';
       readonly node: string;
@@ -16,9 +18,9 @@ export type GroupChange =
   | { readonly kind: 'removeReplica'; readonly node: string; readonly ackQuorum: number }
   | { readonly kind: 'moveReplica'; readonly from: string; readonly to: string; readonly ackQuorum: number }
   | { readonly kind: 'transferLeader'; readonly node: string }
-  /** The copy on a node is up to date; changes nothing. Only placement asks for it. */
+  /** Waits until the replica on a node has caught up, and changes nothing. Only the placement driver requests it. */
   | { readonly kind: 'catchUp'; readonly node: string }
-  /** @param child the new group's number, given by placement; 0: to be asked for */
+  /** `child` is the id that the placement driver assigned to the new group, or 0 if an id still has to be requested. */
   | { readonly kind: 'splitGroup'; readonly key: Uint8Array; readonly child: GroupId };
 
 /** @throws RailkvError ACK_QUORUM_INVALID, INVALID_REQUEST */
@@ -30,7 +32,7 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
     if (wanted === 0)
       throw new RailkvError(
         'ACK_QUORUM_INVALID',
-        'an ack quorum of 0 would answer sales that no disk holds: give at least 1',
+        'an ack quorum of 0 would acknowledge sales that are on no disk: specify at least 1',
       );
     return { kind: 'setAckQuorum', ackQuorum: wanted };
   }
@@ -45,10 +47,10 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
   }
   if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId ?? '' };
   if (splitGroup) return splitAt(splitGroup.key, splitGroup.childGroup);
-  throw new RailkvError('INVALID_REQUEST', 'the request names no change that this version knows');
+  throw new RailkvError('INVALID_REQUEST', 'the request contains no change that this version supports');
 }
 
-/** @returns undefined for a step that this version does not know, or that changes nobody */
+/** Converts a step of the placement driver. @returns undefined if this version does not know the step, or if it names no node */
 export function changeOrdered(step: pb.OperatorStep.$Properties): GroupChange | undefined {
   const { addLearner, catchUp, joint, transferLeader, remove, split, setAckQuorum } = step;
   const ackQuorum = 0;
@@ -74,26 +76,28 @@ const splitAt = (key: Uint8Array | null | undefined, child: number | null | unde
   child: child ?? 0,
 });
 
-/** The node that is to have a copy. */
+/** Returns the node that must have a replica after the change, if any. */
 export function broughtTo(change: GroupChange): string | undefined {
   if (change.kind === 'moveReplica') return change.to;
   return change.kind === 'addReplica' || change.kind === 'catchUp' ? change.node : undefined;
 }
 
-/** The node that is to have none. */
+/** Returns the node that must have no replica after the change, if any. */
 function takenFrom(change: GroupChange): string | undefined {
   if (change.kind === 'moveReplica') return change.from;
   return change.kind === 'removeReplica' ? change.node : undefined;
 }
 
-/** All that it names. */
+/** Returns all nodes that the change mentions. */
 export function namedNodes(change: GroupChange): readonly string[] {
   if ('node' in change) return [change.node];
   return change.kind === 'moveReplica' ? [change.from, change.to] : [];
 }
 
-/** Whether a person who asks for one change of a group undoes what placement has ordered of it. Both would be asked again until
- *  they are done, so that neither would ever be. */
+/**
+ * True if an administrator's change would undo a change that the placement driver ordered for the same group. Both are repeated
+ * until they succeed, so neither would ever finish unless one is cancelled.
+ */
 export function contradicts(person: GroupChange, placement: GroupChange): boolean {
   if (person.kind === 'transferLeader' && placement.kind === 'transferLeader')
     return person.node !== placement.node;

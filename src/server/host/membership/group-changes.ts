@@ -1,6 +1,10 @@
-/** Changes of members, ack quorum and leader that this node carries out for groups it leads: one at a time for a group, one
- *  step after the other, as plan-change.ts says. Only in memory: a new leader is asked again by whoever waits, and a change
- *  that was half done then goes on from what the group's own log holds. */
+/**
+ * Performs membership changes, ack quorum changes, leadership transfers and splits for the groups that this node leads. A group
+ * has one change in progress at a time, and plan-change.ts chooses each step.
+ *
+ * Changes in progress are kept only in memory. After a leader change, the requester repeats its request to the new leader, which
+ * continues from the configuration in the group's log.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
@@ -30,7 +34,7 @@ import type { SplitPicture } from './plan-split.js';
 export interface ChangingNode extends NodeView {
   readonly versions: PeerVersions;
   readonly roster: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
-  /** What placement has ordered: a person's word goes before it. */
+  /** The steps ordered by the placement driver. An administrator's change overrules a conflicting one. */
   readonly orders: { overrule(group: GroupId, person: GroupChange): void };
 }
 
@@ -41,39 +45,42 @@ export interface ChangeProgress {
   readonly after: Votes;
 }
 
-/** Whose word it is: a person's goes before placement's. */
+/** The origin of a change. An administrator (`person`) takes precedence over the placement driver. */
 export type ChangeBy = 'person' | 'placement';
 
 export interface Asking {
-  /** Only says what it would do. */
+  /** Only report what would be done. */
   readonly dryRun: boolean;
-  /** Default: a person's. */
+  /** The default is `person`. */
   readonly by?: ChangeBy;
-  /** The same each time somebody asks whether their change is done; absent or '': asks for the change each time. */
+  /** An id that stays the same while a client polls for one change. If it is absent or empty, every call is a new request. */
   readonly asker?: string;
 }
 
-interface Open {
+interface ActiveChange {
   readonly by: ChangeBy;
   readonly change: GroupChange;
   readonly key: string;
   readonly sinceMs: number;
-  /** Ids of those who wait for it. */
+  /** The `asker` ids of the requests that wait for this change. */
   readonly askers: Set<string>;
   doing: string;
-  /** A split was proposed, and what became of it is not known yet. */
+  /** True while a split entry has been proposed and its outcome is unknown. */
   ordered: boolean;
 }
 
-/** How long a transfer waits for placement to hear of the wish, lest the leader be given back. */
-const WISH_MS = 2_000;
-/** Nobody waits for a change for ever: its nodes may be lost for good. */
+/**
+ * How long a leadership transfer waits for the placement driver to record the new preferred leader. If the transfer came first,
+ * the leadership would be transferred back to the old preferred leader.
+ */
+const PREFERRED_LEADER_WAIT_MS = 2_000;
+/** A change is abandoned after this time, because the nodes that it waits for may be permanently lost. */
 const GIVE_UP_MS = 30 * 60_000;
-const OVERTAKEN = 'it was done, and somebody has asked for another change since';
+const OVERTAKEN = 'the change was completed, and another change has been requested since';
 
 export class GroupChanges {
-  readonly #open = new Map<GroupId, Open>();
-  /** How many voters a person left a group with: placement is to keep it so. */
+  readonly #open = new Map<GroupId, ActiveChange>();
+  /** The number of voters after an administrator's change, which the placement driver is to adopt as the group's target. */
   readonly #wanted = new Map<GroupId, number>();
   readonly #carriedOut: EndedChanges;
 
@@ -85,7 +92,10 @@ export class GroupChanges {
     return this.#open.size;
   }
 
-  /** Who should lead a group by an operator's word that placement may not know yet; 0: no wish. */
+  /**
+   * Returns the target of the leadership transfer in progress, which the placement driver may not know yet, or 0 if there is
+   * none.
+   */
   wish(replica: HostedReplica): ReplicaId {
     const open = this.#open.get(replica.group);
     if (open?.change.kind !== 'transferLeader') return 0;
@@ -96,7 +106,7 @@ export class GroupChanges {
     return 0;
   }
 
-  /** Where a group waits for a number of placement's for its child. */
+  /** Returns the split key if the group is waiting for the placement driver to assign an id to its child. */
   splitWish({ group, meta }: HostedReplica): Uint8Array | undefined {
     const change = this.#open.get(group)?.change;
     if (change?.kind !== 'splitGroup' || change.child !== 0) return undefined;
@@ -113,29 +123,34 @@ export class GroupChanges {
     return this.node.roster.tickets(group)?.replica.machine.canSplitKeys === false;
   }
 
-  /** How many voters placement should want of a group by a person's word, until it does; 0: no wish. */
+  /**
+   * Returns the voter count that an administrator's change set, or 0 if there is none to report.
+   * @param known the placement driver's current target. The count is forgotten once the two are equal.
+   */
   wanted({ group }: HostedReplica, known: number): number {
     const wanted = this.#wanted.get(group) ?? 0;
     if (wanted !== 0 && wanted === known) this.#wanted.delete(group);
     return wanted;
   }
 
-  #ended(replica: HostedReplica, { by, change, askers }: Open): void {
+  #ended(replica: HostedReplica, { by, change, askers }: ActiveChange): void {
     this.#open.delete(replica.group);
     this.#carriedOut.note(replica.group, askers);
     const counted = change.kind === 'removeReplica' || (change.kind === 'addReplica' && !change.learner);
     if (by === 'person' && counted) this.#wanted.set(replica.group, replica.meta.configuration.voters.length);
   }
 
-  /** Takes a change up, joins the same one under way, or says that it is done. The replica leads.
-   *  @throws RailkvError why it is refused: nothing was changed */
+  /**
+   * Starts a change, joins an identical one in progress, or reports that it is complete. The replica must be the leader.
+   * @throws RailkvError if the change is rejected, in which case this call has changed nothing
+   */
   ask(
     replica: HostedReplica,
     asked: GroupChange,
     { dryRun, by = 'person', asker = '' }: Asking,
   ): ChangeProgress {
     const { group } = replica;
-    const picture = this.#picture(replica, asked);
+    const picture = this.#leaderView(replica, asked);
     const change = isPlacement(group) ? byMajority(picture, asked) : asked;
     if (change.kind === 'refused') throw new RailkvError(change.reason, change.message);
     const key = JSON.stringify(change);
@@ -152,13 +167,13 @@ export class GroupChanges {
       this.node.orders.overrule(group, change);
       this.drop(group);
     }
-    if (!dryRun) this.#giveWay(replica, key);
+    if (!dryRun) this.#cancelIfStuck(replica, key);
     const open = this.#open.get(group);
     const yields = open?.by === 'placement' && by === 'person';
     if (open !== undefined && !yields && open.key !== key && step.kind !== 'done')
       throw new RailkvError(
         'CHANGE_PENDING',
-        `group ${group} is being changed already (${open.doing}): wait until that is done, then ask again`,
+        `another change of group ${group} is in progress (${open.doing}): wait until it is done, then try again`,
         { retryAfterMs: 1_000 },
       );
     const progress = {
@@ -176,21 +191,24 @@ export class GroupChanges {
       const sinceMs = this.node.env.clock.monotonicMs();
       const askers = new Set<string>();
       this.#open.set(group, { by, change, key, sinceMs, askers, doing: step.doing, ordered: false });
-      this.node.env.log.info({ group, change }, 'change of a group begins');
+      this.node.env.log.info({ group, change }, 'group change started');
     }
     if (asker !== '') this.#open.get(group)?.askers.add(asker);
     this.advance(group);
     return { ...progress, doing: this.#open.get(group)?.doing ?? progress.doing };
   }
 
-  /** Begins nothing more of what placement wanted of the group; a joint configuration under way ends by itself. */
+  /** Cancels the group's change if the placement driver ordered it. A joint configuration in progress still completes by itself. */
   drop(group: GroupId): void {
     if (this.#open.get(group)?.by === 'placement') this.#open.delete(group);
   }
 
-  /** A change that waits for a copy on a node that does not respond, perhaps for good, stands in nobody's way: what it did
-   *  so far is a copy that does not vote. Not while both configurations decide: that ends by itself. */
-  #giveWay(replica: HostedReplica, key: string): void {
+  /**
+   * Cancels a change that waits for an unreachable node in favour of a new request, because that node may never return. This is
+   * safe because the change has added at most a learner so far. It is not cancelled during a joint configuration, which completes
+   * by itself.
+   */
+  #cancelIfStuck(replica: HostedReplica, key: string): void {
     const open = this.#open.get(replica.group);
     if (open === undefined || open.key === key) return;
     const node = open.change.kind === 'transferLeader' ? open.change.node : broughtTo(open.change);
@@ -200,15 +218,15 @@ export class GroupChanges {
     const { group } = replica;
     this.node.env.log.warn(
       { group, change: open.change, peer: node },
-      'change of a group gives way: its node is away',
+      'group change cancelled for a newer one: its node is unreachable',
     );
   }
 
-  /** About every tick. */
+  /** Advances all changes in progress. Called at about every tick. */
   tick(): void {
     for (const group of [...this.#open.keys()]) this.advance(group);
     for (const group of this.#wanted.keys())
-      if (this.node.host.get(group)?.isLeader !== true) this.#wanted.delete(group); // another leader's group by now
+      if (this.node.host.get(group)?.isLeader !== true) this.#wanted.delete(group); // another node leads the group
   }
 
   advance(group: GroupId): void {
@@ -217,21 +235,21 @@ export class GroupChanges {
     const replica = this.node.host.get(group);
     const nowMs = this.node.env.clock.monotonicMs();
     if (replica === undefined || replica.closed || !replica.isLeader || nowMs - open.sinceMs > GIVE_UP_MS) {
-      this.#open.delete(group); // who leads now is asked next
+      this.#open.delete(group); // the requester retries with the current leader
       return;
     }
     if (!replica.isCurrentLeader) return;
-    const step = planChange(this.#picture(replica, open.change), open.change);
+    const step = planChange(this.#leaderView(replica, open.change), open.change);
     if (step.kind === 'done' || step.kind === 'refused') {
       this.#open.delete(group);
       const { log } = this.node.env;
       if (step.kind === 'done') this.#ended(replica, open);
-      if (step.kind === 'done') log.info({ group, change: open.change }, 'change of a group is done');
-      else log.warn({ group, change: open.change, why: step.message }, 'change of a group ended');
+      if (step.kind === 'done') log.info({ group, change: open.change }, 'group change completed');
+      else log.warn({ group, change: open.change, why: step.message }, 'group change failed');
       return;
     }
     if (step.doing !== open.doing) {
-      this.node.env.log.info({ group, doing: step.doing }, 'change of a group');
+      this.node.env.log.info({ group, doing: step.doing }, 'group change progressed');
       open.doing = step.doing;
     }
     this.#carryOut(replica, open, step, nowMs);
@@ -239,20 +257,20 @@ export class GroupChanges {
 
   #carryOut(
     replica: HostedReplica,
-    open: Open,
+    open: ActiveChange,
     step: Exclude<Step, { kind: 'done' | 'refused' }>,
     nowMs: number,
   ): void {
     switch (step.kind) {
       case 'wait':
-        replica.stir(); // an awake leader sends what the others lack
+        replica.stir(); // wake the leader, so that it replicates to lagging members
         return;
       case 'transferLeader': {
         replica.stir();
-        const told = this.node.view.group(replica.group)?.replicas[0]?.replica;
-        const wished = open.change.kind === 'transferLeader' && told !== undefined && told !== step.to;
-        if (wished && nowMs - open.sinceMs < WISH_MS) return;
-        replica.transferLeader(step.to); // refused while another one is under way: asked again
+        const preferred = this.node.view.group(replica.group)?.replicas[0]?.replica;
+        const awaitsPlacement = open.change.kind === 'transferLeader' && preferred !== undefined && preferred !== step.to;
+        if (awaitsPlacement && nowMs - open.sinceMs < PREFERRED_LEADER_WAIT_MS) return;
+        replica.transferLeader(step.to); // if another transfer is in progress, the next tick retries
         return;
       }
       case 'splitGroup':
@@ -271,10 +289,10 @@ export class GroupChanges {
     }
   }
 
-  /** One order at a time: the epoch it names lets only one take effect anyway. */
-  #orderSplit(replica: HostedReplica, open: Open, step: Extract<Step, { kind: 'splitGroup' }>): void {
+  /** Proposes the split entry, one at a time. A duplicate would be harmless, because only one split of an epoch takes effect. */
+  #orderSplit(replica: HostedReplica, open: ActiveChange, step: Extract<Step, { kind: 'splitGroup' }>): void {
     const { env, liveness } = this.node;
-    // The entry has a time, and everything after it would come too late.
+    // The entry carries a timestamp. If a wrong clock advanced the group's time, all later commands would be rejected as expired.
     if (open.ordered || liveness.clockSuspect()) return;
     const order = { key: step.key, child: step.child, leader: replica.id };
     const settled = (): void => {
@@ -287,7 +305,7 @@ export class GroupChanges {
     if (replica.propose(entry, waiter) !== 'ok') open.ordered = false;
   }
 
-  #splitPicture({ group, meta }: HostedReplica, key: Uint8Array): SplitPicture {
+  #splitView({ group, meta }: HostedReplica, key: Uint8Array): SplitPicture {
     const { view, versions, host } = this.node;
     const placed = view.group(group);
     const reserved = placed && reservedChild(placed, key);
@@ -312,7 +330,7 @@ export class GroupChanges {
     };
   }
 
-  #picture(replica: HostedReplica, change: GroupChange): LeaderPicture {
+  #leaderView(replica: HostedReplica, change: GroupChange): LeaderPicture {
     const { group, meta, raft } = replica;
     const { view, liveness } = this.node;
     const progress = raft.progress.map(
@@ -338,7 +356,7 @@ export class GroupChanges {
       unknown: new Set([...nodes].filter((node) => view.node(node) === undefined)),
       removed: new Set([...nodes].filter((node) => view.node(node)?.state === 'removed')),
       nextReplica: replicaId(meta.recoveryEpoch, meta.replicaCounter + 1),
-      split: change.kind === 'splitGroup' ? this.#splitPicture(replica, change.key) : undefined,
+      split: change.kind === 'splitGroup' ? this.#splitView(replica, change.key) : undefined,
     };
   }
 }

@@ -1,22 +1,24 @@
-/** Who led which groups when, as the node's log tells it: one line for all that changed hands since the last tick, since the end
- *  of one node may move hundreds. Where two nodes say that they lead a group, the later term does. */
+/**
+ * Logs which groups this node started or stopped leading. The changes of one tick share a line, because the failure of one node
+ * can move hundreds of leaderships. If the logs of two nodes claim the same group, the one with the later term is the leader.
+ */
 import type { Env } from '../../../env/env.js';
 import type { GroupId, Term } from '../../../raft/ids.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
-/** By group. */
+/** The term of each group. */
 type Terms = Map<GroupId, Term>;
 
 export class LeadershipLog {
-  /** Of the groups that are led here. */
+  /** The groups that this node leads. */
   readonly #led: Terms = new Map();
   #gained: Terms = new Map();
-  /** By reason. */
+  /** The leaderships lost since the last tick, grouped by reason. */
   #lost = new Map<string, Terms>();
 
   constructor(private readonly env: Pick<Env, 'log'>) {}
 
-  /** At every change of role, and when a replica ends. */
+  /** Called whenever a replica changes its role or closes. */
   note(replica: Pick<HostedReplica, 'group' | 'id' | 'isLeader' | 'closed' | 'members' | 'raft'>): void {
     const { group, isLeader } = replica;
     const { term } = replica.raft;
@@ -32,18 +34,18 @@ export class LeadershipLog {
     this.#gained.set(group, term);
   }
 
-  /** At every tick. */
+  /** Logs the changes since the last call. Called at every tick. */
   tell(): void {
     for (const [why, lost] of this.#lost)
-      this.env.log.info({ why, terms: Object.fromEntries(lost) }, 'leads no longer');
-    if (this.#gained.size > 0) this.env.log.info({ terms: Object.fromEntries(this.#gained) }, 'leads');
+      this.env.log.info({ why, terms: Object.fromEntries(lost) }, 'leadership lost');
+    if (this.#gained.size > 0) this.env.log.info({ terms: Object.fromEntries(this.#gained) }, 'leadership gained');
     if (this.#lost.size > 0) this.#lost = new Map();
     if (this.#gained.size > 0) this.#gained = new Map();
   }
 }
 
 function whyLost({ id, closed, members, raft }: Parameters<LeadershipLog['note']>[0], led: Term): string {
-  if (closed) return 'its replica here has ended';
+  if (closed) return 'the local replica was closed';
   if (raft.term > led) return 'a later term began';
-  return members.has(id) ? 'too few others were heard' : 'its replica here was removed';
+  return members.has(id) ? 'too few voters were reachable' : 'the local replica was removed';
 }

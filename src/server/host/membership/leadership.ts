@@ -1,6 +1,11 @@
-/** Who should lead: nobody on a node that is leaving, short of disk, stalled, slow or has a clock in doubt; otherwise the first
- *  replica of a group's descriptor, so that leaders stay spread after restarts. Only asks; a transfer that fails leaves all as
- *  it was. */
+/**
+ * Transfers leaderships away from this node, for two reasons.
+ * - `shed`: the node is unfit to lead, because it is leaving, short of disk space, stalled or slow, or its clock is suspect.
+ * - `spread`: another replica is the preferred leader, which is the first one in the group's descriptor. Returning groups to
+ *   their preferred leaders keeps the leaders balanced after restarts.
+ *
+ * Transfers are best effort. A failed transfer leaves the current leader in place.
+ */
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
@@ -8,40 +13,46 @@ import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
 export interface LeadingNode extends Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view'> {
-  /** What placement has under way, as far as this node knows: its next leader would have to take it up. */
+  /** Whether the placement driver has operators in progress, which a new leader of group 0 would have to resume. */
   readonly driving: { readonly driver: { readonly isOperating: boolean } };
 }
 
-/** Transfers asked for at a time: each costs its group a moment without a leader. */
-const TRANSFERS_AT_ONCE = 16;
-/** On a busy machine elections take leaders away again and again: who was given back once has to be once more. */
-const AGAIN_MS = 60_000;
-/** After a transfer that came to nothing: the same leader leads on in its term. */
-const TRY_AGAIN_MS = 5_000;
-/** Whose commands never stop is given back in the middle of them after so long; they are answered by the next leader. */
-const PATIENT_MS = 10_000;
-/** Who comes back by itself every time is given back this rarely in the end. */
-const AGAIN_MS_MAX = 3_600_000;
+/** The most transfers started by one call, because each leaves its group briefly without a leader. */
+const TRANSFER_CONCURRENCY = 16;
+/** The initial backoff before a group is transferred back again. On a busy machine, elections move leaders repeatedly. */
+const BACKOFF_MS = 60_000;
+/** The delay before retrying a transfer that failed, which shows in this node still leading in the same term. */
+const RETRY_MS = 5_000;
+/** How long a transfer waits for a moment without commands in flight. After that it proceeds, and the next leader answers them. */
+const IDLE_WAIT_MS = 10_000;
+/** The longest backoff, for a group whose leadership returns to this node after every transfer. */
+const BACKOFF_MS_MAX = 3_600_000;
 
 type Progress = HostedReplica['raft']['progress'][number];
 
-interface GivenBack {
-  readonly life: string;
+interface LastTransfer {
+  readonly target: string;
   readonly term: Term;
   readonly atMs: number;
-  /** How often it came back by itself: the node that should lead does not want it now, for a reason not known here. */
+  /** How often the leadership has returned after a transfer. The preferred node may be shedding it for a reason unknown here. */
   readonly returns: number;
 }
 
 export class Leadership {
-  /** Where a group was given back to, in which life, and when: not again for a while, lest two nodes hand it to and fro. */
-  readonly #givenBack = new Map<GroupId, GivenBack>();
-  /** Groups that others should lead, and since when that was seen. */
-  #strays = new Map<GroupId, number>();
+  /**
+   * The last transfer of each group, with the target's node and incarnation. The backoff keeps two nodes from passing it to and
+   * fro.
+   */
+  readonly #lastTransfers = new Map<GroupId, LastTransfer>();
+  /** The groups led here whose preferred leader is another node, with the time when that was first noticed. */
+  #misplaced = new Map<GroupId, number>();
 
   constructor(private readonly node: LeadingNode) {}
 
-  /** Gives away some of the groups led here. @returns how many are still led here that others could lead */
+  /**
+   * Starts transferring some of this node's leaderships. @returns the number of groups still led here that have a possible
+   * successor
+   */
   shed(): number {
     let asked = 0;
     let left = 0;
@@ -50,7 +61,7 @@ export class Leadership {
       const to = this.#successor(replica);
       if (to === undefined) continue;
       left += 1;
-      if (asked < TRANSFERS_AT_ONCE && replica.raft.transferLeader(to) === 'ok') {
+      if (asked < TRANSFER_CONCURRENCY && replica.raft.transferLeader(to) === 'ok') {
         replica.stir();
         asked += 1;
       }
@@ -58,12 +69,15 @@ export class Leadership {
     return left;
   }
 
-  /** Gives a few groups back to the nodes that should lead them. Group 0 too, or what placement counts as even would not be:
-   *  it counts who should lead. Only while it rests, since its next leader listens for a while before it decides anything. */
+  /**
+   * Transfers a few groups back to their preferred leaders. Group 0 is included, because the placement driver balances by
+   * preferred leaders and its counts would otherwise be wrong. Group 0 moves only while the driver is idle, because a new driver
+   * collects reports for a while before it makes decisions.
+   */
   spread(): void {
     const { env, config, liveness, driving } = this.node;
     const nowMs = env.clock.monotonicMs();
-    const strays = new Map<GroupId, number>();
+    const misplaced = new Map<GroupId, number>();
     let asked = 0;
     for (const replica of this.node.host.replicas()) {
       if (!replica.isCurrentLeader) continue;
@@ -72,24 +86,24 @@ export class Leadership {
       if (node === undefined || node === config.nodeId) continue;
       if (!liveness.responds(node, replica.group) || liveness.isSlow(node)) continue;
       const { group, term } = replica;
-      const sinceMs = this.#strays.get(group) ?? nowMs;
-      strays.set(group, sinceMs);
-      if (asked >= TRANSFERS_AT_ONCE || (replica.inFlight.size > 0 && nowMs - sinceMs < PATIENT_MS)) continue;
-      const life = `${node}/${liveness.incarnation(node)}`;
-      const last = this.#givenBack.get(group);
-      const returns = last?.life === life ? returnsOf(last, term, nowMs) : 0;
-      if (last?.life === life && nowMs - last.atMs < againMs(last, term, returns)) continue;
+      const sinceMs = this.#misplaced.get(group) ?? nowMs;
+      misplaced.set(group, sinceMs);
+      if (asked >= TRANSFER_CONCURRENCY || (replica.inFlight.size > 0 && nowMs - sinceMs < IDLE_WAIT_MS)) continue;
+      const target = `${node}/${liveness.incarnation(node)}`;
+      const last = this.#lastTransfers.get(group);
+      const returns = last?.target === target ? returnsOf(last, term, nowMs) : 0;
+      if (last?.target === target && nowMs - last.atMs < backoffMs(last, term, returns)) continue;
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
       if (to === undefined || replica.raft.lastIndex - appliedBy(replica, to) > CAUGHT_UP_ENTRIES) continue;
-      this.#givenBack.set(group, { life, term, atMs: nowMs, returns });
+      this.#lastTransfers.set(group, { target, term, atMs: nowMs, returns });
       replica.raft.transferLeader(to.id);
       replica.stir();
       asked += 1;
     }
-    this.#strays = strays;
+    this.#misplaced = misplaced;
   }
 
-  /** The first of its descriptor; undefined while its node is to carry nothing. */
+  /** Returns the node of the first replica in the group's descriptor, or undefined if that node is not active. */
   #preferred({ group }: HostedReplica): string | undefined {
     const { view } = this.node;
     const node = view.group(group)?.replicas[0]?.node ?? '';
@@ -102,7 +116,7 @@ export class Leadership {
     return (quick ?? ready[0])?.id;
   }
 
-  /** Voters elsewhere that could lead, the one that has applied most first. */
+  /** Returns the other voters that could take over, sorted by applied index, highest first. */
   #ready(replica: HostedReplica): Progress[] {
     return replica.raft.progress
       .filter(({ id, learner, state }) => {
@@ -120,17 +134,17 @@ export class Leadership {
   }
 }
 
-/** About. */
+/** Estimates a follower's applied index from its match index and the backlog that it last reported. */
 const appliedBy = ({ backlogs }: HostedReplica, { id, match }: Progress): number =>
   match - (backlogs.get(id) ?? 0);
 
-/** Those of long ago count no more. */
-function returnsOf(last: GivenBack, term: Term, nowMs: number): number {
+/** Counts how often the leadership has returned to this node. The count restarts if the last transfer was long ago. */
+function returnsOf(last: LastTransfer, term: Term, nowMs: number): number {
   if (last.term === term) return last.returns;
-  return nowMs - last.atMs > 2 * AGAIN_MS_MAX ? 0 : last.returns + 1;
+  return nowMs - last.atMs > 2 * BACKOFF_MS_MAX ? 0 : last.returns + 1;
 }
 
-/** Longer each time: every return costs the group two elections. */
-function againMs({ term: then }: GivenBack, term: Term, returns: number): number {
-  return then === term ? TRY_AGAIN_MS : Math.min(AGAIN_MS * 2 ** (returns - 1), AGAIN_MS_MAX);
+/** The backoff doubles with each return, because every round trip costs the group two elections. */
+function backoffMs({ term: then }: LastTransfer, term: Term, returns: number): number {
+  return then === term ? RETRY_MS : Math.min(BACKOFF_MS * 2 ** (returns - 1), BACKOFF_MS_MAX);
 }

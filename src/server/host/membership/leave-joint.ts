@@ -1,10 +1,15 @@
-/** A joint configuration is left once an ack quorum of its incoming voters holds it, which is never where too many of them are on
- *  nodes that are lost for good. Placement says which are: its mark, or an operator's word. */
+/**
+ * Lets a group leave a joint configuration although some of its incoming voters are permanently lost.
+ *
+ * Normally a group leaves once an ack quorum of the incoming voters has the configuration on disk. If too many of them are lost,
+ * that never happens, and the group could not even replace them. A node counts as lost if the placement driver has marked it
+ * down, or if an administrator has removed it or declared it lost.
+ */
 import type { PlacementView } from '../../../shard/placement-view.js';
 import { lostIn } from '../../../shard/recoveries.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
-/** Of groups led here; about once a second. */
+/** Checks the groups that this node leads. Called about once a second. */
 export function leaveWithoutTheGone(replicas: Iterable<HostedReplica>, view: PlacementView): void {
   const isGone = (name: string): boolean => {
     const node = view.node(name);

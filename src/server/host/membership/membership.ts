@@ -1,21 +1,29 @@
-/** Replicas that come to this node and leave it because their group changed. A new one begins with nothing when a leader
- *  speaks to it or a candidate asks for its vote, and pulls a snapshot. A removed one learns it from a member who knows for
- *  certain, ends for good (a tombstone refuses whatever is still under way to it) and gives its bytes up; a damaged one no
- *  earlier than that.
+/**
+ * Creates and deletes this node's replicas when the membership of their groups changes.
  *
- *  Why a candidate's word may begin one. The child of a split is not born where the parent arrived in a snapshot from behind
- *  the split, and where the election needs every voter (e = n) nobody could ever lead it, so no leader would ever speak. The
- *  election stays safe, since a replica that begins like this has promised nothing:
- *  - It was never here. A copy that was has its log here, or its damage, or a tombstone above its id, all in the log that a
- *    start verifies; a directory from before it came is an old copy, which no Hello lets in (peer-lives.ts), and a node never
- *    begins again empty. So it gave no vote, in any term, and acknowledged no entry.
- *  - It is a voter whose log is empty, as if it had applied the split and heard nothing since. An entry that is committed, or
- *    answered, is durable on c or more of the n voters, and those are others; e > n - c voters elect, so at least one of those
- *    is among them and refuses a candidate without the entry. The new voter's own vote is one of e and takes nobody's place.
- *  - What it pulls from the candidate is applied there, hence committed: it begins like any voter that a leader brings up to
- *    date. It neither votes nor acknowledges before that is durable (snapshot-installs.ts).
- *  - Where the candidate was removed and does not know, the same holds of the older configuration: the new one is durable on c
- *    of its voters, and this is none of them. It asks whether it is a member, as every replica without a leader does, and goes. */
+ * A new replica starts empty when a leader contacts it or a candidate asks for its vote, and then pulls a snapshot. A removed
+ * replica learns of its removal from a member that knows it for certain. It then stops permanently and deletes its data, and a
+ * tombstone rejects messages that are still in flight to it. A corrupt replica also keeps its data until it has been removed.
+ *
+ * Why may a candidate's request create a replica? If a node's replica of a parent group skips a split by installing a later
+ * snapshot, the node never creates the child. If the child's election needs every voter, the child could never get a leader, so
+ * no leader would ever contact that node.
+ *
+ * The election stays safe, because a replica that starts in this way has made no promises. Below, n is the number of voters, c
+ * the commit quorum and e the election quorum.
+ * - The replica never existed on this node. If it had, the node would have its log, its corruption marker or a tombstone above
+ *   its id, all in the log database that is verified at start-up. A data directory from before the replica existed is an old disk
+ *   image, which peers reject (peer-lives.ts), and a node never restarts with an empty directory. So the replica has cast no vote
+ *   in any term and acknowledged no entry.
+ * - It is equivalent to a voter that applied the split and has received nothing since. A committed or acknowledged entry is
+ *   durable on at least c other voters. Because e > n - c, every election quorum includes one of them, and that voter rejects a
+ *   candidate that lacks the entry. The new voter's vote is just one of the e, and does not replace that one.
+ * - The snapshot that it pulls has been applied by the candidate and is therefore committed. So it starts like any voter that a
+ *   leader brings up to date. It neither votes nor acknowledges before the snapshot is durable (snapshot-installs.ts).
+ * - If the candidate has been removed without knowing it, the same argument holds for its older configuration. The newer
+ *   configuration is durable on c of the older one's voters, and the new replica is not among them. Like every replica without a
+ *   leader, it then asks whether it is still a member, and is deleted if it is not.
+ */
 
 import { endProcess } from '../../../env/end-process.js';
 import { FIRST_EPOCH } from '../../../proto/epoch.js';
@@ -30,23 +38,23 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { InstallingNode, SnapshotInstalls } from '../state/snapshot-installs.js';
 
 export interface MembershipNode extends InstallingNode {
-  /** Makes the first replicas of new groups. */
+  /** Creates the initial replicas of new groups. */
   readonly agent: { isCreating(group: GroupId): boolean };
   readonly damaged: Map<GroupId, string>;
 }
 
-/** A group that this node should make by itself is given so long before its snapshot is pulled instead. */
+/** How long to wait for this node to create an initial replica by itself, before pulling a snapshot instead. */
 const OWN_CREATION_MS = 1_000;
-/** Without a word of a leader for so long, a replica asks whether it is still a member. */
-const LONELY_MS = 3_000;
+/** After this long without contact with a leader, a replica asks whether it is still a member. */
+const LEADERLESS_MS = 3_000;
 
 const NOTHING = new Uint8Array(0);
 
 export class Membership {
-  /** Replicas spoken to that are not here, and since when. */
+  /** Replicas that do not exist here but have received messages, with the time of the first message. */
   readonly #expected = new Map<GroupId, { readonly replica: ReplicaId; readonly sinceMs: number }>();
   readonly #removing = new Map<GroupId, Promise<void>>();
-  /** Which replica of a group is damaged here. */
+  /** The id of each group's corrupt replica on this node. */
   readonly #damaged = new Map<GroupId, ReplicaId>();
   #stopped = false;
 
@@ -57,7 +65,7 @@ export class Membership {
     private readonly peers: Pick<PeerTransport, 'send'>,
   ) {}
 
-  /** One here has stopped for good: it keeps its bytes until its group needs them no more. */
+  /** Records that a local replica has halted as corrupt. Its data is kept until the group has removed it. */
   damaged(group: GroupId, replica: ReplicaId): void {
     this.#damaged.set(group, replica);
   }
@@ -68,7 +76,7 @@ export class Membership {
 
   // --- a new replica ---
 
-  /** A message for a replica that does not run here. */
+  /** Handles a message for a replica that is not running on this node, and creates the replica if that is safe. */
   spokenTo(group: GroupId, { to, type }: Message, fromNode: string): void {
     const leads = type === 'app' || type === 'heartbeat' || type === 'snap';
     if (!leads && type !== 'preVote' && type !== 'vote') return;
@@ -76,12 +84,12 @@ export class Membership {
     const { env, host, agent } = node;
     if (to < store.leastReplica(group) || this.#removing.has(group)) return;
     if (installs.isInstalling(group) || agent.isCreating(group)) return;
-    // It is here, and closed for now: a recovery from lost quorum has it at rest.
+    // The replica exists but is temporarily closed by a recovery from lost quorum.
     if (store.log.has(group) && store.log.group(group).replica >= to) return;
     const here = Math.max(host.get(group)?.id ?? 0, this.#damaged.get(group) ?? 0);
     if (here >= to) return;
-    // A node carries a group once: who is spoken to under a new id has been removed under the old one. A leader's word is
-    // enough for that; a candidate's is not needed, the old one asks by itself.
+    // A node has at most one replica of a group, so a message for a newer id means that the older replica was removed. Only a
+    // leader is trusted for that. A candidate need not be, because a replica without a leader asks about its membership anyway.
     if (here > 0) {
       if (leads) this.remove(group, to - 1);
       return;
@@ -92,30 +100,33 @@ export class Membership {
     const waitedMs = expected?.replica === to ? nowMs - expected.sinceMs : 0;
     if (!this.#joined(group, to) && waitedMs < OWN_CREATION_MS) return;
     this.#expected.delete(group);
-    env.log.info({ group, replica: to, fromNode }, 'a new replica begins');
-    void this.#bring(group, to, installs.begin(group, to, fromNode));
+    env.log.info({ group, replica: to, fromNode }, 'creating a new replica');
+    void this.#awaitFirstSnapshot(group, to, installs.begin(group, to, fromNode));
   }
 
-  /** One that was being copied here when the node last ended. */
+  /** Resumes the creation of a replica whose first snapshot was not yet installed when the node last stopped. */
   repair(group: GroupId, replica: ReplicaId): void {
-    void this.#bring(group, replica, this.installs.repair(group, replica));
+    void this.#awaitFirstSnapshot(group, replica, this.installs.repair(group, replica));
   }
 
-  /** @param coming resolves once nothing of it is under way, to whether it was removed meanwhile */
-  async #bring(group: GroupId, replica: ReplicaId, coming: Promise<boolean>): Promise<void> {
+  /** Waits for a replica's first snapshot, and deletes the replica's remains if it was removed in the meantime. */
+  async #awaitFirstSnapshot(group: GroupId, replica: ReplicaId, coming: Promise<boolean>): Promise<void> {
     if (await coming) this.#discard(group, replica);
   }
 
-  /** Whether placement knows that the replica came to a group that lived already. */
+  /** True if the placement shows that the group's membership has changed since its creation, and lists this replica. */
   #joined(group: GroupId, replica: ReplicaId): boolean {
     const placed = this.node.view.group(group);
     if (placed === undefined || placed.epoch.confVersion === FIRST_EPOCH.confVersion) return false;
     return placed.replicas.some((each) => each.replica === replica);
   }
 
-  // --- who was removed ---
+  // --- notifying removed replicas ---
 
-  /** Those who left are told, once it can do no harm. */
+  /**
+   * Notifies the replicas that a change removed. The leader first waits for an empty entry to reach the ack quorum of the new
+   * configuration, because the removed replicas delete their data when they are notified.
+   */
   changed(replica: HostedReplica, gone: readonly Member[]): void {
     if (gone.length === 0 || !replica.isLeader) return;
     const tell = (): void => {
@@ -131,7 +142,7 @@ export class Membership {
     else this.peers.send(node, { removed: [name] });
   }
 
-  /** Replicas of another node ask. */
+  /** Answers another node that asks whether its replicas are still members. Only the removed ones are reported. */
   asked(fromNode: string, names: readonly pb.ReplicaName.$Properties[]): void {
     const removed = names.filter(({ group, replicaId }) => {
       const replica = this.node.host.get(group ?? 0);
@@ -147,7 +158,7 @@ export class Membership {
     for (const { group, replicaId } of names) this.remove(group ?? 0, replicaId ?? 0);
   }
 
-  /** Asks for replicas here that nobody leads, and for damaged ones; about once a second. */
+  /** Asks other nodes whether the leaderless and the corrupt local replicas are still members. Called about once a second. */
   ask(nowMs: number): void {
     const questions = new Map<string, pb.ReplicaName.$Properties[]>();
     const put = (group: GroupId, replica: ReplicaId, nodes: Iterable<string>): void => {
@@ -160,8 +171,8 @@ export class Membership {
     };
     for (const replica of this.node.host.replicas()) {
       if (replica.isLeader || replica.asleep) continue;
-      const lonely = nowMs - replica.freshMs > LONELY_MS || !replica.members.has(replica.id);
-      if (!lonely) continue;
+      const isInDoubt = nowMs - replica.freshMs > LEADERLESS_MS || !replica.members.has(replica.id);
+      if (!isInDoubt) continue;
       const members = [...replica.members.values()].map(({ node }) => node);
       put(replica.group, replica.id, [...members, ...this.#placedOn(replica.group)]);
     }
@@ -173,26 +184,26 @@ export class Membership {
     return this.node.view.group(group)?.replicas.map(({ node }) => node) ?? [];
   }
 
-  // --- the end of a replica ---
+  // --- deleting a replica ---
 
-  /** Replicas of the group up to `last` are members no more. */
+  /** Deletes the local replica of the group if its id is at most `last`. The caller knows that those replicas were removed. */
   remove(group: GroupId, last: ReplicaId): void {
     const { env, host } = this.node;
     const hosted = host.get(group);
     const damaged = this.#damaged.get(group);
     const here = hosted?.id ?? damaged;
     if (here === undefined) {
-      this.#bury(group, last);
+      this.#writeTombstone(group, last);
       return;
     }
     if (here > last || this.#removing.has(group) || this.#stopped) return;
     env.log.info({ group, replica: here }, 'replica was removed from its group');
-    this.#begin(group, hosted, last);
+    this.#startDeletion(group, hosted, last);
   }
 
-  /** One at a time of a group. */
-  #begin(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): void {
-    const ended = this.#end(group, hosted, last).then(
+  /** Starts the deletion. The caller ensures that no other deletion of this group is in progress. */
+  #startDeletion(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): void {
+    const ended = this.#delete(group, hosted, last).then(
       () => void this.#removing.delete(group),
       (error: unknown) =>
         endProcess(this.node.env, `the replica of group ${group} could not be removed`, error),
@@ -200,23 +211,25 @@ export class Membership {
     this.#removing.set(group, ended);
   }
 
-  /** Of replicas that are not here: an entry that this node has yet to apply could bring one to life, as the split of a
-   *  parent that is behind does with a child that has been moved away since. */
-  #bury(group: GroupId, last: ReplicaId): void {
+  /**
+   * Writes a tombstone for replicas that do not exist here, because an unapplied entry could still create one. For example, a
+   * lagging parent may apply a split whose child has since been moved to another node.
+   */
+  #writeTombstone(group: GroupId, last: ReplicaId): void {
     if (this.store.leastReplica(group) > last) return;
     if (this.installs.isInstalling(group) || this.node.agent.isCreating(group)) return;
     this.#discard(group, last);
   }
 
-  /** Of a replica that has no state here: its first snapshot was still to come. Not where a recovery keeps its log. */
+  /** Deletes a replica that has no state here, because it never got its first snapshot. Not for one whose log a recovery keeps. */
   #discard(group: GroupId, replica: ReplicaId): void {
     if (this.node.host.get(group) !== undefined || this.#removing.has(group) || this.#damaged.has(group))
       return;
-    // One that a split brings to life this moment asks by itself whether it is a member.
-    if (!this.#stopped && !this.store.isBeingBorn(group)) this.#begin(group, undefined, replica);
+    // Skip a replica that a split is creating right now. It will ask by itself whether it is a member.
+    if (!this.#stopped && !this.store.isBeingBorn(group)) this.#startDeletion(group, undefined, replica);
   }
 
-  async #end(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): Promise<void> {
+  async #delete(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): Promise<void> {
     const { store, node } = this;
     if (hosted !== undefined) await node.roster.close(hosted, gone());
     await store.removeGroup(group, Math.max(last + 1, store.leastReplica(group)));
@@ -224,20 +237,22 @@ export class Membership {
     node.damaged.delete(group);
   }
 
-  /** No removal begins any more; those under way end: they write to the store. */
+  /** Starts no more deletions, and waits for those in progress because they write to the store. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#removing.values());
   }
 }
 
-/** Whether a replica was removed for good and its bytes are needed no more: those of a group that was recovered from lost
- *  quorum are the only others there are, until it has a second voter. */
+/**
+ * True if a replica was permanently removed and may delete its data. After a recovery from lost quorum, the old replicas have the
+ * only other copies of the data, so they keep it until the recovered group has a second voter.
+ */
 function mayForget(replica: HostedReplica, id: ReplicaId): boolean {
   const { recoveryEpoch, configuration } = replica.meta;
   const ofBefore = id < replicaId(recoveryEpoch, 1);
   return replica.isRemoved(id) && !(ofBefore && configuration.voters.length < 2);
 }
 
-/** Why its calls end. */
+/** The error for the pending calls of a removed replica. */
 const gone = (): RailkvError => new RailkvError('GROUP_NOT_FOUND', 'this replica was removed from its group');

@@ -1,8 +1,11 @@
-/** The next step from the members a group has to those that are wanted, or why there is none. Pure: a picture in, a step out.
- *  Nothing is remembered between steps, so whoever leads next goes on where things stand, and asking again is safe.
+/**
+ * Plans the next step of a group change, or explains why the change is impossible. The planner is a pure function of the leader's
+ * current view. It keeps no state between steps, so a new leader can continue a change, and repeating a request is safe.
  *
- *  Voters and ack quorum change through a joint configuration only, which the core leaves by itself once enough of the
- *  incoming voters hold it. A new copy is a learner until it has caught up. A leader hands over before it is removed. */
+ * Voters and the ack quorum change only through a joint configuration, which the Raft core leaves by itself once enough incoming
+ * voters have it on disk. A new replica is a learner until it has caught up, so that it does not slow down commits. A leader
+ * transfers its leadership before it is removed.
+ */
 import { fail } from '../../../env/invariant.js';
 import type { Reason } from '../../../proto/errors.js';
 import type { GroupId, LogIndex, ReplicaId } from '../../../raft/ids.js';
@@ -13,28 +16,28 @@ import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import { broughtTo, type GroupChange, namedNodes } from './group-change.js';
 import { planSplit, type SplitPicture } from './plan-split.js';
 
-/** What the leader knows. */
+/** The leader's view of its group, which is the planner's input. */
 export interface LeaderPicture {
   readonly group: number;
   readonly leader: ReplicaId;
   readonly configuration: Configuration;
   readonly members: readonly Member[];
   readonly lastIndex: LogIndex;
-  /** Of members; absent while nothing is known. */
+  /** The replication progress of the members. A member is absent while nothing is known about it. */
   readonly progress: ReadonlyMap<
     ReplicaId,
     { readonly match: LogIndex; readonly unapplied?: number; readonly ready: boolean }
   >;
-  /** Of the nodes of its members, and those that the change names: who is heard; */
+  /** The reachable nodes. This set and the next three cover only the members' nodes and the nodes that the change mentions. */
   readonly heard: ReadonlySet<string>;
-  /** on which of them the copy has stopped for good, as its node says; */
+  /** The nodes that report their replica of this group as corrupt. */
   readonly damaged: ReadonlySet<string>;
-  /** who is no node of the cluster, and who is none any more. */
+  /** The nodes that the cluster does not know. `removed` has those that were removed from it. */
   readonly unknown: ReadonlySet<string>;
   readonly removed: ReadonlySet<string>;
-  /** Never used before, and only used if the change that names it commits. */
+  /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */
   readonly nextReplica: ReplicaId;
-  /** Where the change is a split. */
+  /** Present only if the change is a split. */
   readonly split: SplitPicture | undefined;
 }
 
@@ -56,7 +59,7 @@ export type Step =
       readonly kind: 'propose';
       readonly changes: ConfChange['changes'];
       readonly added: readonly Member[];
-      /** 0: unchanged. */
+      /** 0 leaves the ack quorum unchanged. */
       readonly ackQuorum: number;
       readonly doing: string;
     }
@@ -77,10 +80,10 @@ export function planChange(picture: LeaderPicture, change: GroupChange): Step {
   if (to !== undefined && picture.removed.has(to))
     return refuse(
       'NODE_REMOVED',
-      `node ${to} was removed from the cluster: railkv status lists those that can take a copy`,
+      `node ${to} was removed from the cluster: railkv status lists the nodes that can take a replica`,
     );
   const { configuration } = picture;
-  if (configuration.votersOutgoing.length > 0) return wait(sayJoint(picture));
+  if (configuration.votersOutgoing.length > 0) return wait(describeJoint(picture));
   switch (change.kind) {
     case 'setAckQuorum':
       return decide(picture, { changes: [], added: [], ackQuorum: change.ackQuorum, doing: '' });
@@ -95,23 +98,23 @@ export function planChange(picture: LeaderPicture, change: GroupChange): Step {
     case 'catchUp':
       return catchUp(picture, change.node);
     case 'splitGroup':
-      if (picture.split === undefined) fail('a split is planned by what is known of its range');
+      if (picture.split === undefined) fail("planning a split requires the view of the group's range");
       return planSplit(picture.group, picture.split, change.key, change.child, GROUPS_MAX);
   }
 }
 
-function sayJoint({ configuration, members, heard }: LeaderPicture): string {
+function describeJoint({ configuration, members, heard }: LeaderPicture): string {
   const { voters, ackQuorum } = configuration;
-  const text = `both the old and the new voters decide until ${ackQuorum} of the new ones hold the change on disk`;
+  const text = `the group is in a joint configuration until ${ackQuorum} of the new voters have the change on disk`;
   const away = members
     .filter(({ replica, node }) => voters.includes(replica) && !heard.has(node))
     .map(({ node }) => node);
   const [first] = away;
   if (first === undefined || voters.length - away.length >= ackQuorum) return text;
-  return `${text}, and ${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not respond: start ${away.length === 1 ? 'it' : 'them'}, or where a disk is lost for good: railkv node decommission ${first} --lost`;
+  return `${text}, and ${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not respond: start ${away.length === 1 ? 'it' : 'them'}, or if a disk is permanently lost, run railkv node decommission ${first} --lost`;
 }
 
-/** How many vote, and must hold a sale, once the change is made; what cannot be made is refused elsewhere. */
+/** Returns the number of voters and the ack quorum after the change. It does not check that the change is valid. */
 export function votesAfter(picture: LeaderPicture, change: GroupChange): Votes {
   const voters = new Set(
     picture.members
@@ -139,7 +142,7 @@ export function votesAfter(picture: LeaderPicture, change: GroupChange): Votes {
   return { voters: voters.size, ackQuorum: asked === 0 ? picture.configuration.ackQuorum : asked };
 }
 
-/** Group 0 decides by a majority of whoever carries it: its ack quorum follows its voters. */
+/** Adapts a change for group 0, whose ack quorum is always a majority of its voters. */
 export function byMajority(picture: LeaderPicture, change: GroupChange): GroupChange | Refused {
   if (change.kind === 'transferLeader' || change.kind === 'catchUp') return change;
   if (change.kind === 'splitGroup')
@@ -149,7 +152,7 @@ export function byMajority(picture: LeaderPicture, change: GroupChange): GroupCh
   if (change.ackQuorum !== 0 && change.ackQuorum !== majority)
     return refuse(
       'ACK_QUORUM_INVALID',
-      `the placement driver always decides by a majority, ${majority} of ${voters} voters here: leave the ack quorum out`,
+      `the placement driver always decides by a majority, here ${majority} of ${voters} voters: omit the ack quorum`,
     );
   return { ...change, ackQuorum: majority };
 }
@@ -162,7 +165,7 @@ const isVoter = (picture: LeaderPicture, member: Member | undefined): boolean =>
 
 type Decision = Omit<Extract<Step, { kind: 'propose' }>, 'kind'>;
 
-/** A change of who decides, if it changes anything, fits, and leaves enough voters that respond. */
+/** Plans a change of the voters or the ack quorum, after checking that it is valid and leaves enough working voters. */
 function decide(picture: LeaderPicture, decision: Decision): Step {
   const { configuration, members, group } = picture;
   const voters = new Set(configuration.voters);
@@ -175,12 +178,12 @@ function decide(picture: LeaderPicture, decision: Decision): Step {
   if (voters.size === 0)
     return refuse(
       'LAST_COPY',
-      `that is the last copy of group ${group}: add one elsewhere first, or move it (railkv group move-replica)`,
+      `this is the last replica of group ${group}: add one on another node first, or move it (railkv group move-replica)`,
     );
   if (ackQuorum < 1 || ackQuorum > voters.size)
     return refuse(
       'ACK_QUORUM_INVALID',
-      `an ack quorum of ${ackQuorum} does not fit ${voters.size} voters: give one from 1 to ${voters.size} (--ack-quorum)`,
+      `an ack quorum of ${ackQuorum} does not fit ${voters.size} voters: specify a value from 1 to ${voters.size} (--ack-quorum)`,
     );
   const needed = Math.max(ackQuorum, Math.floor(voters.size / 2) + 1);
   const nodeOf = (replica: ReplicaId): string =>
@@ -189,9 +192,9 @@ function decide(picture: LeaderPicture, decision: Decision): Step {
   if (voters.size - away.length < needed)
     return refuse(
       'NODE_AWAY',
-      `afterwards ${needed} of ${voters.size} voters would have to respond, and ${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not: start ${away.length === 1 ? 'it' : 'them'} first, or choose others`,
+      `after the change, ${needed} of ${voters.size} voters would have to respond, and ${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not: start ${away.length === 1 ? 'it' : 'them'} first, or choose other nodes`,
     );
-  // One that is only coming may have followed a damaged one to its node.
+  // Only current voters count as corrupt. For a new voter, the node's report may refer to an earlier replica on that node.
   const damaged = configuration.voters
     .filter((voter) => voters.has(voter))
     .map(nodeOf)
@@ -199,14 +202,17 @@ function decide(picture: LeaderPicture, decision: Decision): Step {
   if (voters.size - new Set([...away, ...damaged]).size < needed)
     return refuse(
       'NODE_AWAY',
-      `afterwards ${needed} of ${voters.size} voters would have to respond, and the copy on ${damaged.join(', ')} is damaged: move it to another node first (railkv group move-replica), or choose others`,
+      `after the change, ${needed} of ${voters.size} voters would have to respond, and the replica on ${damaged.join(', ')} is damaged: move it to another node first (railkv group move-replica), or choose other nodes`,
     );
   return enoughCaughtUp(picture, decision, [...voters], ackQuorum) ?? { kind: 'propose', ...decision };
 }
 
-/** Sales wait for copies that lag where not enough others are left: a voter that has everything is not taken away before an
- *  ack quorum of the others has. One that lags itself is: the group sells without it already, and two that never catch up
- *  would wait for each other. */
+/**
+ * Delays the removal of an up-to-date voter until an ack quorum of the remaining voters has caught up, because sales would
+ * otherwise wait for the lagging ones. A lagging voter is removed immediately. The group already sells without it, and the
+ * removals of two voters that never catch up would wait for each other.
+ * @returns a `wait` step, or undefined if the change may proceed
+ */
 function enoughCaughtUp(
   picture: LeaderPicture,
   { changes }: Decision,
@@ -223,15 +229,15 @@ function enoughCaughtUp(
   const now = picture.configuration.voters;
   if (after >= ackQuorum || after >= now.length - lags(now).length) return undefined;
   return wait(
-    `it waits until ${ackQuorum} of the ${voters.length} voters that stay are caught up, or sales would wait for them: ${lagging.join(', ')}`,
+    `waiting until ${ackQuorum} of the ${voters.length} remaining voters are caught up, so that sales are not delayed: ${lagging.join(', ')}`,
   );
 }
 
-/** @returns what a copy lacks, for people; undefined when it is caught up */
+/** @returns a readable reason why a replica is not caught up, or undefined if it is */
 function lagOf(picture: LeaderPicture, { replica, node }: Member): string | undefined {
   if (replica === picture.leader) return undefined;
   if (!picture.heard.has(node)) return `${node} does not respond`;
-  if (picture.damaged.has(node)) return `the copy on ${node} is damaged`;
+  if (picture.damaged.has(node)) return `the replica on ${node} is damaged`;
   const progress = picture.progress.get(replica);
   if (progress === undefined || progress.match === 0) return `${node} is being sent a snapshot`;
   const behind = picture.lastIndex - progress.match;
@@ -239,7 +245,7 @@ function lagOf(picture: LeaderPicture, { replica, node }: Member): string | unde
   return progress.ready ? undefined : `${node} has not answered this leader yet`;
 }
 
-/** A new copy on a node: the step towards its being up to date, or the learner that is. */
+/** Returns the next step towards an up-to-date replica on `node`, or the member itself once it has caught up. */
 function bring(picture: LeaderPicture, node: string): Step | Member {
   const member = memberOn(picture, node);
   if (member === undefined) {
@@ -251,7 +257,7 @@ function bring(picture: LeaderPicture, node: string): Step | Member {
       changes: [{ type: 'addLearner', replica: learner.replica }],
       added: [learner],
       ackQuorum: 0,
-      doing: `${node} gets a copy that does not vote yet`,
+      doing: `${node} is being added as a learner`,
     };
   }
   const lag = lagOf(picture, member);
@@ -261,7 +267,7 @@ function bring(picture: LeaderPicture, node: string): Step | Member {
 function catchUp(picture: LeaderPicture, node: string): Step {
   const member = memberOn(picture, node);
   if (member === undefined)
-    return refuse('NOT_A_MEMBER', `node ${node} carries no copy of group ${picture.group} any more`);
+    return refuse('NOT_A_MEMBER', `node ${node} no longer has a replica of group ${picture.group}`);
   const brought = bring(picture, node);
   return 'kind' in brought ? brought : { kind: 'done' };
 }
@@ -273,12 +279,12 @@ function add(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'addRe
     if (change.learner)
       return refuse(
         'ALREADY_MEMBER',
-        `node ${node} carries a voting copy of group ${picture.group} already: remove it first to have it back as a learner`,
+        `node ${node} already has a voting replica of group ${picture.group}: to make it a learner, remove it first`,
       );
     return decide(picture, { changes: [], added: [], ackQuorum, doing: '' });
   }
   if (member !== undefined && change.learner) return { kind: 'done' };
-  // What the end will not allow is refused at the beginning.
+  // Check the final promotion first, so that no learner is added for a change that cannot be completed.
   const whole = decide(picture, promotion(picture, member, ackQuorum, node));
   if (!change.learner && whole.kind === 'refused') return whole;
   const brought = bring(picture, node);
@@ -321,23 +327,23 @@ function move(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'move
   const old = memberOn(picture, from);
   const fresh = memberOn(picture, to);
   if (from === to)
-    return refuse('INVALID_REQUEST', 'a copy cannot be moved to where it is: name another node');
+    return refuse('INVALID_REQUEST', 'a replica cannot be moved to the node that it is on: name another node');
   if (old === undefined)
     return isVoter(picture, fresh)
       ? decide(picture, { changes: [], added: [], ackQuorum, doing: '' })
       : refuse(
           'NOT_A_MEMBER',
-          `node ${from} carries no copy of group ${picture.group}: railkv group show ${picture.group} lists who does`,
+          `node ${from} has no replica of group ${picture.group}: railkv group show ${picture.group} lists its replicas`,
         );
   if (isVoter(picture, fresh))
     return refuse(
       'ALREADY_MEMBER',
-      `node ${to} carries a voting copy of group ${picture.group} already, so moving one there would leave one less: if you mean that, railkv group remove-replica`,
+      `node ${to} already has a voting replica of group ${picture.group}, so the move would leave one replica fewer: if you intend that, use railkv group remove-replica`,
     );
   if (!isVoter(picture, old))
     return refuse(
       'INVALID_REQUEST',
-      `the copy on ${from} does not vote: add one on ${to} (add-replica --learner), then remove this one`,
+      `the replica on ${from} is a learner and cannot be moved: add one on ${to} (add-replica --learner), then remove this one`,
     );
   const swap = (replica: ReplicaId): Decision => ({
     changes: [
@@ -357,7 +363,7 @@ function move(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'move
   return handOver(picture, old) ?? step;
 }
 
-/** Somebody else leads first, where anybody can: the group would be without a leader for a moment otherwise. */
+/** Transfers the leadership before the leader is removed, if another voter can take it. This avoids waiting for an election. */
 function handOver(picture: LeaderPicture, leaving: Member): Step | undefined {
   if (leaving.replica !== picture.leader) return undefined;
   const others = picture.members.filter(
@@ -372,7 +378,7 @@ function handOver(picture: LeaderPicture, leaving: Member): Step | undefined {
     .sort((a, b) => toApply(picture, a) - toApply(picture, b) || a.replica - b.replica);
   if (best !== undefined)
     return takeOver(picture, best, `${leaving.node} leads: ${best.node} takes over first`);
-  return others.length === 0 ? undefined : wait(`${leaving.node} leads, and nobody else could yet`);
+  return others.length === 0 ? undefined : wait(`${leaving.node} leads, and no other voter is ready to take over yet`);
 }
 
 function transfer(picture: LeaderPicture, node: string): Step {
@@ -380,7 +386,7 @@ function transfer(picture: LeaderPicture, node: string): Step {
   if (member === undefined || !isVoter(picture, member))
     return refuse(
       'NOT_A_MEMBER',
-      `node ${node} carries no voting copy of group ${picture.group}: choose one of ${picture.members
+      `node ${node} has no voting replica of group ${picture.group}: choose one of ${picture.members
         .filter((each) => isVoter(picture, each))
         .map((each) => each.node)
         .sort()
@@ -390,18 +396,18 @@ function transfer(picture: LeaderPicture, node: string): Step {
   if (!picture.heard.has(node))
     return refuse('NODE_AWAY', `node ${node} does not respond: start it first, or choose another`);
   if (picture.damaged.has(node))
-    return refuse('NODE_AWAY', `the copy on node ${node} is damaged: choose another`);
+    return refuse('NODE_AWAY', `the replica on node ${node} is damaged: choose another node`);
   return takeOver(picture, member, `${node} takes over`);
 }
 
-/** Nothing is sold from the beginning of a transfer until the next leader has applied all of the log. */
+/** Waits until the target has nearly caught up, because the group sells nothing until the new leader has applied its whole log. */
 function takeOver(picture: LeaderPicture, next: Member, doing: string): Step {
   if (toApply(picture, next) > CAUGHT_UP_ENTRIES)
     return wait(`${next.node} takes over once it has caught up`);
   return { kind: 'transferLeader', to: next.replica, doing };
 }
 
-/** Entries of the leader's log, about. */
+/** Estimates how many entries of the leader's log a member has yet to apply. */
 function toApply({ progress, lastIndex }: LeaderPicture, { replica }: Member): number {
   const { match = 0, unapplied = 0 } = progress.get(replica) ?? {};
   return lastIndex - match + unapplied;

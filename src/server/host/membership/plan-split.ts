@@ -1,6 +1,10 @@
-/** The next step from a group to its two halves, or why there is none. Pure, as plan-change.ts: nothing is remembered, so
- *  whoever leads next goes on where things stand. Only one split of an epoch takes effect, and none begins before placement
- *  knows of the last one: placement's map would not know whose the keys between are. */
+/**
+ * Plans the next step of a split, or explains why the split is impossible. Like plan-change.ts it keeps no state, so a new leader
+ * can continue the split.
+ *
+ * Only one split of an epoch takes effect. A split does not begin until the placement driver knows of the previous one, because
+ * its routing table would otherwise have no owner for the keys between the two split points.
+ */
 import { boundaryOf, describeKey } from '../../../proto/boundary.js';
 import { compareKeys, inRange } from '../../../proto/keys.js';
 import type { KeyRange } from '../../../proto/range-map.js';
@@ -10,29 +14,29 @@ import type { Refused, Step } from './plan-change.js';
 export interface SplitPicture {
   readonly range: KeyRange;
   readonly rangeVersion: number;
-  /** As placement has the group; undefined while it does not know it. */
+  /** The placement driver's record of the group, or undefined if it does not know the group yet. */
   readonly placed: { readonly rangeVersion: number; readonly reserved: number | undefined } | undefined;
-  /** In the whole cluster. */
+  /** The number of groups in the cluster. */
   readonly groups: number;
-  /** Who holds a key, as placement has it. */
+  /** Returns the group that owns a key, according to the placement driver. */
   readonly holderOf: (key: Uint8Array) => { readonly group: number; readonly start: Uint8Array } | undefined;
-  /** Whether the group that begins here, and has a replica on this node, is led by nobody yet. */
+  /** True if this node has a replica of the group whose range begins at `start`, and that group has no leader yet. */
   readonly isLeaderless: (start: Uint8Array) => boolean;
-  /** Why no split may be ordered while nodes of an older version are there. */
+  /** The error message if nodes of an older version prevent the split. */
   readonly tooOld: string | undefined;
   /** The group's plain keys are still being migrated from hash buckets, which cannot be divided by key. */
   readonly migrating: boolean;
-  /** Other groups that this node is splitting. */
+  /** The number of other groups that this node is splitting. */
   readonly splitting: number;
 }
 
-/** Splits that one node carries out at once: each writes all that its group has changed, and empties its cache. */
+/** The most concurrent splits on one node, because each writes all of its group's changed rows and empties its cache. */
 export const SPLITS_AT_ONCE_MAX = 4;
 
 const refuse = (message: string): Refused => ({ kind: 'refused', reason: 'SPLIT_KEY_INVALID', message });
 const wait = (doing: string): Step => ({ kind: 'wait', doing });
 
-/** @param child given by placement already; 0: to be asked for */
+/** @param child the id that the placement driver assigned to the new group, or 0 if an id still has to be requested */
 export function planSplit(
   group: number,
   picture: SplitPicture,
@@ -48,36 +52,36 @@ export function planSplit(
   const begins = (start: Uint8Array): boolean => compareKeys(start, key) === 0;
   if (begins(range.start) || begins(range.end) || (holder !== undefined && begins(holder.start)))
     return picture.isLeaderless(key)
-      ? wait(`the group that begins at ${name} elects its leader`)
+      ? wait(`the group that begins at ${name} is electing its leader`)
       : { kind: 'done' };
   if (!inRange(key, range.start, range.end))
     return refuse(
-      `group ${group} does not hold ${name}${holder === undefined ? '' : `, group ${holder.group} does`}: railkv group locate names who holds a key`,
+      `group ${group} does not hold ${name}${holder === undefined ? '' : `, group ${holder.group} does`}: railkv group locate shows which group holds a key`,
     );
   if (placed === undefined || placed.rangeVersion < rangeVersion)
-    return wait('placement has not heard of the last split yet');
+    return wait('the placement driver has not recorded the previous split yet');
   if (picture.tooOld !== undefined)
     return { kind: 'refused', reason: 'VERSION_TOO_OLD', message: picture.tooOld };
   if (picture.groups >= groupsMax)
     return {
       kind: 'refused',
       reason: 'SPLIT_IMPOSSIBLE',
-      message: `the cluster has ${picture.groups} groups already, the most it can have`,
+      message: `the cluster already has ${picture.groups} groups, which is the maximum`,
     };
   if (picture.migrating) return wait(`group ${group} is migrating its plain keys to the new storage format`);
   if (picture.splitting >= SPLITS_AT_ONCE_MAX)
-    return wait(`this node splits ${picture.splitting} other groups, the most at once`);
+    return wait(`this node is already splitting ${picture.splitting} other groups, which is the maximum`);
   const given = child === 0 ? placed.reserved : child;
-  if (given === undefined) return wait('placement gives the new group a number');
-  return { kind: 'splitGroup', key, child: given, doing: `the log of group ${group} orders the split` };
+  if (given === undefined) return wait('waiting for the placement driver to assign an id to the new group');
+  return { kind: 'splitGroup', key, child: given, doing: `group ${group} is committing the split` };
 }
 
 function wrongKey(key: Uint8Array): string | undefined {
   const boundary = boundaryOf(key);
   if (boundary === undefined)
     return 'a group is split between two lines, two trains of a line, two dates of a train or two plain keys: name one of these';
-  // No run is ever published on such a day, and groups are never merged again.
+  // Reject an impossible date, because no run can have it and a split cannot be undone.
   if ('date' in boundary && boundary.date !== undefined && !isDate(boundary.date))
-    return `${boundary.date} is no date: write it as 2026-12-01`;
+    return `${boundary.date} is not a valid date: write it as 2026-12-01`;
   return undefined;
 }

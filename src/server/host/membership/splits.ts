@@ -1,6 +1,10 @@
-/** Carries out the splits that logs order: at each replica of the parent, at that entry and no other. Everything applied so far
- *  and the child's first row become durable in one batch, then the child's log begins; only then does the child run here. No
- *  row moves. Where the parent is led, the child campaigns at once. */
+/**
+ * Executes a split on each replica of the parent group, exactly at the log entry that orders it.
+ *
+ * The parent's applied state and the child's first rows are written in one durable batch. Then the child's log is created, and
+ * only then does the child start. No existing row is moved. On the node that leads the parent, the child campaigns immediately,
+ * so that its keys are unavailable only briefly.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
@@ -21,18 +25,18 @@ export interface SplittingNode extends NodeView {
     tickets(group: GroupId): { readonly replica: TicketReplica } | undefined;
     open(group: GroupId): HostedReplica;
   };
-  /** Writes the entry that expires what is due, as soon as the clock is not in doubt. */
+  /** Proposes an entry that expires the holds that are due, as soon as the clock is not suspect. */
   readonly deadlines: { order(group: GroupId): void };
-  /** Placement should hear of both halves. */
+  /** Reports the parent and the child to the placement driver. */
   readonly reports: { changed(group: GroupId): void };
 }
 
-/** The child's leader asks for votes again while the other replicas apply the split. */
+/** The child campaigns repeatedly at this interval, because the other nodes may not have applied the split yet. */
 const CAMPAIGN_AGAIN_MS = 30;
 const CAMPAIGNS_MAX = 40;
 
 export class Splits {
-  /** Since the start. */
+  /** The number of splits since the process started. */
   made = 0;
 
   constructor(
@@ -51,7 +55,7 @@ export class Splits {
         return applied.index;
       })
       .catch((error: unknown) => {
-        // Found before anything was written.
+        // A StoreError is raised before anything is written, so only this replica has to stop.
         if (error instanceof StoreError) replica.halt(`its rows cannot be split: ${describe(error)}`);
         else endProcess(env, `the split of group ${replica.group} failed`, error);
       });
@@ -63,9 +67,9 @@ export class Splits {
     applied: GroupMeta['applied'],
   ): Promise<void> {
     const { env, reports } = this.node;
-    const letGo = await parent.buckets.hold();
+    const release = await parent.buckets.hold();
     try {
-      if (parent.closed) return; // nothing is written: the entry is applied again when it is opened
+      if (parent.closed) return; // nothing was written, so the entry is applied again after reopening
       const { meta, machine, state } = parent;
       const halves = halvesOf(meta, order, applied);
       const { group, range } = halves.child;
@@ -82,14 +86,14 @@ export class Splits {
         { group: meta.group, child: group, index: applied.index, born: born !== undefined, led },
         'group split',
       );
-      if (born !== undefined && !this.node.stopping) this.#begin(parent, group, led);
+      if (born !== undefined && !this.node.stopping) this.#startChild(parent, group, led);
     } finally {
-      letGo();
+      release();
     }
     reports.changed(parent.group);
   }
 
-  #begin(parent: TicketReplica, child: GroupId, led: boolean): void {
+  #startChild(parent: TicketReplica, child: GroupId, led: boolean): void {
     const replica = this.node.roster.open(child);
     if (!led) return;
     this.#campaign(replica, CAMPAIGNS_MAX);
@@ -98,7 +102,7 @@ export class Splits {
 
   #campaign(replica: HostedReplica, left: number): void {
     if (this.node.stopping || replica.closed || replica.leader !== 0 || left === 0) return;
-    // Once it asks for votes the others have the child: asking anew would give up the votes that are on their way.
+    // A candidate has won its pre-vote, so the other nodes have the child. A new campaign would discard the votes in flight.
     if (replica.role !== 'candidate') replica.campaign();
     this.node.env.clock.after(CAMPAIGN_AGAIN_MS, () => this.#campaign(replica, left - 1));
   }

@@ -1,36 +1,44 @@
-/** Who follows this node for what orders owe: how much more each takes, and what it has in hand. Which of them gets an order is
- *  chosen by both names, so that it stays with one of them whichever node gives it. */
+/**
+ * The outbox consumers that are subscribed to this node, each with its credit and its tasks in flight. A consumer is a payment or
+ * notification service. The API calls it a "follower", which is unrelated to the Raft role.
+ *
+ * The consumer for an order is chosen by rendezvous hashing of the consumer's name and the order's name. Every node therefore
+ * makes the same choice, and an order stays with its consumer when the group's leader changes.
+ */
 import type { pb } from '../../../proto/index.js';
 
 export type Kind = 'money' | 'messages';
 
-/** An order that was given away. */
-export interface InHand {
-  /** The follower is through with it, whatever came of it. */
+/** The callbacks of a task that was dispatched to a consumer and is not yet acknowledged. */
+export interface InFlightTask {
+  /** The consumer has finished processing the task, successfully or not. */
   done(): void;
-  /** The follower is gone. @param orderly it said that it would leave, and is through with what it does */
+  /**
+   * The consumer disconnected without acknowledging the task.
+   * @param orderly true if it announced its shutdown, which means that it is not working on the task any more
+   */
   lost(orderly: boolean): void;
 }
 
-/** More is taken as so many: what a node gives away it has to remember. */
-const ROOM_MAX = 1_000;
+/** A consumer's credit is capped at this value, because the node has to keep a record of every task in flight. */
+const CREDIT_MAX = 1_000;
 
 export class Follower {
   room = 0;
   leaving = false;
-  readonly #inHand = new Map<number, InHand>();
-  #last = 0;
+  readonly #inFlight = new Map<number, InFlightTask>();
+  #lastNumber = 0;
 
   constructor(
     readonly name: string,
-    /** Where it serves buyers; empty: nowhere. */
+    /** The address at which the consumer serves buyers, or an empty string if it does not. */
     readonly address: string,
     private readonly kinds: ReadonlySet<Kind>,
     private readonly send: (order: pb.OwedOrder.$Properties) => void,
   ) {}
 
   offer(room: number): void {
-    this.room = Math.min(ROOM_MAX, this.room + room);
+    this.room = Math.min(CREDIT_MAX, this.room + room);
   }
 
   follows(kind: Kind): boolean {
@@ -41,44 +49,50 @@ export class Follower {
     return this.room > 0 && this.follows(kind);
   }
 
-  /** Whether at least as much is free as is in hand: the rest is for orders that nobody has tried yet. */
+  /** True if the unused credit is at least the number of tasks in flight. Retries require this, so half is left for new tasks. */
   get isHalfFree(): boolean {
-    return this.room >= this.#inHand.size;
+    return this.room >= this.#inFlight.size;
   }
 
-  /** @returns how to take it back */
-  give(order: pb.OwedOrder.$Properties, inHand: InHand): () => void {
+  /**
+   * Sends a task, which uses one unit of credit. @returns a function that revokes the task, so that a late acknowledgement is
+   * ignored
+   */
+  give(order: pb.OwedOrder.$Properties, task: InFlightTask): () => void {
     this.room -= 1;
-    this.#last += 1;
-    const number = this.#last;
-    this.#inHand.set(number, inHand);
+    this.#lastNumber += 1;
+    const number = this.#lastNumber;
+    this.#inFlight.set(number, task);
     this.send({ ...order, number });
-    return () => this.#inHand.delete(number);
+    return () => this.#inFlight.delete(number);
   }
 
   done(numbers: readonly number[]): void {
     for (const number of numbers) {
-      const inHand = this.#inHand.get(number);
-      this.#inHand.delete(number); // else it was taken back
-      inHand?.done();
+      const task = this.#inFlight.get(number);
+      this.#inFlight.delete(number); // the entry is missing if the task was revoked
+      task?.done();
     }
   }
 
   end(): void {
-    const left = [...this.#inHand.values()];
-    this.#inHand.clear();
-    for (const inHand of left) inHand.lost(this.leaving);
+    const left = [...this.#inFlight.values()];
+    this.#inFlight.clear();
+    for (const task of left) task.lost(this.leaving);
   }
 }
 
 export class Followers {
   readonly all = new Set<Follower>();
 
-  /** @param goneMs when one was gone last without a word, ms since the epoch: what was owed by then it may have done, whichever node had
-   *  given it. Before this node ran, that is not known */
+  /**
+   * @param goneMs when a consumer last disconnected without notice, in milliseconds since the epoch. That consumer may have
+   *   processed any task that was pending then, whichever node dispatched it, so such tasks are marked as possible redeliveries.
+   *   The initial value is the node's start time, because earlier disconnections are unknown.
+   */
   constructor(public goneMs: number) {}
 
-  /** Where they serve buyers, each once. */
+  /** The distinct addresses at which the consumers serve buyers. */
   get addresses(): string[] {
     return [...new Set([...this.all].map(({ address }) => address))].filter((each) => each !== '').sort();
   }
@@ -93,8 +107,12 @@ export class Followers {
     return false;
   }
 
-  /** @param order names it  @param tried did not answer: only if nobody else follows
-   *  @returns undefined when whoever may have it has no room */
+  /**
+   * Chooses the consumer for a task.
+   * @param order the order's unique name
+   * @param tried a consumer that did not acknowledge this task. It is chosen only if there is no other subscriber.
+   * @returns undefined if no eligible consumer has credit
+   */
   choose(kind: Kind, order: string, tried?: Follower): Follower | undefined {
     const others = [...this.all].filter((follower) => follower !== tried && follower.follows(kind));
     let best: Follower | undefined;
@@ -108,7 +126,7 @@ export class Followers {
   }
 }
 
-/** FNV-1a, mixed once more: names that differ in their last letter only must not rank alike for every order. */
+/** FNV-1a with a final mixing step. Without it, names that differ only in the last character would rank alike for every order. */
 function hash(text: string): number {
   let bits = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) bits = Math.imul(bits ^ text.charCodeAt(at), 0x01000193);

@@ -1,5 +1,14 @@
-/** What one group owes of one kind, on its way to followers: each order as soon as its last change could be answered, and again for
- *  as long as it owes. It keeps what is in hand, and how far it has looked; the machine keeps the rest. */
+/**
+ * Dispatches one group's outbox tasks of one kind (payments or notifications) to consumers, at least once.
+ *
+ * A task is first dispatched when the order's last change is durable on the ack quorum. Any earlier, a buyer could be notified of
+ * a sale that the loss of a disk would undo. The task is then dispatched again, every minute or two, until a service records its
+ * result in the order. A consumer's acknowledgement therefore only ends a delivery, and never removes the task.
+ *
+ * The pending tasks are part of the replicated state. This class keeps only cursors and the tasks in flight, in memory, so a new
+ * leader simply starts from the beginning. It takes tasks from three sources, in this order: tasks that came back from a
+ * consumer, new tasks, and a periodic retry pass over all older tasks.
+ */
 import type { Clock } from '../../../env/env.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { BucketId, RowKey } from '../../../store/bucket.js';
@@ -15,13 +24,13 @@ import type { TicketReplica } from '../commands/proposals.js';
 import { haltIfUnreadable } from '../replica/unreadable.js';
 import type { Follower, Followers, Kind } from './followers.js';
 
-/** Without a result for so long, an order is given away again. */
+/** The time that a consumer has to acknowledge a task, and the interval between retry passes. */
 export const AGAIN_MS = 60_000;
-/** A follower whose stream broke may be back by then, still busy with what it had. */
+/** The delay before redelivery after a stream breaks, because the consumer may reconnect and still be working on the task. */
 const LOST_MS = 1_000;
-/** Orders that a group gives away before others have their turn. */
-const TURN = 64;
-/** The runs whose older orders are listed in one turn. There are few, so that sales go on. */
+/** The most tasks that a group dispatches before other groups get their turn. */
+const TASKS_PER_TURN = 64;
+/** The most runs whose older orders are loaded in one turn. The number is small so that loading does not delay sales. */
 const LISTED_RUNS_MAX = 2;
 
 const WIRE: Readonly<Record<Kind, number>> = { money: 1, messages: 2 };
@@ -29,14 +38,14 @@ const WIRE: Readonly<Record<Kind, number>> = { money: 1, messages: 2 };
 /** Why a turn ended. */
 export type Rest = 'nothing to do' | 'no room' | 'turn over';
 
-interface Given {
+interface Delivery {
   readonly run: BucketId;
   readonly key: RowKey;
   readonly follower: Follower;
-  readonly takeBack: () => void;
-  /** Monotonic. */
+  readonly revoke: () => void;
+  /** When the task is revoked unless it has been acknowledged, on the monotonic clock. */
   untilMs: number;
-  /** Since it was given. */
+  /** True if the order changed after it was dispatched. */
   hasChanged: boolean;
 }
 
@@ -48,13 +57,13 @@ interface Returned {
 
 export class HandOut {
   #machine: TicketMachine | undefined;
-  /** Up to this change, all that owe were given away once. */
-  #after = 0;
-  /** As of the last pass over those that were tried and still owe. */
-  #afterThen = 0;
+  /** The cursor for new tasks: every pending task up to this change number has been dispatched at least once. */
+  #cursor = 0;
+  /** The value of `#cursor` when the last retry pass began. The next pass stops there, so it skips recently dispatched tasks. */
+  #cursorAtLastPass = 0;
   #pass: { at: number; readonly until: number } | undefined;
   #nextPassMs: number;
-  readonly #given = new Map<string, Given>();
+  readonly #inFlight = new Map<string, Delivery>();
   #returned: Returned[] = [];
   #isListing = false;
   /** When the listing of each run began, oldest first. */
@@ -65,13 +74,13 @@ export class HandOut {
     readonly replica: TicketReplica,
     private readonly followers: Followers,
     private readonly clock: Pick<Clock, 'monotonicMs'>,
-    /** There may be more to give away. */
-    private readonly stirred: (handOut: HandOut) => void,
+    /** Asks the owner to call `advance`, because there may be more tasks to dispatch. */
+    private readonly schedule: (handOut: HandOut) => void,
   ) {
     this.#nextPassMs = clock.monotonicMs() + AGAIN_MS;
   }
 
-  /** Gives away what it can, up to a turn's share. */
+  /** Dispatches tasks until none is due, the consumers have no credit, or the turn is over. */
   advance(): Rest {
     try {
       return this.#advance();
@@ -87,85 +96,90 @@ export class HandOut {
       this.end();
       return 'nothing to do';
     }
-    if (this.#machine !== replica.machine) this.#beginAnew(replica.machine);
+    if (this.#machine !== replica.machine) this.#reset(replica.machine);
     const { answerable } = replica.raft;
-    for (let left = TURN; left > 0; left -= 1) {
+    for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
       if (!followers.hasRoom(kind)) return 'no room';
-      if (!this.#giveReturned(answerable) && !this.#giveFresh(answerable)) {
+      if (!this.#dispatchReturned(answerable) && !this.#dispatchNew(answerable)) {
         this.#list();
-        const rest = this.#tryAgain(answerable);
+        const rest = this.#retry(answerable);
         return rest === 'nothing to do' && this.#returned.length > 0 ? 'no room' : rest;
       }
     }
     return 'turn over';
   }
 
-  /** About every second. */
+  /** Revokes the tasks that timed out and schedules retries. Called about once a second. */
   sweep(): void {
     const nowMs = this.clock.monotonicMs();
-    for (const [name, { run, key, follower, untilMs, takeBack }] of this.#given) {
+    for (const [name, { run, key, follower, untilMs, revoke }] of this.#inFlight) {
       if (untilMs > nowMs) continue;
-      takeBack();
-      this.#given.delete(name);
+      revoke();
+      this.#inFlight.delete(name);
       this.#returned.push({ run, key, tried: follower });
     }
     if (this.#returned.length > 0 || nowMs >= this.#nextPassMs || this.#pass !== undefined)
-      this.stirred(this);
+      this.schedule(this);
   }
 
-  /** This node leads the group no more, or is about to forget it. */
+  /** Revokes all tasks in flight, because this node has lost the leadership or is discarding this dispatcher. */
   end(): void {
-    for (const { takeBack } of this.#given.values()) takeBack();
-    this.#given.clear();
+    for (const { revoke } of this.#inFlight.values()) revoke();
+    this.#inFlight.clear();
     this.#returned = [];
     this.#machine = undefined;
   }
 
-  #beginAnew(machine: TicketMachine): void {
+  #reset(machine: TicketMachine): void {
     this.#machine = machine;
-    this.#after = 0;
-    this.#afterThen = 0;
+    this.#cursor = 0;
+    this.#cursorAtLastPass = 0;
     this.#pass = undefined;
     this.#listedMs.clear();
   }
 
-  /** One that only somebody else shall have, who has no room now, holds up no other. */
-  #giveReturned(answerable: LogIndex): boolean {
+  /**
+   * Handles one task that came back from a consumer. A task that must go to a different consumer is skipped while that consumer
+   * has no credit, so that it does not block the rest.
+   * @returns false if there was nothing that could be handled
+   */
+  #dispatchReturned(answerable: LogIndex): boolean {
     for (const [at, returned] of this.#returned.entries()) {
       const owed = this.#machine && owedOrder(this.#machine, this.kind, returned);
-      const isDue = owed !== undefined && owed.index <= answerable; // else it owes no more, or is fresh soon
-      if (isDue && !this.#give(owed, returned.tried)) continue;
+      // If it is not due, the task is complete, or it has changed and will be dispatched as a new task.
+      const isDue = owed !== undefined && owed.index <= answerable;
+      if (isDue && !this.#dispatch(owed, returned.tried)) continue;
       this.#returned.splice(at, 1);
       return true;
     }
     return false;
   }
 
-  #giveFresh(answerable: LogIndex): boolean {
+  #dispatchNew(answerable: LogIndex): boolean {
     for (;;) {
-      const owed = this.#next(this.#after);
+      const owed = this.#next(this.#cursor);
       if (owed === undefined || owed.index > answerable) return false;
-      this.#after = owed.number;
-      const given = this.#given.get(nameOf(owed));
+      this.#cursor = owed.number;
+      const given = this.#inFlight.get(nameOf(owed));
       if (given === undefined) {
-        this.#give(owed);
+        this.#dispatch(owed);
         return true;
       }
       given.hasChanged = true;
     }
   }
 
-  /** Those that were tried and still owe, one after the other, with room that nothing fresh needs. */
-  #tryAgain(answerable: LogIndex): Rest {
+  /** Continues the retry pass over tasks that are still pending after a delivery. It leaves half of the credit for new tasks. */
+  #retry(answerable: LogIndex): Rest {
     const nowMs = this.clock.monotonicMs();
     if (this.#pass === undefined) {
       if (nowMs < this.#nextPassMs) return 'nothing to do';
       this.#nextPassMs = nowMs + AGAIN_MS;
-      this.#pass = { at: 0, until: this.#afterThen };
-      this.#afterThen = this.#after;
+      this.#pass = { at: 0, until: this.#cursorAtLastPass };
+      this.#cursorAtLastPass = this.#cursor;
     }
     const pass = this.#pass;
-    for (let left = TURN; left > 0; left -= 1) {
+    for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
       const owed = this.#next(pass.at);
       if (owed === undefined || owed.number > pass.until) {
         this.#pass = undefined;
@@ -173,7 +187,7 @@ export class HandOut {
       }
       if (!this.followers.hasRoomToTryAgain(this.kind)) return 'no room';
       pass.at = owed.number;
-      if (owed.index <= answerable && !this.#given.has(nameOf(owed))) this.#give(owed);
+      if (owed.index <= answerable && !this.#inFlight.has(nameOf(owed))) this.#dispatch(owed);
     }
     return 'turn over';
   }
@@ -182,46 +196,49 @@ export class HandOut {
     return this.#machine && owedOrders(this.#machine, this.kind, after, 1)[0];
   }
 
-  /** @returns whether somebody took it */
-  #give(owed: OwedOrder, tried?: Follower): boolean {
+  /** @returns false if no eligible consumer has credit */
+  #dispatch(owed: OwedOrder, tried?: Follower): boolean {
     const name = nameOf(owed);
     const follower = this.followers.choose(this.kind, name, tried);
     if (follower === undefined) return false;
     const { run, key, buyer, order, sinceMs } = owed;
     const again = tried !== undefined || sinceMs <= this.followers.goneMs;
-    const takeBack = follower.give(
+    const revoke = follower.give(
       { kind: WIRE[this.kind], buyer, order, sinceMs, again },
       { done: () => this.#done(name), lost: (orderly) => this.#lost(name, orderly) },
     );
     const untilMs = this.clock.monotonicMs() + AGAIN_MS;
-    this.#given.set(name, { run, key, follower, takeBack, untilMs, hasChanged: false });
+    this.#inFlight.set(name, { run, key, follower, revoke, untilMs, hasChanged: false });
     return true;
   }
 
-  /** What has come to owe something else meanwhile is given away at once; the rest has been tried. */
+  /**
+   * Handles an acknowledgement. If the order changed during the delivery, it is dispatched again immediately, because the
+   * consumer saw only the old state. Otherwise a task that is still pending waits for a retry pass.
+   */
   #done(name: string): void {
-    const given = this.#given.get(name);
-    this.#given.delete(name);
+    const given = this.#inFlight.get(name);
+    this.#inFlight.delete(name);
     if (given?.hasChanged !== true) return;
     this.#returned.push({ run: given.run, key: given.key });
-    this.stirred(this);
+    this.schedule(this);
   }
 
   #lost(name: string, orderly: boolean): void {
-    const given = this.#given.get(name);
+    const given = this.#inFlight.get(name);
     if (given === undefined) return;
     if (!orderly) {
       given.untilMs = this.clock.monotonicMs() + LOST_MS;
       return;
     }
-    this.#given.delete(name);
+    this.#inFlight.delete(name);
     this.#returned.push({ run: given.run, key: given.key });
-    this.stirred(this);
+    this.schedule(this);
   }
 
   /**
-   * Queues orders from before a restart, or from a queue that was evicted. They all count as fresh, so a run is not listed from its
-   * beginning more often than other orders are retried.
+   * Loads pending tasks that are only on disk, after a restart or because their queue was evicted from the cache. They all count
+   * as new tasks. A run is therefore listed from its beginning at most once in each retry interval.
    */
   #list(): void {
     const machine = this.#machine;
@@ -246,7 +263,7 @@ export class HandOut {
     try {
       await replica.load(machine.state.missingRuns(runs, 'orders'));
       if (machine === replica.machine) for (const run of runs) listOwed(machine, run);
-      this.stirred(this);
+      this.schedule(this);
     } catch (error) {
       // Any other error means that the replica has closed or was split, and its next machine begins again.
       haltIfUnreadable(replica, error);

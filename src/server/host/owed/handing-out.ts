@@ -1,5 +1,7 @@
-/** Gives what orders owe to the services that follow this node: of the groups that it leads, while anybody follows. Asleep groups
- *  are looked at without being woken. */
+/**
+ * The node's side of the transactional outbox. It accepts subscriptions from services, and runs dispatchers for the groups that
+ * this node leads while there is at least one subscriber. Dispatching only reads state, so it does not wake a quiesced group.
+ */
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { Proposals } from '../commands/proposals.js';
@@ -21,29 +23,29 @@ export interface OwingNode extends NodeView {
 export class HandingOut {
   readonly followers: Followers;
   readonly #groups = new Map<GroupId, readonly HandOut[]>();
-  /** Those with something to do, in turn. */
-  readonly #stirred = new Set<HandOut>();
-  /** Until there is room again. */
+  /** The dispatchers that may have work, in round-robin order. */
+  readonly #runnable = new Set<HandOut>();
+  /** The dispatchers that are waiting for a consumer to grant credit. */
   readonly #waiting = new Set<HandOut>();
-  #runsSoon = false;
+  #isRunScheduled = false;
 
   constructor(private readonly node: OwingNode) {
     this.followers = new Followers(node.env.clock.wallMs());
   }
 
-  /** The stream of one follower. @param send never called before `take` has returned */
+  /** Opens the stream of one consumer. @param send is never called synchronously from the stream's `take` */
   follow(send: (batch: pb.OwedBatch.$Properties) => void): FollowedStream {
     return new FollowedStream(this, this.node.env.clock, send);
   }
 
-  /** A replica applied something, or leads now, or no more. */
+  /** Called when a replica has applied entries, or has gained or lost the leadership. */
   moved({ group }: HostedReplica): void {
     if (this.followers.all.size === 0) return;
-    for (const handOut of this.#of(group)) this.#stir(handOut);
+    for (const handOut of this.#dispatchersOf(group)) this.#schedule(handOut);
   }
 
-  /** Made when there is first something to look at. */
-  #of(group: GroupId): readonly HandOut[] {
+  /** Returns a group's dispatchers, and creates them on first use. Discards them if the replica was replaced or is not the leader. */
+  #dispatchersOf(group: GroupId): readonly HandOut[] {
     const known = this.#groups.get(group);
     const replica = this.node.roster.tickets(group)?.replica;
     if (known !== undefined && replica?.isLeader === true && known[0]?.replica === replica) return known;
@@ -52,7 +54,7 @@ export class HandingOut {
     if (replica?.isLeader !== true) return [];
     const { clock } = this.node.env;
     const made = KINDS.map(
-      (kind) => new HandOut(kind, replica, this.followers, clock, (each) => this.#stir(each)),
+      (kind) => new HandOut(kind, replica, this.followers, clock, (each) => this.#schedule(each)),
     );
     this.#groups.set(group, made);
     return made;
@@ -60,40 +62,40 @@ export class HandingOut {
 
   #forget(handOut: HandOut): void {
     handOut.end();
-    this.#stirred.delete(handOut);
+    this.#runnable.delete(handOut);
     this.#waiting.delete(handOut);
   }
 
-  #stir(handOut: HandOut): void {
-    this.#stirred.add(handOut);
-    if (this.#runsSoon) return;
-    this.#runsSoon = true;
+  #schedule(handOut: HandOut): void {
+    this.#runnable.add(handOut);
+    if (this.#isRunScheduled) return;
+    this.#isRunScheduled = true;
     this.node.env.clock.soon(() => {
-      this.#runsSoon = false;
+      this.#isRunScheduled = false;
       this.#run();
     });
   }
 
-  /** Each has its turn, and more of them while there is room: one hot train is no reason to forget others. */
+  /** Runs the dispatchers in turns until all are idle or out of credit, so that one busy group cannot starve the others. */
   #run(): void {
-    for (const handOut of this.#stirred) {
-      this.#stirred.delete(handOut);
+    for (const handOut of this.#runnable) {
+      this.#runnable.delete(handOut);
       this.#waiting.delete(handOut);
       const rest = handOut.advance();
-      if (rest === 'turn over') this.#stirred.add(handOut);
+      if (rest === 'turn over') this.#runnable.add(handOut);
       if (rest === 'no room') this.#waiting.add(handOut);
     }
   }
 
   joined(follower: Follower): void {
     this.followers.all.add(follower);
-    this.node.env.log.info({ follower: follower.name, address: follower.address }, 'follows what orders owe');
+    this.node.env.log.info({ follower: follower.name, address: follower.address }, 'outbox consumer subscribed');
     for (const replica of this.node.host.replicas()) this.moved(replica);
   }
 
-  /** There is room again. */
+  /** Called when a consumer has granted more credit. */
   offered(): void {
-    for (const handOut of this.#waiting) this.#stir(handOut);
+    for (const handOut of this.#waiting) this.#schedule(handOut);
   }
 
   left(follower: Follower): void {
@@ -105,16 +107,16 @@ export class HandingOut {
     this.#groups.clear();
   }
 
-  /** About every second. */
+  /** Called about once a second. */
   sweep(): void {
     for (const [group, handOuts] of this.#groups) {
-      if (this.#of(group) !== handOuts) continue;
+      if (this.#dispatchersOf(group) !== handOuts) continue;
       for (const handOut of handOuts) handOut.sweep();
     }
   }
 }
 
-/** What one follower says, and is given. What is given in one turn goes as one message. */
+/** The stream of one consumer. It handles the consumer's messages, and batches the tasks of one event-loop turn into one message. */
 class FollowedStream {
   #follower: Follower | undefined;
   #batch: pb.OwedOrder.$Properties[] = [];
@@ -131,7 +133,7 @@ class FollowedStream {
     let follower = this.#follower;
     if (follower === undefined) {
       const known = kinds.flatMap((kind) => KIND_OF_WIRE.get(kind) ?? []);
-      follower = new Follower(name, address, new Set(known), (order) => this.#give(order));
+      follower = new Follower(name, address, new Set(known), (order) => this.#enqueue(order));
       this.#follower = follower;
       follower.offer(room);
       this.handingOut.joined(follower);
@@ -143,7 +145,7 @@ class FollowedStream {
     if (room > 0) this.handingOut.offered();
   }
 
-  #give(order: pb.OwedOrder.$Properties): void {
+  #enqueue(order: pb.OwedOrder.$Properties): void {
     this.#batch.push(order);
     if (this.#batch.length > 1) return;
     this.clock.soon(() => {

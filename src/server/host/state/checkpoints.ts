@@ -1,6 +1,11 @@
-/** When replicas write what they applied, and how much of their logs they keep. A checkpoint is due by bytes of
- *  log, by bytes of changed rows or by age, a few at once on the node; after it the log is cut, except for what followers
- *  that are a little behind may still need. Nothing here is on the path of an answer. */
+/**
+ * Schedules checkpoints, which write a replica's applied state to disk, and truncates the logs afterwards. It also runs the
+ * scrubber.
+ *
+ * A checkpoint is due when the log has grown enough, when enough rows have changed, or when a change is old enough. Only a few
+ * run concurrently on a node. Truncation keeps the entries that slightly lagging followers may still need. No response to a
+ * client waits for a checkpoint, because the log already makes commands durable.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
@@ -9,25 +14,25 @@ import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
-/** Below this a cut of the log is not worth a write, unless little is kept anyway. */
-const CUT_ENTRIES_MIN = 128;
+/** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
+const TRUNCATE_ENTRIES_MIN = 128;
 export class Checkpoints {
   readonly #running = new Map<HostedReplica, Promise<LogIndex>>();
-  /** Last one first. */
+  /** The replicas that are due for a checkpoint. The last element is the next to start. */
   #due: HostedReplica[] = [];
   #scrub: { readonly replica: HostedReplica; readonly steps: AsyncGenerator<unknown, void> } | undefined;
   #scrubbing = false;
   #scrubNext: GroupId = 0;
 
-  /** Where the logs of groups are kept from, for whoever pulls a snapshot of them. */
+  /** For each snapshot that is being served, the index after which the group's log must be kept. */
   readonly #kept = new Set<{ readonly group: GroupId; readonly index: LogIndex }>();
 
   constructor(private readonly node: Pick<NodeView, 'env' | 'config' | 'host'>) {}
 
-  /** Since the start. */
+  /** The number of checkpoints since the process started. */
   made = 0;
 
-  /** About once a second. */
+  /** Starts the checkpoints that are due, largest log first. Called about once a second. */
   sweep(): void {
     const nowMs = this.node.env.clock.monotonicMs();
     const due: HostedReplica[] = [];
@@ -65,12 +70,12 @@ export class Checkpoints {
     this.#startDue();
   }
 
-  /** The next ones follow as soon as one is finished: hundreds of groups fall due together after an import. */
+  /** Also called whenever a checkpoint ends, because hundreds of groups become due together after an import. */
   #startDue(): void {
     while (this.#running.size < this.node.config.limits.checkpointsAtOnce) {
       const next = this.#due.pop();
       if (next === undefined) return;
-      // A split that is ordered writes the replica's state itself, together with the position of its entry.
+      // A pending split writes the replica's state itself, in one batch with the index of the split entry.
       if (next.closed || this.#running.has(next) || next.machine.splitOrdered !== undefined) continue;
       if (next.dirtySinceMs !== undefined || next.state.dirtyBytes > 0) void this.ensure(next);
     }
@@ -85,15 +90,18 @@ export class Checkpoints {
     );
   }
 
-  /** Makes one now, or joins the one under way; several wait their turn in the store.
-   *  @returns the index that it covers; when it fails the process ends. */
+  /**
+   * Starts a checkpoint now, or joins the replica's running one. The store queues concurrent checkpoints of different replicas.
+   * If the checkpoint fails, a StoreError halts the replica and any other error ends the process.
+   * @returns the applied index that the checkpoint covers
+   */
   ensure(replica: HostedReplica): Promise<LogIndex> {
     const running = this.#running.get(replica);
     if (running !== undefined) return running;
     const made = replica.checkpoint().then((index) => {
       this.#running.delete(replica);
       this.made += 1;
-      this.#cut(replica, index);
+      this.#truncateLog(replica, index);
       this.#startDue();
       return index;
     });
@@ -107,8 +115,11 @@ export class Checkpoints {
     return made;
   }
 
-  /** A write of the replica's state that takes the place of a checkpoint: none runs before it has ended, and those who ask for
-   *  one join it. The write resolves to the index that it covers; when it fails the process ends. */
+  /**
+   * Runs a write of the replica's state that replaces a checkpoint, such as a split. It waits for a running checkpoint first, and
+   * calls of `ensure` meanwhile join this write. The caller has to handle a failure.
+   * @param write resolves to the applied index that it covers
+   */
   async instead(replica: HostedReplica, write: () => Promise<LogIndex>): Promise<void> {
     for (let running = this.#running.get(replica); running; running = this.#running.get(replica))
       await running.catch(() => undefined);
@@ -118,33 +129,37 @@ export class Checkpoints {
     this.#startDue();
   }
 
-  /** Resolves once no checkpoint of the replica runs. */
+  /** Resolves when the replica's running checkpoint, if any, has ended. */
   async quiet(replica: HostedReplica): Promise<void> {
     await this.#running.get(replica)?.catch(() => undefined);
   }
 
-  /** Whoever gets a snapshot as of an index goes on with the entries after it. @returns how to let them go */
+  /**
+   * Keeps the entries after `index` in the log, because the receiver of a snapshot at that index needs them next.
+   * @returns a function that allows truncating them again
+   */
   keepLogAfter(group: GroupId, index: LogIndex): () => void {
     const kept = { group, index };
     this.#kept.add(kept);
     return () => this.#kept.delete(kept);
   }
 
-  /** What is applied, and no disk would have to replay, goes; kept: what a follower that is a little behind may ask for. */
-  #cut(replica: HostedReplica, checkpoint: LogIndex): void {
+  /** Truncates the entries that the checkpoint covers, except for the last ones, which a lagging follower may still need. */
+  #truncateLog(replica: HostedReplica, checkpoint: LogIndex): void {
     if (replica.closed) return;
     const kept = Math.max(0, checkpoint - this.node.config.limits.logKeepEntries);
     let to = kept;
     if (replica.isLeader) {
-      // Also for one that is down: it is back within seconds, as a rule, and a snapshot costs as much as the group holds.
+      // Entries are kept for an unreachable follower too. It is usually back within seconds, and a snapshot would copy the whole
+      // group.
       to = Math.max(kept, Math.min(checkpoint, ...replica.raft.progress.map(({ match }) => match)));
     }
     for (const { group, index } of this.#kept) if (group === replica.group) to = Math.min(to, index);
-    const worth = Math.min(CUT_ENTRIES_MIN, this.node.config.limits.logKeepEntries);
+    const worth = Math.min(TRUNCATE_ENTRIES_MIN, this.node.config.limits.logKeepEntries);
     if (to - (replica.log.firstIndex() - 1) >= Math.max(1, worth)) replica.compactTo(to);
   }
 
-  /** Reads a little more of what lies on the disk; a row that is wrong halts its replica before anybody needs it. */
+  /** Verifies the next few rows on disk, so that corruption halts a replica before a request needs the corrupt row. */
   scrubStep(): void {
     if (this.#scrubbing) return;
     if (this.#scrub === undefined || this.#scrub.replica.closed) {
@@ -162,7 +177,7 @@ export class Checkpoints {
       (error: unknown) => {
         this.#scrubbing = false;
         this.#scrub = undefined;
-        replica.halt(`the scrubber found damage: ${describe(error)}`);
+        replica.halt(`the scrubber found corrupt data: ${describe(error)}`);
       },
     );
   }

@@ -1,45 +1,48 @@
-/** The digests that the replicas of one group took at positions that the log named, and what follows for the one that keeps this
- *  tally. Pure. Where digests of one position differ, somebody's rows are wrong. A majority of the voters says whose; without
- *  one nobody can tell. */
+/**
+ * Collects the digests that a group's replicas computed at the same log index, and judges the local replica by them.
+ *
+ * Replicas apply the same entries, so different digests at one index mean that some replica's rows are corrupt. If a majority of
+ * the voters has one digest, that digest counts as correct. Without a majority, the corrupt replica cannot be identified.
+ */
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import { type Digest, formatDigest } from '../../../store/digest.js';
 
-/** Positions remembered: a replica further behind than that misses a comparison, and takes part in the next. */
+/** The number of log indexes kept. A replica that lags further behind misses a comparison and takes part in a later one. */
 const POSITIONS_MAX = 8;
 
 export type DigestVerdict =
-  /** Nothing to compare with, or a majority has what this replica has; `outvoted`: who differs from it. */
+  /** There is nothing to compare, or the majority agrees with this replica. `outvoted` lists the voters that differ. */
   | { readonly kind: 'fine'; readonly outvoted: readonly { replica: ReplicaId; index: LogIndex }[] }
-  /** A majority of the voters has other rows. */
+  /** A majority of the voters agrees on a different digest. */
   | { readonly kind: 'wrong'; readonly index: LogIndex; readonly own: string; readonly majority: string }
-  /** Somebody has other rows, and no majority says who is right. */
+  /** Another voter has a different digest, and no digest has a majority. */
   | { readonly kind: 'disputed'; readonly index: LogIndex; readonly with: readonly ReplicaId[] };
 
 export class DigestTally {
-  /** By position, then by replica. */
-  readonly #said = new Map<LogIndex, Map<ReplicaId, string>>();
+  /** The digests by log index, then by replica. */
+  readonly #digests = new Map<LogIndex, Map<ReplicaId, string>>();
 
   constructor(private readonly own: ReplicaId) {}
 
   add(replica: ReplicaId, index: LogIndex, digest: Digest): void {
-    let position = this.#said.get(index);
+    let position = this.#digests.get(index);
     if (position === undefined) {
-      if (this.#said.size >= POSITIONS_MAX) {
-        const oldest = Math.min(...this.#said.keys());
+      if (this.#digests.size >= POSITIONS_MAX) {
+        const oldest = Math.min(...this.#digests.keys());
         if (index < oldest) return;
-        this.#said.delete(oldest);
+        this.#digests.delete(oldest);
       }
       position = new Map();
-      this.#said.set(index, position);
+      this.#digests.set(index, position);
     }
     position.set(replica, formatDigest(digest));
   }
 
-  /** @param voters in effect now: who was removed has no say */
+  /** Judges by the latest index that allows a verdict. @param voters the current voters. Digests of removed replicas do not count. */
   verdict(voters: readonly ReplicaId[]): DigestVerdict {
     const majority = Math.floor(voters.length / 2) + 1;
-    for (const index of [...this.#said.keys()].sort((a, b) => b - a)) {
-      const position = this.#said.get(index) ?? new Map<ReplicaId, string>();
+    for (const index of [...this.#digests.keys()].sort((a, b) => b - a)) {
+      const position = this.#digests.get(index) ?? new Map<ReplicaId, string>();
       const own = position.get(this.own);
       if (own === undefined) continue;
       const counts = new Map<string, number>();

@@ -1,7 +1,13 @@
-/** Replicas of a group compare digests of their rows, and one whose rows are wrong stops. Leaders name positions of the log by
- *  bytes and by age; every replica takes its digest exactly there and tells the other members. One that a
- *  majority of the voters contradicts halts as damaged. While there is a difference and no majority, nobody can tell whose
- *  rows are right: the group serves neither sales nor confirmed reads nor snapshots until there is one. */
+/**
+ * Detects corrupt replicas by comparing digests of their rows.
+ *
+ * After enough log bytes or enough time, the leader marks an entry as a digest point. Every replica computes its digest at
+ * exactly that entry and sends it to the other members. A replica whose digest contradicts a majority of the voters halts as
+ * corrupt.
+ *
+ * If digests differ and there is no majority, any of the replicas may be the corrupt one. A replica in such a dispute serves no
+ * sales, linearizable reads or snapshots until a majority forms, because it could otherwise spread corrupt data.
+ */
 import type { pb } from '../../../proto/index.js';
 import { ROWS_FORMAT } from '../../../proto/versions.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
@@ -13,25 +19,25 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DigestTally, type DigestVerdict } from './digest-tally.js';
 
 interface Compared {
-  /** A replica opened anew starts with other rows: what was said of the old ones is forgotten. */
+  /** A reopened replica may have different rows, so the record of its predecessor is discarded. */
   readonly replica: HostedReplica;
   readonly tally: DigestTally;
   last: pb.DigestReport.$Properties | undefined;
   readonly convicted: Set<ReplicaId>;
 }
 
-/** In a divergence the leader names a position this often: reports may be lost, and a replica that was away can decide. */
-const DISPUTE_NAME_MS = 5_000;
+/** The interval between digest points during a dispute. Reports may have been lost, or a returning replica may break the tie. */
+const DISPUTE_DIGEST_INTERVAL_MS = 5_000;
 
 export class Digests {
   readonly #groups = new Map<number, Compared>();
-  /** Told since the last tick; judged at the next, never in the middle of an apply. */
-  readonly #fresh = new Set<number>();
-  readonly #outbox = new Map<string, pb.DigestReport.$Properties[]>();
-  #nextNameMs = 0;
-  /** Since the start. */
+  /** The groups with new digests. They are judged at the next tick, so that a replica never halts in the middle of applying. */
+  readonly #unjudged = new Set<number>();
+  readonly #unsentReports = new Map<string, pb.DigestReport.$Properties[]>();
+  #nextDisputeDigestMs = 0;
+  /** The number of digests computed since the process started. */
   taken = 0;
-  /** Differences seen since the start, own ones included. */
+  /** The number of mismatches seen since the process started, including those of local replicas. */
   differences = 0;
 
   constructor(
@@ -39,7 +45,7 @@ export class Digests {
     private readonly peers: Pick<PeerTransport, 'send'>,
   ) {}
 
-  /** Groups without a majority now. */
+  /** The number of groups whose digests currently differ without a majority. */
   get disputed(): number {
     let count = 0;
     for (const { replica } of this.#groups.values()) if (replica.divergence !== undefined) count += 1;
@@ -47,7 +53,7 @@ export class Digests {
   }
 
   took(replica: HostedReplica, index: LogIndex, digest: Digest): void {
-    const compared = this.#of(replica);
+    const compared = this.#comparisonOf(replica);
     this.taken += 1;
     compared.tally.add(replica.id, index, digest);
     compared.last = {
@@ -58,8 +64,8 @@ export class Digests {
       digestLow: digest.low,
       format: ROWS_FORMAT,
     };
-    this.#fresh.add(replica.group);
-    this.#tell(compared);
+    this.#unjudged.add(replica.group);
+    this.#queueReport(compared);
   }
 
   received(fromNode: string, reports: readonly pb.DigestReport.$Properties[]): void {
@@ -68,48 +74,50 @@ export class Digests {
       const member = replica?.members.get(report.replicaId ?? 0);
       if (replica === undefined || member?.node !== fromNode || report.format !== ROWS_FORMAT) continue;
       const digest = { high: report.digestHigh ?? 0, low: report.digestLow ?? 0 };
-      this.#of(replica).tally.add(member.replica, report.index ?? 0, digest);
-      this.#fresh.add(replica.group);
+      this.#comparisonOf(replica).tally.add(member.replica, report.index ?? 0, digest);
+      this.#unjudged.add(replica.group);
     }
   }
 
-  /** Every tick: one frame a peer for all groups, then what follows from what was told. */
+  /** Sends the pending reports of all groups in one frame for each peer, then judges the groups that have new digests. */
   tick(): void {
-    for (const [node, reports] of this.#outbox) this.peers.send(node, { digests: reports });
-    this.#outbox.clear();
-    if (this.#fresh.size === 0) return;
-    const fresh = [...this.#fresh].sort((a, b) => a - b);
-    this.#fresh.clear();
+    for (const [node, reports] of this.#unsentReports) this.peers.send(node, { digests: reports });
+    this.#unsentReports.clear();
+    if (this.#unjudged.size === 0) return;
+    const fresh = [...this.#unjudged].sort((a, b) => a - b);
+    this.#unjudged.clear();
     for (const group of fresh) this.#judge(group);
   }
 
-  /** About once a second: what no command brought into the log for a while is compared by an entry of its own, and a divergence
-   *  does not end by itself. */
+  /**
+   * Called about once a second. It proposes a separate entry for a digest point that is due and that no command has carried into
+   * the log. It also repeats the comparison in disputed groups, because a dispute ends only through new reports.
+   */
   sweep(): void {
     for (const replica of this.node.host.replicas())
-      if (!replica.asleep && replica.isCurrentLeader && replica.digestTurn.isDue && this.#name(replica))
+      if (!replica.asleep && replica.isCurrentLeader && replica.digestTurn.isDue && this.#proposeDigestPoint(replica))
         replica.digestTurn.named();
     const nowMs = this.node.env.clock.monotonicMs();
-    const name = nowMs >= this.#nextNameMs;
-    if (name) this.#nextNameMs = nowMs + DISPUTE_NAME_MS;
+    const name = nowMs >= this.#nextDisputeDigestMs;
+    if (name) this.#nextDisputeDigestMs = nowMs + DISPUTE_DIGEST_INTERVAL_MS;
     for (const [group, compared] of this.#groups) {
       const { replica } = compared;
       if (replica.closed) this.#groups.delete(group);
       if (replica.closed || replica.divergence === undefined) continue;
-      this.#fresh.add(group);
-      this.#tell(compared);
-      if (name && replica.isLeader) this.#name(replica);
+      this.#unjudged.add(group);
+      this.#queueReport(compared);
+      if (name && replica.isLeader) this.#proposeDigestPoint(replica);
     }
   }
 
-  /** Proposes an entry that names a digest and does nothing else. @returns whether the log took it */
-  #name(replica: HostedReplica): boolean {
+  /** Proposes an entry without commands that is a digest point. @returns whether the proposal was accepted */
+  #proposeDigestPoint(replica: HostedReplica): boolean {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
     if (this.node.liveness.clockSuspect()) return false;
     return replica.propose(replica.machine.expireEntry(wallMs, true), NOBODY) === 'ok';
   }
 
-  #of(replica: HostedReplica): Compared {
+  #comparisonOf(replica: HostedReplica): Compared {
     const known = this.#groups.get(replica.group);
     if (known?.replica === replica) return known;
     const made = {
@@ -122,13 +130,13 @@ export class Digests {
     return made;
   }
 
-  #tell({ replica, last }: Compared): void {
+  #queueReport({ replica, last }: Compared): void {
     if (last === undefined) return;
     for (const { replica: member, node } of replica.members.values()) {
       if (member === replica.id) continue;
-      const reports = this.#outbox.get(node) ?? [];
+      const reports = this.#unsentReports.get(node) ?? [];
       reports.push(last);
-      this.#outbox.set(node, reports);
+      this.#unsentReports.set(node, reports);
     }
   }
 
@@ -147,7 +155,7 @@ export class Digests {
       case 'wrong':
         this.differences += 1;
         replica.halt(
-          `its rows as of entry ${verdict.index} have digest ${verdict.own}, those of the majority have ${verdict.majority}`,
+          `its rows at entry ${verdict.index} have digest ${verdict.own}, but the majority has digest ${verdict.majority}`,
         );
     }
   }
@@ -162,19 +170,19 @@ export class Digests {
       const peer = replica.members.get(other)?.node;
       this.node.env.log.error(
         { group, replica: other, peer, index },
-        'a replica has other rows than the majority',
+        "a replica's digest differs from the majority's",
       );
     }
     if (replica.divergence === undefined) return;
     replica.divergence = undefined;
-    this.node.env.log.warn({ group }, 'a majority of the replicas has the same rows again');
+    this.node.env.log.warn({ group }, 'digest dispute resolved: a majority of the replicas agrees');
   }
 
   #diverged({ replica, last }: Compared, verdict: DigestVerdict & { kind: 'disputed' }): void {
     const others = verdict.with
       .map((id) => `${id} on ${replica.members.get(id)?.node ?? 'no node'}`)
       .join(', ');
-    const divergence = `as of entry ${verdict.index} replicas of group ${replica.group} have different rows (this one not those of ${others}), and no majority says whose are right`;
+    const divergence = `replicas of group ${replica.group} have different rows at entry ${verdict.index} (this one differs from replica ${others}), and no majority shows which are correct`;
     if (replica.divergence === undefined) {
       this.differences += 1;
       const own =

@@ -1,5 +1,7 @@
-/** Rows of a replica here as they go out whole: to another replica of its group that has none or is too far behind, and to
- *  `railkv snapshot`. */
+/**
+ * Serves snapshots of this node's replicas. The receiver is either another replica of the group, which is new or too far behind,
+ * or the `railkv snapshot` command.
+ */
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { NodeView } from '../node-view.js';
@@ -11,40 +13,43 @@ export class SnapshotExports {
     private readonly checkpoints: Checkpoints,
   ) {}
 
-  /** As of the newest checkpoint, made now when an older one would not do.
-   *  @throws RailkvError GROUP_NOT_FOUND, REPLICA_DAMAGED, READ_TOO_OLD, REPLICA_REMOVED */
+  /**
+   * Streams the state as of the latest checkpoint. A new checkpoint is written first if the latest one is too old for the
+   * request.
+   * @throws RailkvError GROUP_NOT_FOUND, REPLICA_DAMAGED, READ_TOO_OLD, REPLICA_REMOVED
+   */
   async *serve(request: pb.PullSnapshotRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties> {
     const group = request.group ?? 0;
     const minIndex = request.minIndex ?? 0;
-    /** 0: for nobody of the group. */
+    /** The receiving replica, or 0 if the receiver is not a member of the group. */
     const to = request.replicaId ?? 0;
     const replica = this.node.host.get(group);
     if (replica === undefined || replica.closed)
       throw new RailkvError('GROUP_NOT_FOUND', `group ${group} has no running replica on this node`);
     if (replica.divergence !== undefined && to > 0)
-      throw new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: no snapshot is taken of it`);
+      throw new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: this replica cannot serve a snapshot`);
     if (replica.applied.index < minIndex)
-      throw new RailkvError('READ_TOO_OLD', `group ${group} is applied up to ${replica.applied.index} here`);
+      throw new RailkvError('READ_TOO_OLD', `the replica of group ${group} on this node has applied only up to index ${replica.applied.index}`);
     if (to > 0 && replica.isRemoved(to))
       throw new RailkvError('REPLICA_REMOVED', `replica ${to} was removed from group ${group}`);
-    // The receiver has to be a member of what it gets, or it would not know itself.
+    // The snapshot must list the receiver as a member, because the receiver takes its configuration from it.
     const fits = (): boolean => {
       const { applied, members } = replica.state.meta;
       return applied.index >= minIndex && (to === 0 || members.some((member) => member.replica === to));
     };
     for (let turn = 0; !fits() && turn < 2 && !replica.closed; turn += 1)
-      await this.checkpoints.ensure(replica); // the first may have begun too early
+      await this.checkpoints.ensure(replica); // the first call may join a checkpoint that began too early
     if (!fits())
       throw new RailkvError('READ_TOO_OLD', `group ${group} does not know replica ${to} on this node yet`);
-    if (replica.closed) throw new RailkvError('GROUP_NOT_FOUND', `group ${group} has stopped here`);
+    if (replica.closed) throw new RailkvError('GROUP_NOT_FOUND', `the replica of group ${group} on this node has stopped`);
     const pin = await replica.state.pinSnapshot();
-    const letGo = this.checkpoints.keepLogAfter(group, pin.metadata.index);
+    const releaseLog = this.checkpoints.keepLogAfter(group, pin.metadata.index);
     let whole = false;
     try {
       yield* pin.chunks();
       whole = true;
     } finally {
-      letGo();
+      releaseLog();
       await pin.release();
       if (to > 0 && replica.isLeader) replica.raft.reportSnapshot(to, whole);
     }

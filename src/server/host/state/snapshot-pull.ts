@@ -1,4 +1,4 @@
-/** The chunks of a snapshot on their way from another node. A sender that falls silent is given up. */
+/** Reads the chunks of a snapshot from another node, and aborts the transfer if the sender stalls. */
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
@@ -16,7 +16,7 @@ export class SnapshotPull {
     private readonly source: AsyncIterator<Chunk>,
   ) {}
 
-  /** @throws RailkvError UNREACHABLE when it takes too long, or once the pull was ended */
+  /** @throws RailkvError UNREACHABLE if no chunk arrives in time, or if the pull has been ended */
   next(): Promise<IteratorResult<Chunk>> {
     return new Promise((resolve, reject) => {
       if (this.#ended !== undefined) {
@@ -24,7 +24,7 @@ export class SnapshotPull {
         return;
       }
       this.#fail = reject;
-      const stalled = `no part of the snapshot came for ${STALL_MS} ms`;
+      const stalled = `no snapshot chunk arrived for ${STALL_MS} ms`;
       const timer = this.clock.after(STALL_MS, () => this.end(stalled));
       this.source
         .next()
@@ -37,6 +37,6 @@ export class SnapshotPull {
     if (this.#ended !== undefined) return;
     this.#ended = new RailkvError('UNREACHABLE', why);
     this.#fail(this.#ended);
-    this.source.return?.().catch(() => undefined); // it is given up anyway
+    this.source.return?.().catch(() => undefined); // an error does not matter, because the transfer is abandoned
   }
 }
