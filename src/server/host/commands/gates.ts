@@ -93,7 +93,9 @@ export class Gates {
     const { level, revision } = this.node.view;
     if (level >= LEVEL_OF.ledger) return undefined; // the highest of the levels below
     const needed = [
-      isOfLedger(command) ? { level: LEVEL_OF.ledger, why: 'the command involves payments or notifications' } : undefined,
+      isOfLedger(command)
+        ? { level: LEVEL_OF.ledger, why: 'the command involves payments or notifications' }
+        : undefined,
       isOfLongRun(command)
         ? {
             level: LEVEL_OF.longRuns,

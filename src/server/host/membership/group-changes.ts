@@ -268,7 +268,8 @@ export class GroupChanges {
       case 'transferLeader': {
         replica.stir();
         const preferred = this.node.view.group(replica.group)?.replicas[0]?.replica;
-        const awaitsPlacement = open.change.kind === 'transferLeader' && preferred !== undefined && preferred !== step.to;
+        const awaitsPlacement =
+          open.change.kind === 'transferLeader' && preferred !== undefined && preferred !== step.to;
         if (awaitsPlacement && nowMs - open.sinceMs < PREFERRED_LEADER_WAIT_MS) return;
         replica.transferLeader(step.to); // if another transfer is in progress, the next tick retries
         return;

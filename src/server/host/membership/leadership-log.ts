@@ -38,7 +38,8 @@ export class LeadershipLog {
   tell(): void {
     for (const [why, lost] of this.#lost)
       this.env.log.info({ why, terms: Object.fromEntries(lost) }, 'leadership lost');
-    if (this.#gained.size > 0) this.env.log.info({ terms: Object.fromEntries(this.#gained) }, 'leadership gained');
+    if (this.#gained.size > 0)
+      this.env.log.info({ terms: Object.fromEntries(this.#gained) }, 'leadership gained');
     if (this.#lost.size > 0) this.#lost = new Map();
     if (this.#gained.size > 0) this.#gained = new Map();
   }

@@ -88,7 +88,8 @@ export class Leadership {
       const { group, term } = replica;
       const sinceMs = this.#misplaced.get(group) ?? nowMs;
       misplaced.set(group, sinceMs);
-      if (asked >= TRANSFER_CONCURRENCY || (replica.inFlight.size > 0 && nowMs - sinceMs < IDLE_WAIT_MS)) continue;
+      if (asked >= TRANSFER_CONCURRENCY || (replica.inFlight.size > 0 && nowMs - sinceMs < IDLE_WAIT_MS))
+        continue;
       const target = `${node}/${liveness.incarnation(node)}`;
       const last = this.#lastTransfers.get(group);
       const returns = last?.target === target ? returnsOf(last, term, nowMs) : 0;

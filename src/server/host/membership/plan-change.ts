@@ -327,7 +327,10 @@ function move(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'move
   const old = memberOn(picture, from);
   const fresh = memberOn(picture, to);
   if (from === to)
-    return refuse('INVALID_REQUEST', 'a replica cannot be moved to the node that it is on: name another node');
+    return refuse(
+      'INVALID_REQUEST',
+      'a replica cannot be moved to the node that it is on: name another node',
+    );
   if (old === undefined)
     return isVoter(picture, fresh)
       ? decide(picture, { changes: [], added: [], ackQuorum, doing: '' })
@@ -378,7 +381,9 @@ function handOver(picture: LeaderPicture, leaving: Member): Step | undefined {
     .sort((a, b) => toApply(picture, a) - toApply(picture, b) || a.replica - b.replica);
   if (best !== undefined)
     return takeOver(picture, best, `${leaving.node} leads: ${best.node} takes over first`);
-  return others.length === 0 ? undefined : wait(`${leaving.node} leads, and no other voter is ready to take over yet`);
+  return others.length === 0
+    ? undefined
+    : wait(`${leaving.node} leads, and no other voter is ready to take over yet`);
 }
 
 function transfer(picture: LeaderPicture, node: string): Step {

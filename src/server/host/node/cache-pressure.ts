@@ -25,7 +25,7 @@ export class CachePressure {
     while ((this.#intervals[0]?.endMs ?? nowMs) <= nowMs - WINDOW_MS) this.#intervals.shift();
   }
 
-  /** From 0 to 1. */
+  /** The fraction of the last minute, from 0 to 1, that was spent loading rows while the cache was evicting others. */
   get reloadShare(): number {
     return Math.min(1, this.#intervals.reduce((sum, { loadMs }) => sum + loadMs, 0) / WINDOW_MS);
   }

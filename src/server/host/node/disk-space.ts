@@ -1,14 +1,16 @@
-/** Free room on the disk with the data directory, looked at now and then. Below the mark `node-ticker.ts` has the node
- *  give its leaders away. */
+/**
+ * Polls the free space on the data directory's disk. Below `lowDiskBytes`, `node-ticker.ts` transfers the node's leaderships
+ * away.
+ */
 
 import { describe } from '../../../env/describe.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { NodeView } from '../node-view.js';
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 
 export class DiskSpace {
-  #nextLookMs = 0;
+  #nextPollMs = 0;
   #low = false;
   #freeBytes: number | undefined;
   #totalBytes: number | undefined;
@@ -22,7 +24,7 @@ export class DiskSpace {
     return this.#low;
   }
 
-  /** As of the last look. */
+  /** The result of the last poll. */
   get freeBytes(): number | undefined {
     return this.#freeBytes;
   }
@@ -31,16 +33,17 @@ export class DiskSpace {
     return this.#totalBytes;
   }
 
-  /** Called at a steady pace. @param nowMs monotonic */
+  /** Polls the disk if a poll is due. @param nowMs the monotonic time */
   sweep(nowMs: number): void {
-    if (nowMs < this.#nextLookMs) return;
-    this.#nextLookMs = nowMs + LOOK_MS;
+    if (nowMs < this.#nextPollMs) return;
+    this.#nextPollMs = nowMs + POLL_MS;
     Promise.all([this.store.freeBytes(), this.store.totalBytes()]).then(
       ([free, total]) => {
         this.#totalBytes = total;
         this.#note(free);
       },
-      (error: unknown) => this.node.env.log.warn({ error: describe(error) }, 'free space not known'),
+      (error: unknown) =>
+        this.node.env.log.warn({ error: describe(error) }, 'failed to read the free disk space'),
     );
   }
 
@@ -49,8 +52,8 @@ export class DiskSpace {
     if (free === undefined) return;
     const low = free < this.node.config.limits.lowDiskBytes;
     if (low !== this.#low) {
-      if (low) this.node.env.log.warn({ free }, 'low on disk: giving leaders away');
-      else this.node.env.log.info({ free }, 'enough disk again');
+      if (low) this.node.env.log.warn({ free }, 'low on disk space: transferring leaderships away');
+      else this.node.env.log.info({ free }, 'disk space is sufficient again');
     }
     this.#low = low;
   }

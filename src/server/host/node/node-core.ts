@@ -1,5 +1,7 @@
-/** The parts of a running node, made in order. Each has the node itself, and looks up there what it needs of the others. Lives from
- *  an opened store until it is closed; the API looks at it, node.ts starts and stops it. */
+/**
+ * Creates the parts of a running node in dependency order. Each part receives this object and looks up the other parts through
+ * it. The core exists while the store is open. node.ts starts and stops it, and the API reads from it.
+ */
 import type { Env } from '../../../env/env.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
@@ -44,7 +46,7 @@ export interface NodeCoreParts {
   readonly memory: ClusterMemory;
 }
 
-/** What the API holds of a node: it has no core before it is started. */
+/** The API's reference to a node. The core is not available until the node has started. */
 export interface NodeRef {
   /** @throws RailkvError while the node is starting */
   readonly core: NodeCore;
@@ -57,9 +59,9 @@ export class NodeCore {
   readonly cache: RowCache;
   readonly cachePressure: CachePressure;
   stopping = false;
-  /** What placement says, as far as this node has heard of it: the agent keeps it so. */
+  /** This node's copy of the state of group 0. The placement agent keeps it up to date. */
   view = new PlacementView();
-  /** The replica of group 0 here. */
+  /** The local replica of group 0, if this node has one. */
   placement: PlacementReplica | undefined;
 
   readonly roster = new Roster(this);
@@ -144,7 +146,7 @@ export class NodeCore {
   notReady(): string | undefined {
     if (this.stopping) return 'the node is shutting down';
     if (this.view.revision === 0)
-      return 'the node has not heard of group 0 yet: is a majority of the nodes up?';
+      return 'the node has not received the state of group 0 yet: is a majority of the nodes up?';
     return undefined;
   }
 

@@ -1,4 +1,4 @@
-/** What a running node counts, for metrics. */
+/** Collects the counters and gauges of a running node for its metrics. */
 import { countOf, type OwedKind, sinceMsOf, sumOf } from '../../../store/tickets/owed-orders.js';
 import { owedTally } from '../../../store/tickets/owed-reads.js';
 import type { NodeCore } from './node-core.js';
@@ -29,7 +29,7 @@ export interface NodeFigures {
   readonly owedMessages: number;
   readonly owedFailedMoney: number;
   readonly owedUntold: number;
-  /** How long the oldest of each waits for a service. */
+  /** How long the oldest pending payment task has waited. `owedMessagesMs` is the same for notifications. */
   readonly owedMoneyMs: number;
   readonly owedMessagesMs: number;
   readonly followers: number;
@@ -75,7 +75,7 @@ export function nodeFigures(core: NodeCore): NodeFigures {
   };
 }
 
-/** Of the groups that are led here. */
+/** Sums the outbox statistics of the groups that this node leads. */
 export function owedFigures({ roster, env }: NodeCore): OwedFigures {
   const total = sumOf([...roster.led()].map(({ machine }) => owedTally(machine)));
   const waitedMs = (kind: OwedKind): number => {

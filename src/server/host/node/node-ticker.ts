@@ -1,5 +1,7 @@
-/** The one timer of a node: it ticks the groups, tells every peer that this node lives, and once a second does what may wait
- *  that long. It says only when; what is done then belongs to the parts. */
+/**
+ * The node's periodic timer. It ticks the groups, sends heartbeats to all peers, and runs less urgent tasks once a second. It
+ * only decides when things happen. The work itself is in the parts that it calls.
+ */
 import type { Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import { leaveWithoutTheGone } from '../membership/leave-joint.js';
@@ -9,7 +11,7 @@ import type { NodeCore } from './node-core.js';
 
 const SWEEP_MS = 1_000;
 const SPREAD_MS = 15_000;
-/** A batch of the log that takes this long means a disk that lost its way. */
+/** If one write of the log takes longer than this, the disk counts as stalled and the node transfers its leaderships away. */
 const STALL_MS = 3_000;
 
 export class NodeTicker {
@@ -19,11 +21,11 @@ export class NodeTicker {
   #nextSweepMs = 0;
   #nextSpreadMs: number;
   #sequence = 0;
-  readonly #diskPatience: Patience;
+  readonly #diskTimeout: Patience;
 
   constructor(private readonly core: NodeCore) {
     const { tickMs, electionTicks } = core.config.limits;
-    this.#diskPatience = new Patience(tickMs * electionTicks);
+    this.#diskTimeout = new Patience(tickMs * electionTicks);
     this.#nextSpreadMs = core.env.clock.monotonicMs() + SPREAD_MS;
   }
 
@@ -52,19 +54,19 @@ export class NodeTicker {
     } = this.core;
     const nowMs = env.clock.monotonicMs();
     const { tickMs } = config.limits;
-    // A late turn of the event loop is not many ticks: nobody's silence is counted twice.
+    // Ticks that were missed are not made up. A burst of ticks would time out peers whose messages have not been read yet.
     this.#nextTickMs = Math.max(this.#nextTickMs + tickMs, nowMs + tickMs / 2);
     this.#timer = env.clock.after(this.#nextTickMs - nowMs, () => this.#tick());
     if (nowMs >= this.#nextHeartbeatMs) this.#heartbeat(nowMs);
     for (const node of liveness.sweep()) {
-      env.log.warn({ peer: node }, 'peer is silent');
+      env.log.warn({ peer: node }, 'peer is unresponsive');
       wakeGroupsOf(host.replicas(), node);
     }
     for (const node of liveness.lasting()) replaceLeadersOn(host.replicas(), node, liveness);
     deposeWithout(host.replicas(), liveness.lost());
     deadlines.tick(host.awake);
-    this.#diskPatience.saw(host.log.stalledMs, nowMs);
-    host.tick(this.#diskPatience.factor);
+    this.#diskTimeout.saw(host.log.stalledMs, nowMs);
+    host.tick(this.#diskTimeout.factor);
     this.core.keyMigration.tick();
     this.core.cache.trim();
     this.core.checkpoints.limitDirtyRows();

@@ -1,4 +1,8 @@
-/** What other nodes ask of this one and tell it, and their end: each part goes to whom it concerns here. */
+/**
+ * Handles everything that the peer transport delivers: handshakes, frames, pull requests, and the news that a peer's process has
+ * exited. Each is routed to the part of the node that is responsible for it. Fast failover also starts here: when a peer exits or
+ * restarts, its leaders are replaced without waiting for an election timeout.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
@@ -14,7 +18,7 @@ import type { NodeCore } from './node-core.js';
 export function peerHandlers(core: NodeCore): PeerHandlers {
   const { config, store, neighbours } = core;
   const [life, ...pastLives] = store.identity.lives;
-  /** What each peer last refused this node for. */
+  /** The message with which each peer last rejected this node's Hello. */
   const refusals = new Map<string, string>();
   return {
     hello: (toNode) => ({
@@ -41,17 +45,22 @@ export function peerHandlers(core: NodeCore): PeerHandlers {
   };
 }
 
-/** A peer has seen a later life of this node, or its groups went on without it: going on could break promises that this disk has
- *  forgotten. @param isNews it is asked again every few seconds: said when the answer changes */
+/**
+ * Handles a peer's rejection of this node's Hello. The process exits if the peer has seen a later boot of this node, or if the
+ * cluster was recovered without it. This disk may then lack votes and acknowledgements that the node has given, so continuing
+ * would be unsafe.
+ * @param isNews true if the rejection differs from the previous one. Only then is it logged, because the Hello is retried every
+ *   few seconds.
+ */
 function wasRefused(
   { env, neighbours }: NodeCore,
   byNode: string,
   { reason, message }: HelloRefusal,
   isNews: boolean,
 ): void {
-  // Of one that was only asked who it is: it has no say here.
+  // A rejection by a node that is not a known member is logged but has no effect.
   const known = neighbours.peers.includes(byNode);
-  if (isNews) env.log.warn({ byNode, known, reason, why: message }, 'a peer refuses this node');
+  if (isNews) env.log.warn({ byNode, known, reason, why: message }, 'a peer rejected this node');
   if (!known) return;
   if (reason === 'OLD_COPY' || reason === 'NODE_LOST')
     endProcess(env, `node ${byNode} refuses this node: ${message}`);
@@ -59,7 +68,7 @@ function wasRefused(
   if (reason === 'REMOVED') neighbours.wasRemoved(message);
 }
 
-/** @param incarnation of the process that sent it */
+/** @param incarnation the incarnation of the process that sent the frame */
 function takeFrame(
   core: NodeCore,
   fromNode: string,
@@ -67,7 +76,7 @@ function takeFrame(
   frame: pb.PeerFrame.$Properties,
 ): void {
   const { liveness, host, agent, digests, membership } = core;
-  if (!speaksWith(core, fromNode) || !liveness.admits(fromNode, incarnation)) return;
+  if (!acceptsFramesFrom(core, fromNode) || !liveness.admits(fromNode, incarnation)) return;
   const { heartbeat, messages, amIMember, removed } = frame;
   const isKnown = liveness.incarnation(fromNode) > 0;
   const news = liveness.heard(
@@ -84,7 +93,7 @@ function takeFrame(
             heartbeat.heardIncarnation === core.store.incarnation ? (heartbeat.heardMs ?? 0) : undefined,
         },
   );
-  // What its last process led, this one does not.
+  // A restarted node leads nothing, so the groups that its previous process led need new leaders.
   if (news === 'newIncarnation' && isKnown) replaceLeadersOn(host.replicas(), fromNode, liveness);
   if (news !== undefined) wakeGroupsOf(host.replicas(), fromNode);
   if (heartbeat) {
@@ -100,19 +109,19 @@ function takeFrame(
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
 }
 
-/** Not with one that was removed, or lost for good. */
-const speaksWith = ({ view }: NodeCore, node: string): boolean =>
+/** Frames are ignored if their node was removed, or was declared lost in a recovery. */
+const acceptsFramesFrom = ({ view }: NodeCore, node: string): boolean =>
   view.node(node)?.state !== 'removed' && lostIn(view.recoveries, node) === undefined;
 
-/** The process of a peer has ended, by the word of its system. */
+/** Handles the exit of a peer's process, which shows in its connections closing and its machine refusing new ones. */
 function peerEnded({ env, host, liveness }: NodeCore, node: string): void {
   if (!liveness.ended(node)) return;
-  env.log.warn({ peer: node }, 'the process of a peer has ended');
+  env.log.warn({ peer: node }, 'peer process exited');
   replaceLeadersOn(host.replicas(), node, liveness);
   wakeGroupsOf(host.replicas(), node);
 }
 
-/** One that makes no sense is dropped: Raft lives with loss. */
+/** Delivers one Raft message. An invalid message is dropped, which is safe because Raft tolerates message loss. */
 function takeMessage(
   core: NodeCore,
   fromNode: string,
@@ -125,7 +134,7 @@ function takeMessage(
   try {
     message = decodeMessage(wire.message ?? {});
   } catch (error) {
-    env.log.warn({ group, fromNode, error: describe(error) }, 'dropped a message');
+    env.log.warn({ group, fromNode, error: describe(error) }, 'dropped an invalid Raft message');
     return;
   }
   const replica = host.get(group);
@@ -143,7 +152,7 @@ function takeMessage(
     replica.backlogs.set(message.from, wire.unapplied ?? 0);
     replica.receive(message, sentMs);
   } else if (sender === undefined) {
-    // A member that this replica has not heard of yet may only send what brings it up to date.
+    // The sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.
     replica.strangerSpoke(message.from, fromNode);
     replica.receive(message, sentMs);
   }

@@ -1,5 +1,7 @@
-/** The replicas of this node: how each begins and ends here, and who in the node has to hear what becomes of it. The group host
- *  runs them. */
+/**
+ * The registry of this node's replicas. It opens and closes them, and notifies the other parts of the node when a replica halts
+ * or changes its role or members. The group host runs the open replicas.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
@@ -23,15 +25,15 @@ import { Replica } from '../replica/replica.js';
 import type { NodeCore } from './node-core.js';
 
 export class Roster {
-  /** Groups whose replica here has stopped for good, and why. */
+  /** The groups whose local replica has halted permanently, with the reason. */
   readonly damaged = new Map<GroupId, string>();
-  /** Groups that a recovery from lost quorum has closed and is about to open again: nobody else makes replicas of them. */
+  /** Groups that a recovery from lost quorum has closed and will reopen. No other part may create a replica of them meanwhile. */
   readonly recovering = new Set<GroupId>();
   readonly #proposals = new Map<GroupId, Proposals>();
 
   constructor(private readonly node: NodeCore) {}
 
-  /** Opens what the store holds of a group: after a start, a creation or an install. */
+  /** Opens a group's replica from the store, at start-up or after it was created or installed from a snapshot. */
   open(group: GroupId): HostedReplica {
     const { store, host } = this.node;
     const state = store.state.openGroup(group);
@@ -59,7 +61,7 @@ export class Roster {
     this.node.placement = replica;
     replica.load([PLACEMENT_BUCKET]).then(
       () => host.wake(replica),
-      () => undefined, // the replica has halted and said why
+      () => undefined, // the replica has halted and logged the reason
     );
     return replica;
   }
@@ -81,13 +83,13 @@ export class Roster {
     return replica;
   }
 
-  /** The first replica of a descriptor should lead: the others wait a little longer. */
+  /** The first replica in the descriptor is the preferred leader, so it gets a priority that makes it campaign before the others. */
   #priority(meta: GroupMeta): number {
     const first = this.node.view.group(meta.group)?.replicas[0]?.replica ?? meta.members[0]?.replica;
     return first === meta.replica ? 3 : 0;
   }
 
-  /** Whether a replica of the group is here, whatever its state, or comes or goes just now. */
+  /** True if this node has a replica of the group in any state, including one that is being installed or deleted. */
   has(group: GroupId): boolean {
     const { host, installs, membership } = this.node;
     return (
@@ -99,17 +101,20 @@ export class Roster {
     );
   }
 
-  /** What takes the commands of a group that holds tickets, and its replica with it. */
+  /** Returns the command queue of a group, through which its replica is reachable too. Group 0 has none. */
   tickets(group: GroupId): Proposals | undefined {
     return this.#proposals.get(group);
   }
 
-  /** Replicas that lead a group of tickets here. */
+  /** Yields the local replicas that are leaders, except for that of group 0. */
   *led(): Generator<TicketReplica> {
     for (const { replica } of this.#proposals.values()) if (replica.isCurrentLeader) yield replica;
   }
 
-  /** Resolves once nothing of it is under way, and the store may take its group apart. @param why as those who wait are told */
+  /**
+   * Closes a replica. Resolves when its writes have finished, so that the store may replace or delete its data.
+   * @param why the error for the replica's pending calls
+   */
   async close(replica: HostedReplica, why: RailkvError): Promise<void> {
     const { store, checkpoints } = this.node;
     replica.close(why);
@@ -136,11 +141,11 @@ export class Roster {
     this.keepDamaged(group, id, reason);
     env.log.error({ group, replica: id, reason }, 'replica halted');
     store.markDamaged(group, id, reason).catch((error: unknown) => {
-      endProcess(env, `the damage of group ${group} could not be recorded`, error);
+      endProcess(env, `failed to record that the replica of group ${group} is damaged`, error);
     });
   }
 
-  /** It votes and serves never again, and keeps its bytes until its group needs them no more. */
+  /** Registers a corrupt replica. It never votes or serves again, and its data is kept until the group has removed it. */
   keepDamaged(group: GroupId, replica: ReplicaId, reason: string): void {
     this.damaged.set(group, reason);
     this.node.membership.damaged(group, replica);
@@ -151,7 +156,7 @@ export class Roster {
     this.node.reports.changed(replica.group);
   }
 
-  /** Durable at once, so that a restart begins with the members there are. */
+  /** Handles an applied membership change. It is checkpointed immediately, so that a restart begins with the current members. */
   membersChanged(replica: HostedReplica, gone: readonly Member[]): void {
     const { env, checkpoints, membership, changes, reports } = this.node;
     const { group, meta } = replica;

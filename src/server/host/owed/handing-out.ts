@@ -89,7 +89,10 @@ export class HandingOut {
 
   joined(follower: Follower): void {
     this.followers.all.add(follower);
-    this.node.env.log.info({ follower: follower.name, address: follower.address }, 'outbox consumer subscribed');
+    this.node.env.log.info(
+      { follower: follower.name, address: follower.address },
+      'outbox consumer subscribed',
+    );
     for (const replica of this.node.host.replicas()) this.moved(replica);
   }
 

@@ -1,5 +1,8 @@
-/** Which nodes this one speaks with: those of group 0's applied state, and until it has seen any, those that it was started
- *  with. A node that was removed is refused, and one that learns this of itself stops for good. */
+/**
+ * Maintains the set of peers and checks their Hello messages. The peers are the nodes in the applied state of group 0, or those
+ * in the configuration until that state is known. A removed node is rejected, and a node that learns of its own removal stops
+ * permanently.
+ */
 
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
@@ -21,19 +24,22 @@ export interface NeighbouringNode extends NodeView {
   readonly liveness: PeerLiveness;
   readonly versions: PeerVersions;
   readonly store: Pick<NodeStore, 'recoveries'>;
-  /** Asks those who carry group 0 what it says. */
+  /** Pulls the state of group 0 from the nodes that host it. */
   readonly agent: { readonly asks: boolean; nudge(first?: string): void };
 }
 
-/** More than join at once; who is forgotten greets again. */
+/** More than the number of nodes that join at one time. A stranger that is dropped from the list sends its Hello again anyway. */
 const STRANGERS_MAX = 8;
 
 export class Neighbours {
   #peers: readonly PeerAddress[] = [];
-  /** The same nodes, where group 0 has them. */
+  /** The same nodes as `#peers`, with the addresses that group 0 has recorded. */
   #placed: readonly PeerAddress[] = [];
-  /** Where those listen who greeted this node and are not known here. While it was cut off they may have become the only ones
-   *  who know who its peers are now: they are asked, and believed no sooner than what they say names them. */
+  /**
+   * The addresses of unknown nodes that have sent a Hello. If the membership changed while this node was cut off, they may be its
+   * only source of the current state of group 0. They are therefore asked for that state, but it is accepted only if it lists
+   * them as members.
+   */
   readonly #strangers = new Map<string, string>();
   readonly #addresses: PeerAddresses;
   #remembered = '';
@@ -47,24 +53,24 @@ export class Neighbours {
     this.#addresses = new PeerAddresses(node.config.writtenPeers);
   }
 
-  /** Whom it sends heartbeats. */
+  /** The nodes to which this node sends heartbeats. */
   get peers(): readonly string[] {
     return this.#peers.map(({ nodeId }) => nodeId);
   }
 
-  /** Where this node listens for its peers; '' before it knows. */
+  /** This node's peer address, or an empty string if it is not known yet. */
   get ownAddress(): string {
     const { config, view } = this.node;
     return listensAt(config).peerAddress || (view.node(config.nodeId)?.peerAddress ?? '');
   }
 
-  /** Those it was started with. */
+  /** Starts with the peers in the node's configuration. */
   begin(): void {
     const { nodes } = this.node.config;
     this.#set(nodes.map(({ nodeId, peerAddress }) => ({ nodeId, address: peerAddress })));
   }
 
-  /** Placement changed. */
+  /** Updates the peers after the state of group 0 has changed. */
   follow(view: PlacementView): void {
     const { node: self, transport } = this;
     const { config } = self;
@@ -87,7 +93,10 @@ export class Neighbours {
       }
   }
 
-  /** What this node's own disk says of them, and what group 0 does: whoever joined since has only that. */
+  /**
+   * The recoveries from lost quorum that this node's disk or group 0 records. A node that joined later knows them only from group
+   * 0.
+   */
   get recoveries(): readonly Recovery[] {
     return mergeRecoveries(this.node.view.recoveries, recoveriesOf(this.node.store.recoveries));
   }
@@ -117,7 +126,7 @@ export class Neighbours {
     this.memory.known(addresses, revision);
   }
 
-  /** By a peer's word or by group 0's own. */
+  /** Called when a peer or the state of group 0 reports that this node was removed from the cluster. */
   wasRemoved(why: string): void {
     if (this.#removed) return;
     this.#removed = true;
@@ -153,7 +162,7 @@ export class Neighbours {
 
   #welcome(hello: pb.Hello.$Properties): undefined {
     this.node.versions.welcome(hello);
-    // Later: the Hello is looked at on the very stream that may have to go.
+    // Deferred, because updating the peers may close the stream whose Hello is being checked right now.
     if (this.#addresses.note(hello)) this.node.env.clock.soon(() => this.#set(this.#placed));
   }
 
@@ -167,11 +176,11 @@ export class Neighbours {
     agent.nudge(this.#strangers.has(nodeId) ? nodeId : undefined);
     return {
       reason: 'UNKNOWN_NODE',
-      message: `node ${nodeId} is no node of this cluster, or has only just joined it`,
+      message: `node ${nodeId} is not a member of this cluster, or has only just joined it`,
     };
   }
 
-  /** Whether nobody is left of those who could tell this node what group 0 says. */
+  /** True if this node has to pull the state of group 0, but can reach none of the nodes known to host it. */
   get #isLost(): boolean {
     const { agent, liveness } = this.node;
     return agent.asks && !carriersOf(this.node, PLACEMENT_GROUP).some((node) => liveness.isHeard(node));
@@ -195,6 +204,6 @@ const livesOf = ({ incarnation, life, pastLives }: pb.Hello.$Properties): Lives 
 function refusalOf({ node }: PlacedNode): HelloRefusal {
   return {
     reason: 'REMOVED',
-    message: `node ${node} was removed from its cluster: it must not serve again; join as a new node, with another id and an empty directory`,
+    message: `node ${node} was removed from its cluster and must not serve again: join as a new node, with another id and an empty directory`,
   };
 }

@@ -1,27 +1,31 @@
-/** How many times as long as configured something is waited for that has been slow of late: a peer, or the disk. Timeouts that are shorter
- *  than an answer takes depose every leader and spoil every election, and those elections make the answers later still. */
+/**
+ * An adaptive timeout: the factor by which to stretch the configured timeouts for a peer or a disk that has recently been slow.
+ *
+ * If responses take longer than the election timeout, every leader is deposed and every election fails. The elections then slow
+ * the responses further, so a cluster with fixed timeouts would not recover by itself.
+ */
 
-/** So many answers fit into an election timeout. */
-const ANSWERS_A_TIMEOUT = 4;
+/** The timeout is stretched until this many round trips fit into it. */
+const ROUND_TRIPS_PER_TIMEOUT = 4;
 const FACTOR_MAX = 6;
-/** Slowness comes in waves: one is remembered until the next. */
+/** The factor decays slowly, because slowness comes in bursts and the timeout should still be long at the next one. */
 const HALF_LIFE_MS = 10_000;
-/** What took more election timeouts than this was away, which says nothing of its speed. */
+/** A delay of more than this many election timeouts was an outage. It is ignored, because it does not indicate the normal speed. */
 const OUTAGE_TIMEOUTS = 10;
 
 export class Patience {
-  /** From 1 on. It changes only with what is seen: silence neither earns nor loses any. */
+  /** At least 1. It changes only when a delay is recorded, so it stays the same while the peer is silent. */
   factor = 1;
   #seenMs = 0;
 
-  /** @param timeoutMs the election timeout, as configured */
+  /** @param timeoutMs the configured election timeout */
   constructor(private readonly timeoutMs: number) {}
 
-  /** @param nowMs monotonic */
+  /** Records an observed delay. @param nowMs the monotonic time */
   saw(delayMs: number, nowMs: number): void {
     const remembered = this.factor * 0.5 ** ((nowMs - this.#seenMs) / HALF_LIFE_MS);
     const timeouts = delayMs / this.timeoutMs;
-    const needed = timeouts > OUTAGE_TIMEOUTS ? 1 : ANSWERS_A_TIMEOUT * timeouts;
+    const needed = timeouts > OUTAGE_TIMEOUTS ? 1 : ROUND_TRIPS_PER_TIMEOUT * timeouts;
     this.factor = Math.min(FACTOR_MAX, Math.max(1, remembered, needed));
     this.#seenMs = nowMs;
   }

@@ -1,53 +1,57 @@
-/** Where each other node is to be dialled. What a node says of itself in its Hello counts most, then what the cluster file says,
- *  which may be newer than what group 0 last wrote down, or older: so each of them is tried. Who answers proves by its Hello
- *  and its certificate who it is; an address proves nothing. */
+/**
+ * Chooses the addresses at which to dial each peer. The address in the peer's own Hello comes first, then the one in the cluster
+ * file, then the one in group 0. All are tried, because either of the last two may be the newer one. An address proves nothing:
+ * the node that answers is identified by its Hello and its certificate.
+ */
 import type { pb } from '../../../proto/index.js';
 import type { HelloRefusal, PeerAddress } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
 
-interface Said {
+interface Advertised {
   readonly address: string;
   readonly incarnation: number;
 }
 
 export class PeerAddresses {
-  readonly #said = new Map<string, Said>();
+  readonly #advertised = new Map<string, Advertised>();
 
   constructor(private readonly written: ReadonlyMap<string, string> = new Map()) {}
 
-  /** @param placed where it was when group 0 last heard of it */
+  /** @param placed the address that group 0 has recorded for the node */
   of(nodeId: string, placed: string): PeerAddress {
-    const known = [this.#said.get(nodeId)?.address ?? '', this.written.get(nodeId) ?? '', placed];
+    const known = [this.#advertised.get(nodeId)?.address ?? '', this.written.get(nodeId) ?? '', placed];
     const [address = placed, ...alsoAt] = [...new Set(known)].filter((each) => each !== '');
     return { nodeId, address, ...(alsoAt.length > 0 && { alsoAt }) };
   }
 
-  /** A Hello that was found good. @returns whether the node is somewhere else than was known */
+  /** Records the address in an accepted Hello. @returns true if the address has changed */
   note({ nodeId, peerAddress, incarnation }: pb.Hello.$Properties): boolean {
     const address = peerAddress ?? '';
-    const before = this.#said.get(nodeId ?? '');
+    const before = this.#advertised.get(nodeId ?? '');
     if (address === '' || (incarnation ?? 0) < (before?.incarnation ?? 0)) return false;
-    this.#said.set(nodeId ?? '', { address, incarnation: incarnation ?? 0 });
+    this.#advertised.set(nodeId ?? '', { address, incarnation: incarnation ?? 0 });
     return before?.address !== address;
   }
 
-  /** A node is in one place. While it is heard from one, another one's word that it has moved is that of a copy of its disk,
-   *  which would put the node itself out of its cluster.
-   *  @param isHeard now */
+  /**
+   * Rejects a Hello from a new address while the node is still reachable at the old one. The sender must be running on a copy of
+   * the node's disk, and accepting it would lock the real node out of the cluster.
+   * @param isHeard whether the node is currently reachable
+   */
   twice(hello: pb.Hello.$Properties, isHeard: boolean): HelloRefusal | undefined {
     const nodeId = hello.nodeId ?? '';
-    const before = this.#said.get(nodeId);
+    const before = this.#advertised.get(nodeId);
     const address = hello.peerAddress ?? '';
     if (!isHeard || before === undefined || address === '' || address === before.address) return undefined;
-    if ((hello.incarnation ?? 0) <= before.incarnation) return undefined; // its lives tell
+    if ((hello.incarnation ?? 0) <= before.incarnation) return undefined; // the check of boot ids handles this case
     return {
       reason: 'HEARD_ELSEWHERE',
-      message: `node ${nodeId} is heard from ${before.address}, and another one says that it is ${nodeId} and listens at ${address}: one of them is a copy. Stop the one that is wrong; a moved node is taken over once it is silent at its old address`,
+      message: `node ${nodeId} is reachable at ${before.address}, and another process claims to be ${nodeId} at ${address}: one of them is a copy. Stop the wrong one. A moved node is accepted once its old address has stopped responding`,
     };
   }
 }
 
-/** What a node tells of itself. A port that the system picked is not known here. */
+/** Returns the addresses that this node advertises. An address is empty if the operating system chooses its port. */
 export function listensAt({ nodes, nodeId }: Pick<NodeConfig, 'nodes' | 'nodeId'>): {
   readonly peerAddress: string;
   readonly clientAddress: string;

@@ -1,6 +1,10 @@
-/** Which nodes are heard, in which incarnation, and how far their clocks are from ours. Node pairs exchange heartbeats all
- *  the time, however many groups sleep; silence or a new incarnation is what wakes those groups. Rejects an old
- *  incarnation: a node that came back with an older copy of its disk has forgotten votes and acknowledged entries. */
+/**
+ * The node's failure detector. For each peer it tracks reachability, the incarnation, the round-trip time and the clock offset.
+ *
+ * Every pair of nodes exchanges heartbeats continuously, so quiesced groups need none of their own. They are woken when a peer
+ * becomes unresponsive or restarts. The detector also rejects a peer that was restored from an old disk image, because that peer
+ * has forgotten votes and acknowledged entries.
+ */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { PeerLife, PeerLives } from '../../../store/peer-lives.js';
@@ -10,28 +14,33 @@ import { Patience } from './patience.js';
 
 interface Peer {
   heardMs: number | undefined;
-  /** Of frames. */
+  /** The highest incarnation from which a frame has arrived. */
   incarnation: number;
   silent: boolean;
-  /** `lasting` has named it since it was heard last. */
+  /** True if `lasting` has already reported the current silence. */
   lasting: boolean;
-  /** Its own clock, as its last heartbeat had it, which begins anew with each process; 0: an older program, undefined: this
-   *  process has sent none yet. */
+  /**
+   * The peer's monotonic time in its last heartbeat. That clock restarts with each process. The value is 0 for an older version
+   * that does not send it, and undefined if the current process has sent no heartbeat yet.
+   */
   sentMs: number | undefined;
-  /** When we sent what it had heard of us when it sent what we hear now. */
+  /** The send time, on our monotonic clock, of the latest of our heartbeats that the peer has echoed. */
   echoMs: number;
-  /** The round trip, as its last heartbeat showed it. */
+  /** The round-trip time that the peer's last heartbeat showed. */
   tripMs: number;
-  /** By round trips. */
+  /** The adaptive timeout for this peer, based on its round-trip times. */
   patience: Patience;
-  /** When one last took less than an election timeout. */
+  /** When a round trip last took less than an election timeout. */
   inTimeMs: number;
-  /** It says that some node answers it in good time. */
+  /** True if the peer reports that at least one of its own peers responds quickly. */
   quick: boolean;
-  /** Groups whose replica there has stopped for good, as it last said. */
+  /** The groups whose replica on the peer is corrupt, according to its last heartbeat. */
   damagedGroups: readonly GroupId[];
-  /** Peer's wall clock minus our monotonic one, a sample a heartbeat: a step of our own wall clock shows at once, not only
-   *  after new samples. A late heartbeat only lowers a sample, so the highest is the best. */
+  /**
+   * The peer's wall clock minus our monotonic clock, one sample for each recent heartbeat. Using the monotonic clock makes a step
+   * of our own wall clock visible immediately. A delayed heartbeat can only lower a sample, so the highest sample is the most
+   * accurate.
+   */
   readonly samples: number[];
 }
 
@@ -48,45 +57,48 @@ export interface Heartbeat {
   readonly damagedGroups?: readonly GroupId[];
   readonly sentMs?: number;
   readonly quick?: boolean;
-  /** The newest of our own `sentMs` that it had heard; undefined: none of this process. */
+  /** The latest `sentMs` that the peer has received from us, or undefined if it has none from our current process. */
   readonly echoMs?: number | undefined;
 }
 
 export type PeerNews = 'heardAgain' | 'newIncarnation' | undefined;
 
-/** What a Hello says: the process it is from, and those that its directory has had before, the newest first. */
+/** The identity in a Hello: the sender's incarnation and boot id, and the earlier boot ids of its data directory, newest first. */
 export interface Lives extends PeerLife {
   readonly past: readonly number[];
 }
 
 const SAMPLES = 8;
-/** The patience from which on a peer is slow, and its silence is borne for longer. */
+/** From this timeout factor on, a peer counts as slow and may be silent for longer before it counts as unresponsive. */
 const SLOW = 2;
-/** For so many election timeouts a node has to be slow alone until it gives its leaders away. */
-const ALONE_SILENCES = 5;
-/** Far more than an election takes, also on a machine that is busy itself. */
-const LOST_SILENCES = 10;
+/** A node transfers its leaderships away after being the only slow node for this many election timeouts. */
+const SLOW_ALONE_TIMEOUTS = 5;
+/**
+ * The election timeouts of silence after which `lost` reports a peer. This is far longer than an election, even on a busy
+ * machine.
+ */
+const LOST_TIMEOUTS = 10;
 
 export class PeerLiveness {
   readonly #peers = new Map<string, Peer>();
-  /** Our wall clock minus our monotonic one when a peer's was last seen. */
+  /** Our wall clock minus our monotonic clock when the last heartbeat arrived. It reveals a clock step while no peer is reachable. */
   #aheadMs: number | undefined;
 
   #sweptMs: number | undefined;
-  /** In a row. */
+  /** The number of consecutive calls of `sweep` that came late. */
   #lateTurns = 0;
 
   readonly #nodeId: string;
-  /** Ms without a heartbeat until a peer that is not slow counts as silent. */
+  /** The silence after which a peer counts as unresponsive, unless it is known to be slow. */
   readonly #silenceMs: number;
-  /** How long a peer may keep what it has heard until its next heartbeat says so. */
+  /** The longest time between a peer receiving our heartbeat and echoing it in its next one. It is subtracted from round trips. */
   readonly #echoHeldMs: number;
   readonly #clockOffsetMsMax: number;
 
   constructor(
     { nodeId, limits }: Pick<NodeConfig, 'nodeId' | 'limits'>,
     private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
-    /** Whose Hello was taken, ever. */
+    /** The durable record of the last accepted boot id of each peer. */
     private readonly lives: Pick<PeerLives, 'of' | 'note' | 'isDurable'>,
   ) {
     this.#nodeId = nodeId;
@@ -95,15 +107,20 @@ export class PeerLiveness {
     this.#clockOffsetMsMax = limits.clockOffsetMsMax;
   }
 
-  /** Whether a frame is taken. Not one of an older incarnation than was heard; nor one of a life that a restart of ours would
-   *  forget: what it promises could then be promised otherwise by an old copy of its directory. */
+  /**
+   * Decides whether to accept a frame. It must not come from an older incarnation than an earlier frame, and the sender's boot id
+   * must be durable here. If we forgot that boot id in a restart, we could accept an old image of the peer's disk, which might
+   * contradict the votes and acknowledgements in this frame.
+   */
   admits(nodeId: string, incarnation: number): boolean {
     return incarnation >= this.#peer(nodeId).incarnation && this.lives.isDurable(nodeId, incarnation);
   }
 
-  /** A Hello. The directory that it is from must have lived what was heard of its node: an old copy may have been started
-   *  so often since that its incarnation is higher.
-   *  @returns a refusal when the peer's directory is an old copy */
+  /**
+   * Checks and records the identity in a Hello. The peer's history of boot ids must contain the last one that we accepted.
+   * Comparing incarnations is not enough, because an old disk image reaches a higher incarnation if it is started often enough.
+   * @returns a refusal if the peer's data directory is an old copy
+   */
   greet(nodeId: string, lives: Lives): HelloRefusal | undefined {
     const { incarnation, life } = lives;
     const known = this.lives.of(nodeId);
@@ -113,13 +130,13 @@ export class PeerLiveness {
         reason: 'OLD_COPY',
         message:
           `node ${nodeId} presents incarnation ${incarnation}, ${why}: its data directory is an ` +
-          'old copy and has forgotten votes and sales. Put the newest data directory back, or remove the node and join it as a new one',
+          'old copy and has forgotten votes and sales. Restore the newest data directory, or remove the node and join it as a new one',
       };
     this.lives.note(nodeId, { incarnation, life });
     return undefined;
   }
 
-  /** A heartbeat, or any other frame, came from a peer. */
+  /** Records that a frame arrived from a peer. @returns whether the peer has restarted or has become reachable again */
   heard(nodeId: string, incarnation: number, heartbeat?: Heartbeat): PeerNews {
     const nowMs = this.clock.monotonicMs();
     const peer = this.#peer(nodeId);
@@ -149,8 +166,11 @@ export class PeerLiveness {
     return news;
   }
 
-  /** An echo waits in both event loops and behind the frames of both directions, as every answer does. That none came for a while
-   *  counts once one does come: a peer that does not hear us is not slow. */
+  /**
+   * Updates the round-trip time from a heartbeat's echo. Like any response, an echo waits in both event loops and behind the
+   * frames in both directions. A delay counts only once a new echo arrives, because a peer that does not receive our frames is
+   * cut off, not slow.
+   */
   #echoed(peer: Peer, echoMs: number, nowMs: number): void {
     const isNew = echoMs > peer.echoMs;
     if (isNew) peer.echoMs = echoMs;
@@ -161,13 +181,13 @@ export class PeerLiveness {
     if (waitedMs < this.#silenceMs) peer.inTimeMs = nowMs;
   }
 
-  /** For how long a peer has been missed; below 0 it counts as heard. */
+  /** Returns how long ago the peer's liveness timeout expired. A negative value means that the peer is reachable. */
   #missedMs({ heardMs, patience }: Peer, nowMs: number): number {
     if (heardMs === undefined) return Number.POSITIVE_INFINITY;
     return nowMs - heardMs - this.#silenceMs * Math.max(1, patience.factor / SLOW);
   }
 
-  /** How many times as long as configured a peer is waited for; undefined: it is silent, or this node. */
+  /** Returns the factor by which timeouts for a peer are stretched, or undefined for an unresponsive peer and for this node. */
   patienceWith(nodeId: string): number | undefined {
     const peer = this.#peers.get(nodeId);
     return peer?.heardMs === undefined || peer.silent ? undefined : peer.patience.factor;
@@ -177,21 +197,28 @@ export class PeerLiveness {
     return (this.patienceWith(nodeId) ?? 1) >= SLOW;
   }
 
-  /** Whether some peer answers in good time. */
+  /** True if at least one peer responds within the configured timeouts. */
   isQuick(): boolean {
     return [...this.#peers.keys()].some((nodeId) => this.patienceWith(nodeId) === 1);
   }
 
-  /** Whether every peer has long been answering later than an election timeout, and is quick with others: they would lead better. */
+  /**
+   * True if this node is the slow one: round trips to every reachable peer have long exceeded an election timeout, while each of
+   * those peers has a quick peer. They would therefore be better leaders.
+   */
   isSlowAlone(): boolean {
-    const sinceMs = this.clock.monotonicMs() - ALONE_SILENCES * this.#silenceMs;
+    const sinceMs = this.clock.monotonicMs() - SLOW_ALONE_TIMEOUTS * this.#silenceMs;
     const heard = [...this.#peers.values()].filter(({ heardMs, silent }) => heardMs !== undefined && !silent);
     return heard.length > 0 && heard.every(({ quick, inTimeMs }) => quick && inTimeMs < sinceMs);
   }
 
-  /** At every turn. After one that came late, frames that arrived meanwhile are still unread: it was we who were away, so
-   *  nobody is called silent before the next one, or all that sleeps would wake on a node that has too little time already.
-   *  @returns peers that fell silent since the last call, in order of their names. */
+  /**
+   * Marks peers whose timeout has expired as unresponsive. Called at every tick.
+   *
+   * The first late call marks no peer, because this node was stalled and frames may still be unread. Otherwise a stall would wake
+   * all quiesced groups on a node that is already overloaded.
+   * @returns the newly unresponsive peers, sorted by name
+   */
   sweep(): string[] {
     const nowMs = this.clock.monotonicMs();
     const late = nowMs - (this.#sweptMs ?? nowMs) > this.#silenceMs / 2;
@@ -207,7 +234,10 @@ export class PeerLiveness {
     return fallen.sort();
   }
 
-  /** After `sweep`. @returns peers that have been silent for so long that it is no stall of a busy process, each once */
+  /**
+   * Returns the peers that have been unresponsive for a further election timeout, which is too long for a stall of a busy
+   * process. Each is returned only once. Call it after `sweep`.
+   */
   lasting(): string[] {
     if (this.#lateTurns === 1) return [];
     const nowMs = this.clock.monotonicMs();
@@ -220,7 +250,10 @@ export class PeerLiveness {
     return lasting.sort();
   }
 
-  /** Nobody listens where it was, and no stream of it is left. @returns whether that is news */
+  /**
+   * Marks a peer as unresponsive because its streams have closed and its port refuses connections.
+   * @returns false if it already counted as unresponsive
+   */
   ended(nodeId: string): boolean {
     const peer = this.#peers.get(nodeId);
     if (peer?.heardMs === undefined || peer.silent) return false;
@@ -228,36 +261,44 @@ export class PeerLiveness {
     return true;
   }
 
-  /** Silent for so long that who waited for them has done without. */
+  /** Returns the peers that have been silent for so long that the other nodes must have elected leaders without them. */
   lost(): ReadonlySet<string> {
     const nowMs = this.clock.monotonicMs();
     const lost = new Set<string>();
     for (const [nodeId, peer] of this.#peers)
-      if (peer.silent && nowMs - (peer.heardMs ?? nowMs) >= LOST_SILENCES * this.#silenceMs) lost.add(nodeId);
+      if (peer.silent && nowMs - (peer.heardMs ?? nowMs) >= LOST_TIMEOUTS * this.#silenceMs) lost.add(nodeId);
     return lost;
   }
 
-  /** This node always is. */
+  /** True if the node is reachable. This node always is. */
   isHeard(nodeId: string): boolean {
     if (nodeId === this.#nodeId) return true;
     const peer = this.#peers.get(nodeId);
     return peer !== undefined && this.#missedMs(peer, this.clock.monotonicMs()) < 0;
   }
 
-  /** Whether the replica of a group on a node could hold a sale now: the node is heard, and has not said that it is damaged. */
+  /**
+   * True if the group's replica on a node could acknowledge an entry now: the node is reachable and has not reported it as
+   * corrupt.
+   */
   responds(nodeId: string, group: GroupId): boolean {
     return nodeId === this.#nodeId || (this.isHeard(nodeId) && !this.isAway(nodeId, group));
   }
 
-  /** Whether no replica of the group answers from there until news of the node come: it was called silent, or has said that
-   *  its replica is damaged. */
+  /**
+   * True if the node has been marked unresponsive, or has reported its replica of the group as corrupt. Unlike `responds`, the
+   * result does not change with time alone, but only with events that also wake quiesced groups.
+   */
   isAway(nodeId: string, group: GroupId): boolean {
     const peer = this.#peers.get(nodeId);
     return peer?.heardMs === undefined || peer.silent || peer.damagedGroups.includes(group);
   }
 
-  /** What is heard of a node now was sent after this, monotonic ms: it may have been held up on the way. Long ago when nobody can
-   *  tell. Of an older program, which does not say what it has heard, it is when it came. */
+  /**
+   * Returns a lower bound, on our monotonic clock, for when the frames now arriving from a node were sent. The arrival time is no
+   * such bound, because frames may be delayed. The result is negative infinity if there is no bound. For an older version, which
+   * sends no echoes, it is the arrival time.
+   */
   sentAfterMs(nodeId: string): number {
     if (nodeId === this.#nodeId) return this.clock.monotonicMs();
     const peer = this.#peers.get(nodeId);
@@ -265,7 +306,7 @@ export class PeerLiveness {
     return peer.sentMs === 0 ? peer.heardMs : peer.echoMs;
   }
 
-  /** What a heartbeat to a node says of what was heard of it. */
+  /** Returns the fields with which our next heartbeat echoes the last heartbeat from a node. */
   echoTo(nodeId: string): { readonly heardMs: number; readonly heardIncarnation: number } {
     const { sentMs = 0, incarnation } = this.#peer(nodeId);
     return { heardMs: sentMs, heardIncarnation: sentMs === 0 ? 0 : incarnation };
@@ -275,8 +316,11 @@ export class PeerLiveness {
     return this.#peers.get(nodeId)?.incarnation ?? 0;
   }
 
-  /** Whether our clock is far from more than half of the peers heard: then it is ours that is wrong, or nobody can tell. Also
-   *  when it has stepped while nobody was heard: an entry with a time far ahead would make every later command too late. */
+  /**
+   * True if this node's wall clock cannot be trusted: it differs too much from more than half of the reachable peers, or it has
+   * stepped while no peer was reachable. Such a node must not propose entries, because a timestamp far in the future would make
+   * every later command expire.
+   */
   clockSuspect(): boolean {
     const nowMs = this.clock.monotonicMs();
     const wallMs = this.clock.wallMs();
@@ -291,7 +335,7 @@ export class PeerLiveness {
     return this.#aheadMs !== undefined && Math.abs(wallMs - nowMs - this.#aheadMs) > this.#clockOffsetMsMax;
   }
 
-  /** Whether the node is heard and its clock shows what ours does. */
+  /** True if the node is reachable and its clock is within the allowed offset of ours. */
   agrees(nodeId: string): boolean {
     if (nodeId === this.#nodeId) return true;
     const peer = this.#peers.get(nodeId);
@@ -300,8 +344,10 @@ export class PeerLiveness {
     return Math.abs(offsetMs) <= this.#clockOffsetMsMax;
   }
 
-  /** Whether the peer finds its own clock in doubt, as far as can be told from here: it is far from more than half of those
-   *  that it hears, us included. */
+  /**
+   * Estimates whether a peer considers its own clock suspect. That is the case if its clock differs too much from more than half
+   * of the other reachable nodes, including this one.
+   */
   isOff(nodeId: string): boolean {
     const nowMs = this.clock.monotonicMs();
     const wallMs = this.clock.wallMs();
@@ -333,7 +379,7 @@ export class PeerLiveness {
       .sort((a, b) => (a.nodeId < b.nodeId ? -1 : a.nodeId > b.nodeId ? 1 : 0));
   }
 
-  /** Known from the start, though never heard. */
+  /** Registers a peer, so that it appears in `view` before any frame has arrived from it. */
   expect(nodeId: string): void {
     this.#peer(nodeId);
   }
@@ -363,16 +409,16 @@ export class PeerLiveness {
 
 function whyOld(known: PeerLife, { incarnation, life, past }: Lives): string | undefined {
   const { incarnation: heard } = known;
-  if (incarnation < heard) return `but ${heard} was heard`;
+  if (incarnation < heard) return `but ${heard} was already seen`;
   if (incarnation === heard) return life === known.life ? undefined : 'which another process had before';
-  // Neither says so much as to be compared: an older program, or a life too long ago.
+  // A boot id of 0 cannot be compared. It comes from an older version, or the boot is too old to be in the list.
   const then = past[incarnation - heard - 1] ?? 0;
   return then === 0 || known.life === 0 || then === known.life
     ? undefined
-    : `but its incarnation ${heard} was not the one that was heard`;
+    : `but its incarnation ${heard} was not the one that this node saw`;
 }
 
-/** Peer's wall clock minus ours. */
+/** Returns the peer's wall clock minus ours. */
 function offsetOf({ samples }: Pick<Peer, 'samples'>, nowMs: number, wallMs: number): number {
   return samples.length === 0 ? 0 : Math.max(...samples) - (wallMs - nowMs);
 }

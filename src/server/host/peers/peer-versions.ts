@@ -1,6 +1,8 @@
-/** What the program of every other node speaks and supports, as its last Hello said, and what follows from that: the lowest
- *  common protocol of each connection, frames that hold no more than it has, and when the cluster may go to a new level.
- *  A process that its cluster has outgrown ends, and says what to install. */
+/**
+ * Tracks the protocol versions and the cluster level that each peer supports, according to its last Hello. It negotiates the
+ * protocol of each connection, removes fields that an older peer does not know from frames, and decides when the cluster level
+ * can be raised. A process that does not support the cluster's level exits with a message that says which version to install.
+ */
 
 import { endProcess } from '../../../env/end-process.js';
 import type { Env } from '../../../env/env.js';
@@ -11,13 +13,13 @@ import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HelloRefusal, PeerTransport } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
 
-interface Said extends SaidVersion {
-  /** Lowest common one of this connection. */
+interface PeerVersion extends SaidVersion {
+  /** The highest protocol version that both nodes support. */
   readonly protocol: number;
 }
 
 export class PeerVersions {
-  readonly #said = new Map<string, Said>();
+  readonly #peers = new Map<string, PeerVersion>();
 
   constructor(
     private readonly config: Pick<NodeConfig, 'nodeId' | 'version' | 'versions'>,
@@ -25,7 +27,7 @@ export class PeerVersions {
     private readonly transport: Pick<PeerTransport, 'send'>,
   ) {}
 
-  /** This node's own part of its Hello. */
+  /** Returns the version fields of this node's Hello. */
   said(): Pick<pb.Hello.$Properties, 'protocolMin' | 'protocolMax' | 'level' | 'version'> {
     return { ...this.config.versions, version: this.config.version };
   }
@@ -51,29 +53,29 @@ export class PeerVersions {
     };
   }
 
-  /** Remembers a Hello that was found good. */
+  /** Records the versions in an accepted Hello. */
   welcome(hello: pb.Hello.$Properties): undefined {
     const protocol = Math.min(hello.protocolMax ?? 0, this.config.versions.protocolMax);
-    this.#said.set(hello.nodeId ?? '', {
+    this.#peers.set(hello.nodeId ?? '', {
       protocol,
       level: levelFromWire(hello.level),
       version: hello.version ?? '',
     });
   }
 
-  /** The lowest that may be spoken, while a peer has said nothing. */
+  /** Returns the protocol version to use with a peer. Before its first Hello, that is the lowest supported version. */
   protocolWith(node: string): number {
-    return this.#said.get(node)?.protocol ?? this.config.versions.protocolMin;
+    return this.#peers.get(node)?.protocol ?? this.config.versions.protocolMin;
   }
 
-  /** Sends what the other side's version knows of a frame. @returns whether it was taken, as `PeerTransport.send` */
+  /** Sends a frame without the fields that the peer's version does not know. @returns the same as `PeerTransport.send` */
   send(node: string, frame: pb.PeerFrame.$Properties): boolean {
     if (this.protocolWith(node) >= 2) return this.transport.send(node, frame);
     const { nodeReport: _report, figures: _figures, orders: _orders, ...first } = frame;
     return Object.keys(first).length > 0 && this.transport.send(node, first);
   }
 
-  /** Placement changed: the cluster may have gone beyond this program. */
+  /** Ends the process if the cluster's level is higher than this version supports. Called when the state of group 0 changes. */
   follow({ level }: PlacementView): void {
     const { nodeId, version, versions } = this.config;
     if (level <= versions.level) return;
@@ -83,8 +85,10 @@ export class PeerVersions {
     );
   }
 
-  /** Where this node leads group 0: the entry that takes the cluster to the newest level that every node supports. A node
-   *  that is not heard may come back with another program: nothing is raised before it is here. */
+  /**
+   * For the leader of group 0: returns the command that raises the cluster to the highest level that every node supports, if that
+   * is above the current level. All nodes must be reachable, because an unreachable one may return with a different version.
+   */
   raise(
     view: PlacementView,
     liveness: { isHeard(node: string): boolean },
@@ -101,26 +105,29 @@ export class PeerVersions {
     return level > view.level ? { raiseLevel: { level, nodes } } : undefined;
   }
 
-  /** Why `what` is not possible yet: names who has to be upgraded. undefined: the cluster is at the level. */
+  /**
+   * Explains why the feature `what` is not available yet, and lists the nodes to upgrade.
+   * @returns undefined if the cluster has reached `level`
+   */
   lacking(level: number, view: PlacementView, what: string): string | undefined {
     if (view.level >= level) return undefined;
     const members = view.nodes().filter(({ state }) => state !== 'removed');
     const old = members.flatMap(({ node }) => {
       const said = this.#of(node);
-      if (said === undefined) return [`${node} (not heard)`];
+      if (said === undefined) return [`${node} (version unknown)`];
       return said.level < level
         ? [`${node} (railkv ${said.version || 'before levels'}, level ${said.level})`]
         : [];
     });
     const remedy =
       old.length === 0
-        ? 'every node supports it, and it is switched on in a moment'
-        : `upgrade ${old.join(', ')}; it is switched on by itself once every node supports it`;
+        ? 'every node supports it, so it will be enabled in a moment'
+        : `upgrade ${old.join(', ')}; it is enabled automatically once every node supports it`;
     return `${what} needs the cluster to be at level ${level}, and it is at level ${view.level}: ${remedy}`;
   }
 
   #of(node: string): SaidVersion | undefined {
     const { nodeId, version, versions } = this.config;
-    return node === nodeId ? { level: versions.level, version } : this.#said.get(node);
+    return node === nodeId ? { level: versions.level, version } : this.#peers.get(node);
   }
 }

@@ -1,11 +1,13 @@
-/** Waiting until a replica has applied what somebody saw elsewhere. */
+/** Waits until a replica has applied a log index that a client has seen on another replica. Session reads depend on this. */
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
-/** @param waitMs how long at most
- *  @throws RailkvError READ_TOO_OLD when it is not there by then */
+/**
+ * @param waitMs the longest time to wait
+ * @throws RailkvError READ_TOO_OLD if the index has not been applied in that time
+ */
 export function reach(
   replica: Pick<HostedReplica, 'group' | 'applied' | 'whenApplied'>,
   index: LogIndex,
@@ -19,7 +21,7 @@ export function reach(
       reject(
         new RailkvError(
           'READ_TOO_OLD',
-          `group ${replica.group} is applied up to ${replica.applied.index} here, not ${index}: ask another replica, or this one later`,
+          `group ${replica.group} is applied up to ${replica.applied.index} on this node, but the read needs ${index}: use another replica, or retry later`,
         ),
       );
     });

@@ -1,4 +1,4 @@
-/** What those who carry group 0 are told of a node itself. */
+/** Builds the report on this node's own health that is sent to the nodes that host group 0. */
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { recoveriesToWire } from '../../../shard/recoveries.js';
@@ -37,7 +37,10 @@ export function nodeReport(node: ReportedNode): pb.NodeReport.$Properties {
 const sorted = (groups: Iterable<GroupId>): GroupId[] => [...groups].sort((a, b) => a - b);
 const hosted = ({ host }: NodeView): GroupId[] => [...host.replicas()].map(({ group }) => group);
 
-/** All that it has on disk: placement forgets a decommissioned node only once there is nothing. */
+/**
+ * Lists the groups whose data a decommissioning node still has. The placement driver removes the node only when the list is
+ * empty.
+ */
 function carried(node: ReportedNode): pb.Carried.$Properties | undefined {
   const { config, damaged, installs, store, view } = node;
   if (view.node(config.nodeId)?.state !== 'decommissioning') return undefined;

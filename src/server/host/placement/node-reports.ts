@@ -1,6 +1,10 @@
-/** What a node tells those who carry group 0: how it is, how the groups are that it leads, and where their logs have gone beyond
- *  what placement shows. All are told, not only the one that leads, so that the next leader of group 0 knows the cluster when
- *  it is elected. Frames may be lost: what changed goes at once, and everything again after a while. */
+/**
+ * Sends this node's reports to the nodes that host group 0: its health, the statistics of the groups that it leads, and changes
+ * to those groups that group 0 has not recorded yet.
+ *
+ * Every replica of group 0 receives the reports, so that a new leader of group 0 knows the cluster as soon as it is elected.
+ * Changes are sent immediately, and everything is repeated periodically because frames may be lost.
+ */
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import type { GroupId, ReplicaId } from '../../../raft/ids.js';
@@ -25,16 +29,16 @@ export interface ReportingNode extends ReportedNode {
   readonly roster: { tickets(group: GroupId): Proposals | undefined };
   readonly changes: GroupChanges;
   readonly orders: { answer(group: GroupId): StepAnswer | undefined };
-  /** Where this node itself carries group 0. */
+  /** Receives the reports locally, in case this node hosts group 0 itself. */
   readonly hearing: PlacementHearing;
 }
 
-const LOOK_MS = 1_000;
-const WHOLE_MS = 5_000;
+const SAMPLE_MS = 1_000;
+const FULL_REPORT_MS = 5_000;
 const FIGURES_PER_FRAME = 2_000;
-/** A rate follows what is seen with this weight a look, and is not news below this change. */
+/** The weight of a new sample in a rate's moving average. A relative change below `RATE_CHANGE_MIN` is not reported. */
 const RATE_WEIGHT = 0.2;
-const RATE_NEWS = 0.1;
+const RATE_CHANGE_MIN = 0.1;
 
 interface Known {
   readonly figures: pb.GroupFigures.$Properties;
@@ -44,10 +48,10 @@ interface Known {
 }
 
 interface Rate {
-  /** The counter at the last regular look. */
+  /** The counter's value at the last regular sample. */
   readonly count: number;
   readonly perSecond: number;
-  /** As last reported: it follows `perSecond` in steps, so that small changes are not news. */
+  /** The rate that was last reported. It follows `perSecond` in steps, so that small changes cause no reports. */
   readonly shown: number;
 }
 
@@ -59,50 +63,53 @@ interface News {
 export class NodeReports {
   readonly #known = new Map<GroupId, Known>();
   readonly #changed = new Set<GroupId>();
-  #nextLookMs = 0;
-  #nextWholeMs = 0;
-  #lookedMs: number | undefined;
-  #told = '';
+  #nextSampleMs = 0;
+  #nextFullReportMs = 0;
+  #sampledMs: number | undefined;
+  #recipients = '';
 
   constructor(
     private readonly node: ReportingNode,
     private readonly peers: Pick<PeerTransport, 'send'>,
   ) {}
 
-  /** Something of the group changed that placement waits for: it hears of it at the next tick. */
+  /** Schedules a report on the group for the next tick, because the placement driver may be waiting for this change. */
   changed(group: GroupId): void {
     this.#changed.add(group);
   }
 
   tick(nowMs: number): void {
-    const due = nowMs >= this.#nextLookMs;
+    const due = nowMs >= this.#nextSampleMs;
     if (!due && this.#changed.size === 0) return;
     const listeners = carriersOf(this.node, PLACEMENT_GROUP);
-    const told = listeners.join(' ');
-    const whole = nowMs >= this.#nextWholeMs || told !== this.#told;
-    this.#told = told;
-    const { figures, reports } = this.#look(nowMs, due || whole, whole);
+    const recipients = listeners.join(' ');
+    const whole = nowMs >= this.#nextFullReportMs || recipients !== this.#recipients;
+    this.#recipients = recipients;
+    const { figures, reports } = this.#collect(nowMs, due || whole, whole);
     this.#changed.clear();
-    if (whole) this.#nextWholeMs = nowMs + WHOLE_MS;
+    if (whole) this.#nextFullReportMs = nowMs + FULL_REPORT_MS;
     if (due || whole) {
-      this.#nextLookMs = nowMs + LOOK_MS;
-      this.#tell(listeners, { nodeReport: nodeReport(this.node) }); // its coming says that the node lives
+      this.#nextSampleMs = nowMs + SAMPLE_MS;
+      this.#send(listeners, { nodeReport: nodeReport(this.node) }); // also serves as a sign of life
     }
-    if (reports.length > 0) this.#tell(listeners, { reports });
+    if (reports.length > 0) this.#send(listeners, { reports });
     for (let at = 0; at < figures.length; at += FIGURES_PER_FRAME)
-      this.#tell(listeners, { figures: figures.slice(at, at + FIGURES_PER_FRAME) });
+      this.#send(listeners, { figures: figures.slice(at, at + FIGURES_PER_FRAME) });
   }
 
-  #tell(listeners: readonly string[], said: Said): void {
-    this.node.hearing.take(this.node.config.nodeId, said);
-    for (const node of listeners) this.peers.send(node, said);
+  #send(listeners: readonly string[], frame: Said): void {
+    this.node.hearing.take(this.node.config.nodeId, frame);
+    for (const node of listeners) this.peers.send(node, frame);
   }
 
-  /** @param regular looks at every group led here, not only at those that changed
-   *  @returns what is to be told */
-  #look(nowMs: number, regular: boolean, whole: boolean): News {
-    const elapsedMs = nowMs - (this.#lookedMs ?? nowMs);
-    if (regular) this.#lookedMs = nowMs;
+  /**
+   * Collects the statistics and group reports to send.
+   * @param regular sample every group that this node leads, not only the changed ones
+   * @param whole include unchanged statistics too
+   */
+  #collect(nowMs: number, regular: boolean, whole: boolean): News {
+    const elapsedMs = nowMs - (this.#sampledMs ?? nowMs);
+    if (regular) this.#sampledMs = nowMs;
     const figures: pb.GroupFigures.$Properties[] = [];
     const reports: pb.GroupReport.$Properties[] = [];
     const led = new Set<GroupId>();
@@ -115,7 +122,7 @@ export class NodeReports {
       if (!asked && !regular) continue;
       const report = reports.length < REPORTS_PER_ENTRY_MAX ? this.#newsOf(replica) : undefined;
       if (report !== undefined) reports.push(report);
-      // Nothing changes in its sleep.
+      // The statistics of a quiesced group do not change once its rates have decayed to zero.
       if (
         known !== undefined &&
         replica.asleep &&
@@ -133,7 +140,10 @@ export class NodeReports {
     return { figures, reports };
   }
 
-  /** A group's own log is the truth, and placement follows it: this is told until it comes back through the log of group 0. */
+  /**
+   * Returns a report if the group's own state, which is authoritative, is ahead of its record in group 0. The report is repeated
+   * until this node sees the change in the state of group 0.
+   */
   #newsOf(replica: HostedReplica): pb.GroupReport.$Properties | undefined {
     const { view, changes } = this.node;
     if (view.revision === 0) return undefined;
@@ -184,7 +194,7 @@ function rateOf(last: Rate | undefined, count: number, elapsedMs: number): Rate 
   const seen = (Math.max(0, count - last.count) * 1_000) / elapsedMs;
   const perSecond = last.perSecond + (seen - last.perSecond) * RATE_WEIGHT;
   if (perSecond < 0.1) return { count, perSecond: 0, shown: 0 };
-  const hasMoved = Math.abs(perSecond - last.shown) > Math.max(1, last.shown) * RATE_NEWS;
+  const hasMoved = Math.abs(perSecond - last.shown) > Math.max(1, last.shown) * RATE_CHANGE_MIN;
   return { count, perSecond, shown: hasMoved ? perSecond : last.shown };
 }
 

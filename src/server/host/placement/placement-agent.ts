@@ -1,6 +1,9 @@
-/** What this node knows of placement, and what it does about it: it makes the replicas that group 0 says are its own. Where
- *  group 0 has a replica here, that is the source; elsewhere changes are pulled from a node that has one, nudged by the
- *  revision in heartbeats and by messages for groups not known yet. */
+/**
+ * Keeps this node's view of group 0 up to date, and creates the replicas of new groups that are assigned to this node.
+ *
+ * If the node has a replica of group 0, the view comes from that replica. Otherwise the agent pulls changes from a node that has
+ * one. A pull is triggered by a heartbeat with a newer revision, or by a message for an unknown group.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
@@ -20,18 +23,18 @@ import { firstMeta } from '../new-group.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { PlacementNode } from './placement-proposals.js';
 
-/** A new group's first replica asks for votes at once, and again until the others have their replicas too. */
+/** A new group's preferred leader campaigns repeatedly at this interval, because the other replicas may not exist yet. */
 const CAMPAIGN_AGAIN_MS = 250;
 const CAMPAIGNS_MAX = 20;
 const PULL_AGAIN_MS = 500;
-/** A replica whose range is still held by another one here is tried again after this. */
+/** The delay before retrying to create a replica whose key range is still owned by another local replica. */
 const CREATE_AGAIN_MS = 2_000;
 
 export interface AgentNode extends PlacementNode {
-  /** Of group 0's replica here, or what was pulled where that one is behind. */
+  /** The view of the local replica of group 0, or the pulled view if that is newer. */
   view: PlacementView;
   readonly roster: { has(group: GroupId): boolean; open(group: GroupId): HostedReplica };
-  /** Speaks with the nodes that placement names. */
+  /** Connects to the nodes that the view lists. */
   readonly neighbours: { follow(view: PlacementView): void };
 }
 
@@ -40,9 +43,9 @@ const isNew = ({ epoch }: PlacedGroup): boolean => compareEpochs(epoch, FIRST_EP
 export class PlacementAgent {
   readonly #pulled: PlacementView;
   #pulling = false;
-  /** After a pull that failed, until the next. */
+  /** True during the delay after a failed pull. */
   #pausing = false;
-  /** Who is to be asked first at the next. */
+  /** The node to try first in the next pull. */
   #first: string | undefined;
   #pullAgain = false;
   #syncedRevision = 0;
@@ -57,33 +60,37 @@ export class PlacementAgent {
     this.#pulled = node.view;
   }
 
-  /** Group 0's replica here applied something. */
+  /** Called when the local replica of group 0 may have applied entries. */
   applied({ bootstrapped, view }: PlacementMachine): void {
     if (!bootstrapped || view.revision < this.#pulled.revision) return;
     this.node.view = view;
     if (view.revision > this.#syncedRevision) this.#sync(view.groupsOn(this.node.config.nodeId));
   }
 
-  /** Group 0's replica leaves this node: what it knew is kept, and followed by pulling from now on. */
+  /** Called when the local replica of group 0 closes. Its view is kept, and is updated by pulling from then on. */
   left({ bootstrapped, view }: PlacementMachine): void {
     if (bootstrapped) this.#pulled.applyDelta(view.delta(0));
     this.node.view = this.#pulled;
   }
 
-  /** No replica of group 0 here follows its leader: one that was left behind by its group has to ask, like everybody else. */
+  /** True if this node has to pull the state of group 0, because it has no replica of it or its replica has no state or no leader. */
   get asks(): boolean {
     const { placement } = this.node;
     return placement === undefined || !placement.machine.bootstrapped || placement.leader === 0;
   }
 
-  /** Somebody knows more than we do, or a message came for a group not known here: those who carry group 0 may.
-   *  @param first is asked before them */
+  /**
+   * Pulls the state of group 0 because there is a sign that the view is outdated, such as a message for an unknown group.
+   * @param first a node to try before those known to host group 0
+   */
   nudge(first?: string): void {
     if (this.asks) this.#pull(0, first);
   }
 
-  /** A heartbeat names a newer revision. Whoever sent it is asked first: those who carried group 0 when this node last heard
-   *  of it may carry it no more, and know no more than this node. */
+  /**
+   * Pulls if a heartbeat carries a newer revision. Its sender is tried first, because the nodes that host group 0 in the outdated
+   * view may no longer do so, and may be just as outdated.
+   */
   heard(revision: number, fromNode: string): void {
     if (revision > this.node.view.revision && this.asks) this.#pull(0, fromNode);
   }
@@ -108,28 +115,31 @@ export class PlacementAgent {
       (delta) => {
         this.#pulling = false;
         if (!stranger || this.#namesBoth(delta, node)) this.#take(delta);
-        if (this.#pullAgain) this.#pull(turn, this.#named() ?? first);
+        if (this.#pullAgain) this.#pull(turn, this.#takeFirst() ?? first);
       },
       (error: unknown) => {
         this.#pulling = false;
-        env.log.debug({ peer: node, error: describe(error) }, 'placement not pulled');
+        env.log.debug({ peer: node, error: describe(error) }, 'placement pull failed');
         this.#pausing = true;
         env.clock.after(PULL_AGAIN_MS, () => {
           this.#pausing = false;
-          const named = this.#named();
+          const named = this.#takeFirst();
           this.#pull(named === undefined ? turn + 1 : 0, named ?? first);
         });
       },
     );
   }
 
-  #named(): string | undefined {
+  #takeFirst(): string | undefined {
     const named = this.#first;
     this.#first = undefined;
     return named;
   }
 
-  /** Who is not known here is believed only what counts it and this node among the members: not that either has left. */
+  /**
+   * State from an unknown node is trusted only if it lists both nodes as members, so a stranger cannot make this node remove
+   * itself.
+   */
   #namesBoth({ nodes }: pb.PlacementDelta.$Properties, stranger: string): boolean {
     const members = new Set(
       (nodes ?? [])
@@ -152,16 +162,18 @@ export class PlacementAgent {
     return this.#creating.has(group);
   }
 
-  /** Makes the replicas that are ours and not here, of groups as they were made: whoever joins one that has lived gets a
-   *  snapshot from it (membership.ts). Their first rows meet in one batch of the log. */
+  /**
+   * Applies a changed view: updates the peers and creates the missing replicas of new groups, whose first writes share one log
+   * batch. A replica that joins an existing group is not created here, but starts from a snapshot (membership.ts).
+   */
   #sync(groups: readonly PlacedGroup[]): void {
-    if (this.#stopped) return; // the host goes on applying while the node stops
+    if (this.#stopped) return; // replicas still apply entries while the node is stopping
     this.#syncedRevision = this.node.view.revision;
     this.node.neighbours.follow(this.node.view);
-    this.#make(groups);
+    this.#createMissing(groups);
   }
 
-  #make(groups: readonly PlacedGroup[]): void {
+  #createMissing(groups: readonly PlacedGroup[]): void {
     if (this.#stopped) return;
     for (const placed of groups) {
       if (placed.group === PLACEMENT_GROUP || this.#creating.has(placed.group)) continue;
@@ -194,35 +206,35 @@ export class PlacementAgent {
     const { env } = this.node;
     switch (refused.kind) {
       case 'tombstoned':
-        // Looked at in the same turn, before the store was asked.
+        // `#createMissing` checked the tombstone in the same turn in which it called the store.
         throw new InvariantError(`group ${group} is tombstoned below replica ${refused.leastReplica}`);
       case 'exists':
         if (this.store.state.has(group))
-          fail(`the replica of group ${group} is in the store, and nobody opened it`);
-        // A later replica of it has spoken here: its group has lived on, and gives it a snapshot.
-        env.log.info({ group }, 'replica not created: its group has lived on');
+          fail(`the replica of group ${group} is in the store, but was never opened`);
+        // Only a log exists, which belongs to a later replica. The group is no longer new, so that replica gets a snapshot.
+        env.log.info({ group }, 'replica not created: its group has changed since its creation');
         return;
       case 'overlap':
-        // A replica that lost this range, or whose group is gone, has not heard of it yet: it goes first.
+        // A local replica has not yet learned that it lost this range or was removed. Retry when it has released the range.
         env.log.warn(
           { group, groups: refused.groups },
-          'replica not created yet: its range is still held here',
+          'replica not created yet: another local replica still owns its range',
         );
         env.clock.after(CREATE_AGAIN_MS, () => {
           const placed = this.node.view.group(group);
-          if (placed !== undefined) this.#make([placed]);
+          if (placed !== undefined) this.#createMissing([placed]);
         });
     }
   }
 
   #campaign(replica: HostedReplica, left: number): void {
     if (this.#stopped || replica.closed || replica.leader !== 0 || left === 0) return;
-    // Once it asks for votes, asking anew would give up those that are on their way.
+    // A candidate is already collecting votes, and a new campaign would discard those in flight.
     if (replica.role !== 'candidate') replica.campaign();
     this.node.env.clock.after(CAMPAIGN_AGAIN_MS, () => this.#campaign(replica, left - 1));
   }
 
-  /** Resolves once no replica is being made any more: only then may the store be closed. */
+  /** Resolves when no replica is being created. The store must not be closed before that. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#creating.values());

@@ -1,5 +1,7 @@
-/** Drives the placement driver while this node leads group 0: gives it its turns, proposes what a turn asks for, tells it how
- *  that was answered, and sends its orders to the leaders of groups. */
+/**
+ * Runs the placement driver while this node leads group 0. It calls the driver periodically, proposes its commands, passes the
+ * results back to it, and sends its orders to the group leaders.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
@@ -21,8 +23,10 @@ export interface DrivingNode extends PlacementNode {
   readonly orders: { take(orders: readonly pb.StepOrder.$Properties[]): void };
 }
 
-/** Decisions, which look at the whole cluster. What is under way goes on at every tick: most of the time that a copy of a small
- *  group took was waiting for its next step. */
+/**
+ * The interval between scheduling decisions, which examine the whole cluster. Operators in progress advance at every tick
+ * instead, because moving a small group would otherwise spend most of its time waiting for the next step.
+ */
 const DECIDE_MS = 250;
 const ENTRY_MS = 5_000;
 
@@ -37,7 +41,7 @@ export class PlacementDriving {
       hearing: node.hearing,
       facts: () => {
         const machine = node.placement?.machine;
-        if (machine === undefined) fail('placement is driven where group 0 is');
+        if (machine === undefined) fail('the placement driver needs a local replica of group 0');
         return machine;
       },
     });
@@ -64,13 +68,13 @@ export class PlacementDriving {
     });
   }
 
-  /** To the leader of a group. */
+  /** Sends orders to the node that leads their groups. */
   #order(node: string, orders: readonly pb.StepOrder.$Properties[]): void {
     if (node === this.node.config.nodeId) this.node.orders.take(orders);
     else this.node.versions.send(node, { orders: [...orders] });
   }
 
-  /** A level is raised by itself; below the level that knows of operators, nothing else is decided. */
+  /** Raising the cluster level takes a turn of its own. Nothing else is scheduled until the level supports operators. */
   #turn({ machine, meta }: PlacementReplica, nowMs: number): DriverTurn {
     const { versions, liveness } = this.node;
     const raise = versions.raise(machine.view, liveness);
@@ -82,7 +86,7 @@ export class PlacementDriving {
     return { commands: command === undefined ? commands : [command, ...commands], orders };
   }
 
-  /** Whom new groups wait for since group 0 was recovered; '' for nobody. */
+  /** Describes the nodes that the creation of groups is waiting for after a recovery of group 0. Empty if there are none. */
   get waitsFor(): string {
     const { placement, store, hearing } = this.node;
     if (placement === undefined) return '';
@@ -101,18 +105,18 @@ export class PlacementDriving {
         const deadlineMs = env.clock.monotonicMs() + ENTRY_MS;
         answer = await proposePlacement(placement, env, '', command, deadlineMs);
       } catch (error) {
-        env.log.debug({ error: describe(error) }, 'a turn of placement was not written'); // the next one looks again
+        env.log.debug({ error: describe(error) }, 'placement command failed'); // the next turn decides again
       }
       if (placement === this.node.placement) this.driver.answered(command, answer);
-      this.#say(command, answer);
+      this.#logResult(command, answer);
     }
   }
 
-  #say(command: pb.PlacementCommand.$Properties, answer: PlacementAnswer | undefined): void {
+  #logResult(command: pb.PlacementCommand.$Properties, answer: PlacementAnswer | undefined): void {
     const { log } = this.node.env;
     if (answer?.kind === 'refused')
-      log.info({ command: Object.keys(command), why: answer.message }, 'placement was refused an entry');
-    if (answer?.kind === 'raised') log.info({ level: answer.level }, 'the cluster is at a new level');
+      log.info({ command: Object.keys(command), why: answer.message }, 'placement command rejected');
+    if (answer?.kind === 'raised') log.info({ level: answer.level }, 'cluster level raised');
     if (answer?.kind !== 'started') return;
     for (const result of answer.results) {
       if (result.kind === 'refused') log.info({ why: result.message }, 'operator not started');

@@ -1,5 +1,8 @@
-/** What a node that carries group 0 has heard of the others and of the groups that they lead: the live half of the picture
- *  that placement decides by. In memory only; whoever tells repeats it. What of it belongs into group 0's log goes there. */
+/**
+ * Stores the latest reports from all nodes and group leaders on a node that hosts group 0. Together with the replicated state of
+ * group 0, they are the placement driver's input. They are kept only in memory, because the senders repeat them. Reports that
+ * change a group's descriptor are passed on to be written to the log of group 0.
+ */
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { PlacementNode } from './placement-proposals.js';
@@ -13,7 +16,7 @@ export interface HeardNode {
 }
 
 export interface HeardGroup {
-  /** Whose leader says it. */
+  /** The node of the leader that sent the statistics. */
   readonly node: string;
   readonly figures: pb.GroupFigures.$Properties;
   readonly atMs: number;
@@ -22,7 +25,7 @@ export interface HeardGroup {
 export class PlacementHearing {
   readonly #nodes = new Map<string, HeardNode>();
   readonly #groups = new Map<GroupId, HeardGroup>();
-  /** Groups of which something new was heard since it was last asked. */
+  /** The groups with new statistics since the last call of `takeNews`. */
   #news = new Set<GroupId>();
 
   readonly #entries: ReportEntries;
@@ -31,15 +34,15 @@ export class PlacementHearing {
     this.#entries = new ReportEntries(core);
   }
 
-  take(fromNode: string, { nodeReport, figures: told, reports }: Said): void {
+  take(fromNode: string, { nodeReport, figures: groupFigures, reports }: Said): void {
     const atMs = this.core.env.clock.monotonicMs();
     if (nodeReport) this.#nodes.set(fromNode, { report: nodeReport, atMs });
     if (reports && reports.length > 0) this.#entries.take(reports);
-    for (const figures of told ?? []) {
+    for (const figures of groupFigures ?? []) {
       const group = figures.group ?? 0;
       const held = this.#groups.get(group);
       if (held !== undefined && (held.figures.leaderTerm ?? 0) > (figures.leaderTerm ?? 0)) continue;
-      const splitKey = figures.splitKey?.length ? Uint8Array.from(figures.splitKey) : null; // not the whole frame
+      const splitKey = figures.splitKey?.length ? Uint8Array.from(figures.splitKey) : null; // copied, to not retain the frame
       this.#groups.set(group, { node: fromNode, figures: { ...figures, splitKey }, atMs });
       this.#news.add(group);
     }

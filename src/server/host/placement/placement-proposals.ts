@@ -1,4 +1,4 @@
-/** Commands to group 0: few and small, so each is an entry of its own with a promise of its own. */
+/** Proposes commands to group 0. They are few and small, so they are not batched: each has its own entry and its own promise. */
 import type { Env } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
@@ -13,7 +13,7 @@ import type { Replica } from '../replica/replica.js';
 export type PlacementReplica = Readonly<Replica<PlacementAnswer, PlacementMachine>>;
 
 export interface PlacementNode extends NodeView {
-  /** The replica of group 0 here. */
+  /** The local replica of group 0, if this node has one. */
   readonly placement: PlacementReplica | undefined;
 }
 
@@ -22,7 +22,7 @@ export function proposePlacement(
   env: Env,
   caller: string,
   command: pb.PlacementCommand.$Properties,
-  /** Monotonic. */
+  /** On the monotonic clock. */
   deadlineMs: number,
 ): Promise<PlacementAnswer> {
   const { view, bootstrapped } = replica.machine;
@@ -34,12 +34,13 @@ export function proposePlacement(
     const timeMs = Math.floor(env.clock.wallMs());
     const fail = (why: string): void =>
       reject(
-        new RailkvError('UNKNOWN', `${why}; it may have been done, and asking again is safe`, {
+        new RailkvError('UNKNOWN', `${why}; the command may have run, and retrying it is safe`, {
           retryAfterMs: 200,
         }),
       );
     const result = replica.propose(encodePlacementEntry(command, { timeMs, caller, recoveryEpoch }), {
-      answered: ([answer]) => (answer === undefined ? fail('the entry gave no answer') : resolve(answer)),
+      answered: ([answer]) =>
+        answer === undefined ? fail('the log entry produced no answer') : resolve(answer),
       unknown: fail,
       expire: (nowMs) => {
         if (deadlineMs <= nowMs) fail('the deadline passed before the command was durable on its ack quorum');

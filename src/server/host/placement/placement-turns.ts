@@ -1,5 +1,7 @@
-/** What this node does after each turn of its replica of group 0: it makes the replicas that placement gives it and, as the first
- *  leader ever, writes what the cluster starts with. */
+/**
+ * Runs at each turn of the local replica of group 0. It passes the applied state to the placement agent, which creates this
+ * node's replicas. On the cluster's first leader, it also proposes the bootstrap command.
+ */
 import { describe } from '../../../env/describe.js';
 import { bootstrapOf } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
@@ -8,7 +10,7 @@ import type { PlacementAgent } from './placement-agent.js';
 import { type PlacementReplica, proposePlacement } from './placement-proposals.js';
 
 export class PlacementTurns implements ProposalSource {
-  /** Whoever proposes to group 0 waits for his own entry. */
+  /** Nothing is queued here, because commands to group 0 are proposed directly. */
   readonly size = 0;
   #bootstrapping = false;
 

@@ -1,5 +1,7 @@
-/** What the leader of group 0 writes down of what the leaders of other groups say of theirs. Nothing is lost with it: they say it
- *  again until they see it written. */
+/**
+ * On the leader of group 0, writes the reports of group leaders to the log. Dropping a report is harmless, because its sender
+ * repeats it until the change appears in the state of group 0.
+ */
 
 import { describe } from '../../../env/describe.js';
 import type { pb } from '../../../proto/index.js';
@@ -14,13 +16,13 @@ import { proposePlacement } from './placement-proposals.js';
 const ENTRY_MS = 10_000;
 
 export class ReportEntries {
-  /** Not proposed yet. */
+  /** The latest report of each group that has not been proposed yet. */
   readonly #waiting = new Map<GroupId, pb.GroupReport.$Properties>();
   #proposing = false;
 
   constructor(private readonly node: PlacementNode) {}
 
-  /** Of any node; only where group 0 is led something follows. */
+  /** Queues reports from any node. They are ignored unless this node leads group 0. */
   take(reports: readonly pb.GroupReport.$Properties[]): void {
     const { placement } = this.node;
     if (placement === undefined || !placement.isCurrentLeader || !placement.machine.bootstrapped) return;
@@ -47,7 +49,7 @@ export class ReportEntries {
       try {
         await proposePlacement(placement, env, '', { reportGroups: { reports } }, deadlineMs);
       } catch (error) {
-        env.log.debug({ error: describe(error) }, 'reports not taken');
+        env.log.debug({ error: describe(error) }, 'failed to record group reports');
         this.#waiting.clear();
       }
       ({ placement } = this.node);
@@ -56,7 +58,7 @@ export class ReportEntries {
     this.#proposing = false;
   }
 
-  /** Of those that wait, the ones that change what placement shows. */
+  /** Dequeues one entry's worth of reports, and returns those that would change the state of group 0. */
   #takeNews({ machine, meta }: PlacementReplica): pb.GroupReport.$Properties[] {
     const { view, defaultAckQuorum } = machine;
     const reports: pb.GroupReport.$Properties[] = [];

@@ -1,6 +1,10 @@
-/** Steps that placement orders of groups led here: each is carried out by GroupChanges as a person's change would be, and how
- *  far it is goes back with the group's figures. Only in memory: orders are repeated until placement has seen the answer,
- *  and each step is planned from what the group's own log holds, so that a new leader goes on where the last one stopped. */
+/**
+ * Executes the steps that the placement driver orders for the groups that this node leads. `GroupChanges` performs each step like
+ * an administrator's change, and the progress is reported back with the group's statistics.
+ *
+ * Orders are kept only in memory. The driver repeats an order until it sees the result, and each step is planned from the group's
+ * own state, so a new leader continues where the last one stopped.
+ */
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
@@ -11,7 +15,7 @@ import { type HostedReplica, hasMemberOn } from '../replica/hosted-replica.js';
 
 export interface OrderedNode extends Pick<NodeView, 'host'> {
   readonly changes: GroupChanges;
-  /** Takes the answer to an order back to placement. */
+  /** Reports the progress of an order to the placement driver. */
   readonly reports: { changed(group: GroupId): void };
 }
 
@@ -36,7 +40,10 @@ export class StepOrders {
 
   constructor(private readonly node: OrderedNode) {}
 
-  /** Orders of whoever leads group 0, or led it until a moment ago: an older one than what was taken changes nothing. */
+  /**
+   * Accepts orders from the leader of group 0. A deposed leader may still send some, so an order older than the current one is
+   * ignored.
+   */
   take(orders: readonly pb.StepOrder.$Properties[]): void {
     for (const order of orders) {
       const group = order.group ?? 0;
@@ -57,14 +64,15 @@ export class StepOrders {
         continue;
       }
       if (held?.operatorId === operatorId && held.step === step) {
-        // Ordered again though it was done: somebody has undone it since, or the word of it is on its way.
+        // A completed step was ordered again. It has been undone since, or the driver has not seen the result yet, so check it
+        // again.
         if (held.answer.done) {
           held.answer = { ...held.answer, done: false };
           this.#advance(group);
         }
         continue;
       }
-      this.node.changes.drop(group); // what an earlier order left
+      this.node.changes.drop(group); // cancel the change of an earlier order
       const answer = { operatorId, step, done: false, doing: '', refused: '', refusedReason: '' };
       this.#taken.set(group, { operatorId, step, what: order.what ?? {}, answer });
       this.#advance(group);
@@ -75,8 +83,10 @@ export class StepOrders {
     return this.#taken.get(group)?.answer;
   }
 
-  /** A person's word goes before placement's: what undoes the order ends its operator, done or not. Both would be asked again
-   *  for ever otherwise, and placement would bring again what the person has taken away. */
+  /**
+   * Fails the current order, even a completed one, if an administrator's change undoes it. This ends the driver's operator.
+   * Otherwise both would be repeated forever, and the driver would restore what the administrator removed.
+   */
   overrule(group: GroupId, person: GroupChange): void {
     const taken = this.#taken.get(group);
     if (taken === undefined || taken.answer.refused !== '') return;
@@ -86,7 +96,7 @@ export class StepOrders {
       ...taken.answer,
       done: false,
       doing: '',
-      refused: 'a person asks for a change of the group that undoes this one',
+      refused: 'an administrator requested a change of the group that undoes this one',
       refusedReason: 'CHANGE_PENDING',
     };
     this.node.reports.changed(group);
@@ -101,7 +111,7 @@ export class StepOrders {
     if (taken === undefined) return;
     const replica = this.node.host.get(group);
     if (replica === undefined || !replica.isLeader) {
-      this.#taken.delete(group); // who leads now is told
+      this.#taken.delete(group); // the driver sends the order to the new leader
       return;
     }
     if (!replica.isCurrentLeader || taken.answer.done || taken.answer.refused !== '') return;
@@ -122,7 +132,8 @@ export class StepOrders {
       return { done, doing, refused: '', refusedReason: '' };
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (passes(error, what)) return { done: false, doing: error.message, refused: '', refusedReason: '' };
+      if (isTransient(error, what))
+        return { done: false, doing: error.message, refused: '', refusedReason: '' };
       return { done: false, doing: '', refused: error.message, refusedReason: error.reason };
     }
   }
@@ -130,18 +141,20 @@ export class StepOrders {
   #ask(replica: HostedReplica, what: pb.OperatorStep.$Properties): Pick<ChangeProgress, 'done' | 'doing'> {
     const { changes } = this.node;
     const node = what.addLearner?.nodeId ?? '';
-    if (what.addLearner && hasMemberOn(replica, node)) return { done: true, doing: '' }; // a voter since, perhaps
+    if (what.addLearner && hasMemberOn(replica, node)) return { done: true, doing: '' }; // it may be a voter by now
     const change = changeOrdered(what);
     if (change !== undefined) return changes.ask(replica, change, { dryRun: false, by: 'placement' });
     throw new RailkvError(
       'INVALID_REQUEST',
-      'the step is none that this version of railkv knows, or a joint change that neither adds nor removes anybody',
+      'this version of railkv does not know the step, or it is a joint change that neither adds nor removes a replica',
     );
   }
 }
 
-/** What passes by itself, or with the operator's deadline: a node that is silent for a moment in the middle of a change is
- *  no reason to leave it half done. */
-function passes({ reason }: RailkvError, what: pb.OperatorStep.$Properties): boolean {
+/**
+ * True for errors that are retried until the operator's deadline. A node that is briefly unresponsive in the middle of a change
+ * is no reason to leave the change half done.
+ */
+function isTransient({ reason }: RailkvError, what: pb.OperatorStep.$Properties): boolean {
   return reason === 'CHANGE_PENDING' || (reason === 'NODE_AWAY' && !what.addLearner);
 }

@@ -95,7 +95,12 @@ export class Digests {
    */
   sweep(): void {
     for (const replica of this.node.host.replicas())
-      if (!replica.asleep && replica.isCurrentLeader && replica.digestTurn.isDue && this.#proposeDigestPoint(replica))
+      if (
+        !replica.asleep &&
+        replica.isCurrentLeader &&
+        replica.digestTurn.isDue &&
+        this.#proposeDigestPoint(replica)
+      )
         replica.digestTurn.named();
     const nowMs = this.node.env.clock.monotonicMs();
     const name = nowMs >= this.#nextDisputeDigestMs;

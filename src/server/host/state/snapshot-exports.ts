@@ -29,7 +29,10 @@ export class SnapshotExports {
     if (replica.divergence !== undefined && to > 0)
       throw new RailkvError('REPLICA_DAMAGED', `${replica.divergence}: this replica cannot serve a snapshot`);
     if (replica.applied.index < minIndex)
-      throw new RailkvError('READ_TOO_OLD', `the replica of group ${group} on this node has applied only up to index ${replica.applied.index}`);
+      throw new RailkvError(
+        'READ_TOO_OLD',
+        `the replica of group ${group} on this node has applied only up to index ${replica.applied.index}`,
+      );
     if (to > 0 && replica.isRemoved(to))
       throw new RailkvError('REPLICA_REMOVED', `replica ${to} was removed from group ${group}`);
     // The snapshot must list the receiver as a member, because the receiver takes its configuration from it.
@@ -41,7 +44,8 @@ export class SnapshotExports {
       await this.checkpoints.ensure(replica); // the first call may join a checkpoint that began too early
     if (!fits())
       throw new RailkvError('READ_TOO_OLD', `group ${group} does not know replica ${to} on this node yet`);
-    if (replica.closed) throw new RailkvError('GROUP_NOT_FOUND', `the replica of group ${group} on this node has stopped`);
+    if (replica.closed)
+      throw new RailkvError('GROUP_NOT_FOUND', `the replica of group ${group} on this node has stopped`);
     const pin = await replica.state.pinSnapshot();
     const releaseLog = this.checkpoints.keepLogAfter(group, pin.metadata.index);
     let whole = false;
