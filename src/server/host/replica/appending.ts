@@ -1,5 +1,8 @@
-/** Between the core of one replica and its log on disk: appends go to the log's writer, and what they promise is let go only once they
- *  are durable. Entries that the core needs and memory does not hold are read back. */
+/**
+ * Connects a replica's Raft core to its log on disk. Appends go to the node's log writer, and the responses that depend on them
+ * (votes and acknowledgements) are released only when they are durable. It also reads back entries that the core needs and that
+ * are no longer in memory.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
@@ -12,9 +15,9 @@ import type { ReplicaHost } from './replica-host.js';
 const FETCH_BYTES = 1024 * 1024;
 
 export class Appender {
-  /** As of the core's last append, or of a later cut of the log. */
+  /** The hard state that was last submitted, by an append or a truncation. */
   #hardState: HardState;
-  /** Of what is durable, for the core itself. */
+  /** Responses to durable appends that are addressed to the local core. */
   #responses: StorageResponse[] = [];
   #fetching = false;
 
@@ -27,10 +30,10 @@ export class Appender {
   }
 
   append({ snapshot, hardState, entries, responses }: AppendRequest): void {
-    // The host installs a snapshot before the core hears of it: see snapshot-installs.ts.
-    if (snapshot !== undefined) fail('the core asks for a snapshot that was not installed before');
+    // The host installs a snapshot before the core sees the offer: see snapshot-installs.ts.
+    if (snapshot !== undefined) fail('the Raft core requested a snapshot that the host has not installed');
     const { replica, host } = this;
-    // A commit index need not be durable: an answer that promises nothing new waits only for the writes before it.
+    // The commit index need not be durable. Without new entries, term or vote, the responses only wait for the earlier writes.
     const { term, vote } = this.#hardState;
     const isNew = entries.length > 0 || hardState.term !== term || hardState.vote !== vote;
     this.#hardState = hardState;
@@ -49,7 +52,7 @@ export class Appender {
     else this.send(response.message);
   }
 
-  /** Tells the core what has become durable. */
+  /** Passes the responses to durable appends to the core. */
   step(): void {
     const responses = this.#responses;
     if (responses.length === 0) return;
@@ -64,7 +67,7 @@ export class Appender {
     this.host.log.submit({ group, replica: id, hardState, entries: [], compactTo: index });
   }
 
-  /** Where the core met 'unavailable': brings the entries that a follower or apply needs into memory. */
+  /** Loads the entries for which the log returned 'unavailable', because they are needed for a follower or for applying. */
   fetchWished(): void {
     const { replica } = this;
     const { wish } = replica.log;

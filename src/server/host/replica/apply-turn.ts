@@ -1,22 +1,29 @@
-/** When a follower applies what is committed. Dozens of entries in a row cost far less than each by itself, since the rows of their group
- *  are in the processor's cache by then; and meanwhile the follower has time to acknowledge. So in a sale they are put off until the
- *  replica's next turn, as long as nobody looks. What comes after a pause is applied at once. */
+/**
+ * Decides when a follower applies committed entries. During a sale it defers them until its next turn, unless a read needs them.
+ *
+ * Applying dozens of entries in a row costs far less than applying each on arrival, because the group's rows stay in the CPU
+ * cache. Deferring also leaves the follower more time to acknowledge appends. The first entries after an idle period are applied
+ * immediately.
+ */
 import { entryFormat, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { Entry } from '../../../raft/message.js';
 
-/** From one turn to the next. */
+/** The number of ticks between two turns. */
 export const TURN_TICKS = 5;
-/** Where its buckets are in memory, so much is applied within milliseconds: by one that has to lead, and while all other groups wait. */
+/**
+ * The most that may be deferred. With the rows in memory, this much takes only milliseconds to apply. That matters because a new
+ * leader has to apply it before it can sell, and all other groups wait meanwhile.
+ */
 export const PUT_OFF_MAX = { entries: 32, bytes: 128 * 1_024 } as const;
 
 export class ApplyTurn {
-  /** Until all that the core has handed over is applied. */
+  /** True if entries should be applied now. It stays true until all committed entries have been applied. */
   isDue = true;
   #ticks: number;
   #entries = 0;
   #bytes = 0;
 
-  /** @param phase differs among the replicas of a group and among those of a node: they take their turns at different ticks */
+  /** @param phase staggers the turns, so that the replicas of one group, and those of one node, apply at different ticks */
   constructor(phase: number) {
     this.#ticks = phase % TURN_TICKS;
   }
@@ -40,6 +47,6 @@ export class ApplyTurn {
   }
 }
 
-/** Elections, routes and the other half of a split wait for these. */
+/** Membership changes and splits are never deferred, because elections, routes and the split's child wait for them. */
 const changesGroup = ({ type, data }: Entry): boolean =>
   type === 'confChange' || entryFormat(data) === SPLIT_ENTRY_FORMAT;

@@ -1,5 +1,7 @@
-/** Runs committed entries through the state machine of one replica, in order and each once. An entry waits for its buckets, and
- *  those behind it wait with it, while other groups go on; a fault halts this replica alone. */
+/**
+ * Applies committed entries to one replica's state machine, in order and exactly once. If an entry needs buckets that are not
+ * loaded, it and all later entries wait for them while other groups continue. An error halts only this replica.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
@@ -27,20 +29,20 @@ export interface ApplyingReplica<Answer> extends HostedReplica {
   changeMembers(index: LogIndex, data: Uint8Array): void;
 }
 
-/** What an entry costs in the log besides its data, about. */
+/** The approximate overhead of an entry in the log, in addition to its data. */
 const ENTRY_BYTES = 32;
 
 export class Applier<Answer> {
   applied: Readonly<{ index: LogIndex; term: Term }>;
-  /** Of the log, since the last checkpoint. */
+  /** The log bytes applied since the last checkpoint. */
   logBytes = 0;
-  /** The first change since the last checkpoint, monotonic ms. */
+  /** The monotonic time of the first change since the last checkpoint. */
   dirtySinceMs: number | undefined;
   readonly turn: ApplyTurn;
   #queue: Entry[] = [];
   #waiting = false;
   #closed = false;
-  /** Of the entries that this program reads. */
+  /** The newest entry format that this version can read. */
   readonly #formatMax: number;
   readonly #waiters = new Set<{ readonly index: LogIndex; readonly run: () => void }>();
 
@@ -60,17 +62,17 @@ export class Applier<Answer> {
     return this.#queue.length;
   }
 
-  /** Whether anybody waits for an entry to be applied. */
+  /** True if a caller of `whenApplied` is waiting. */
   get isAwaited(): boolean {
     return this.#waiters.size > 0;
   }
 
-  /** Whether to apply it takes longer than a turn of the event loop costs. */
+  /** True if applying the entry takes long enough to justify an extra turn of the event loop. */
   isLong(data: Uint8Array): boolean {
     return data.length >= this.host.node.config.limits.longEntryBytes;
   }
 
-  /** @param entries were committed since; `run` applies them */
+  /** Queues newly committed entries, which `run` applies. */
   take(entries: readonly Entry[]): void {
     for (const entry of entries) {
       this.#queue.push(entry);
@@ -78,10 +80,13 @@ export class Applier<Answer> {
     }
   }
 
-  /** As far as the buckets are here, and a follower with a backlog has time. @returns whether anything was applied */
+  /**
+   * Applies queued entries until one needs a bucket that is not loaded, or until a follower with a backlog has used up its time.
+   * @returns whether any entry was applied
+   */
   run(): boolean {
     if (this.#closed || this.#waiting || this.#queue.length === 0) return false;
-    // Answers wait for a leader, and the whole node for group 0.
+    // Leaders and group 0 have no time limit, because clients wait for a leader and the whole node waits for group 0.
     const mayWait = hasBacklog(this.replica) && !this.replica.isLeader && !isPlacement(this.replica.group);
     let bytes = 0;
     let done = 0;
@@ -107,13 +112,13 @@ export class Applier<Answer> {
     return true;
   }
 
-  /** What is applied from now on belongs to the next checkpoint. */
+  /** Resets the counters, because entries applied from now on belong to the next checkpoint. */
   checkpointBegins(): void {
     this.logBytes = 0;
     this.dirtySinceMs = undefined;
   }
 
-  /** The rows are cut as the first entry of those that wait ordered: it is applied. */
+  /** Marks the split entry at the head of the queue as applied, after the store has executed the split. */
   splitDone(applied: Readonly<{ index: LogIndex; term: Term }>): void {
     const [entry] = this.#queue.splice(0, 1);
     if (entry?.index !== applied.index) fail(`entry ${applied.index} split the rows, not ${entry?.index}`);
@@ -123,8 +128,10 @@ export class Applier<Answer> {
     this.checkpointBegins();
   }
 
-  /** @param run called by `runWaiters` once `index` is applied
-   *  @returns how to give it up */
+  /**
+   * @param run called by `runWaiters` once `index` is applied
+   * @returns a function that cancels the wait
+   */
   whenApplied(index: LogIndex, run: () => void): () => void {
     const waiter = { index, run };
     this.#waiters.add(waiter);
@@ -144,7 +151,7 @@ export class Applier<Answer> {
     this.#queue = [];
   }
 
-  /** @returns false when it has to wait for its buckets, or is not applied here at all. */
+  /** @returns false if the entry has to wait for buckets or for a split, or if its format is too new */
   #applyOne(entry: Entry): boolean {
     const { group, machine, inFlight, digestTurn } = this.replica;
     const { node } = this.host;
@@ -174,7 +181,7 @@ export class Applier<Answer> {
       if (context.hurries) this.host.afterTurn(this.replica);
       if (machine.digestNamed) {
         digestTurn.named();
-        machine.flush(); // now the rows are as of this entry, and of no other
+        machine.flush(); // the digest must cover the rows exactly as of this entry
         node.digests.took(this.replica, index, this.replica.state.digest());
       } else digestTurn.applied(data.length);
     }
@@ -182,8 +189,10 @@ export class Applier<Answer> {
     return true;
   }
 
-  /** A newer program wrote the entry: this process ends before anything of it is applied, and the replica goes on under that
-   *  program. It is not damaged. */
+  /**
+   * Ends the process at an entry that a newer version wrote, before any of it is applied. The replica is not marked as corrupt,
+   * because it can continue under the newer version.
+   */
   #endAt({ index, data }: Entry): void {
     this.#closed = true;
     const { env, config } = this.host.node;
@@ -200,8 +209,9 @@ export class Applier<Answer> {
         this.#waiting = false;
         if (!this.#closed) this.host.wake(this.replica);
       },
-      // Of a bucket that it has no right to: asking again would never end.
-      (error: unknown) => this.replica.halt(`what its next entry needs cannot be loaded: ${describe(error)}`),
+      // For example, the bucket is outside the group's range. Retrying would fail forever.
+      (error: unknown) =>
+        this.replica.halt(`the buckets for its next entry cannot be loaded: ${describe(error)}`),
     );
   }
 }

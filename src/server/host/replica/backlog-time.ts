@@ -1,28 +1,34 @@
-/** How long the followers of a node work off what they are behind with, in one turn of its event loop. After a start that is seconds of
- *  work, and votes and acknowledgements, which a line may be waiting for, each need several turns. */
+/**
+ * Limits the time that a node's followers spend applying their backlog in one turn of the event loop. After a restart the backlog
+ * can take seconds. Votes and acknowledgements need several turns each, so without a limit the groups that depend on them would
+ * stall.
+ */
 import type { Clock } from '../../../env/env.js';
 import { PUT_OFF_MAX } from './apply-turn.js';
 import type { HostedReplica } from './hosted-replica.js';
 
 export const BACKLOG_MS_MIN = 10;
 
-/** More is left to apply than a follower that keeps up ever puts off. */
+/** True if more entries are unapplied than a follower that keeps up would ever defer. */
 export const hasBacklog = ({ raft, applied }: HostedReplica): boolean =>
   raft.commit - applied.index > PUT_OFF_MAX.entries;
 
 export class BacklogTime {
-  /** Undefined until somebody asks in this turn. */
+  /** The end of this turn's time budget. It is undefined until the first call of `isLeft` in the turn. */
   #untilMs: number | undefined;
   #ranOutMs: number | undefined;
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
   nextTurn(): void {
-    if (this.#untilMs === undefined) this.#ranOutMs = undefined; // who ran out has closed since, or leads
+    if (this.#untilMs === undefined) this.#ranOutMs = undefined; // the replica that ran out has closed or is now a leader
     this.#untilMs = undefined;
   }
 
-  /** Asked before each entry. A turn has as long as all other work took since time ran out: however busy the node, a backlog gets half. */
+  /**
+   * True if there is time to apply another entry. A turn's budget is at least the time that other work has taken since the last
+   * budget ran out, so backlogs get half of the time on even the busiest node.
+   */
   isLeft(): boolean {
     const nowMs = this.clock.monotonicMs();
     if (this.#untilMs === undefined) {

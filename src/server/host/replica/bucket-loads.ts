@@ -1,5 +1,8 @@
-/** The buckets of one replica on their way from its store to its state machine, each loaded once at a time, and none while a
- *  split cuts the rows. A large one is decoded in slices: until its end the machine does not know it, so nothing changes it. */
+/**
+ * Loads one replica's buckets from its store into its state machine. Concurrent requests for a bucket share one load, and loading
+ * is suspended during a split. A large bucket is decoded in slices over several turns of the event loop. That is safe because the
+ * state machine cannot see or change the bucket until it is complete.
+ */
 
 import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
@@ -11,11 +14,11 @@ import type { StateMachine } from '../../../store/state-machine.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { LoadQueue, Place } from './load-queue.js';
 
-/** Bytes of rows decoded in one turn of the event loop, and what a row costs beside its own: about two milliseconds. */
+/** The bytes decoded in one turn of the event loop, which take about 2 ms. Each row counts as `ROW_BYTES` more than its size. */
 const SLICE_BYTES = 128 << 10;
 const ROW_BYTES = 512;
 
-/** What is loaded for, of the replica that owns the buckets. */
+/** The parts of a replica that loading needs. */
 export interface LoadingReplica<Answer> {
   readonly state: Pick<GroupState, 'load' | 'isLoaded'>;
   readonly machine: Pick<StateMachine<Answer>, 'adopt'>;
@@ -29,21 +32,23 @@ interface Loading {
 
 export class BucketLoads<Answer> {
   readonly #loading = new Map<BucketId, Loading>();
-  /** Those of them whose turn has come. */
+  /** The buckets in `#loading` that have left the queue and are being read. */
   readonly #begun = new Set<BucketId>();
   #closed = false;
   #held: Promise<void> | undefined;
 
-  /** @param queue the node's */
+  /** @param queue the load queue that all replicas of the node share */
   constructor(
     private readonly replica: LoadingReplica<Answer>,
     private readonly queue: LoadQueue,
     private readonly clock: Clock,
   ) {}
 
-  /** Loads buckets and hands them to the machine; a bucket that is being loaded is not loaded twice.
-   *  @param forEntry an entry cannot be applied without them: they go before what only reads want
-   *  @throws StoreError CLOSED; or DAMAGED, then the replica has halted */
+  /**
+   * Loads buckets into the state machine, or joins their loads in progress.
+   * @param forEntry true if an entry cannot be applied without them, which gives them priority over loads for reads
+   * @throws StoreError CLOSED, or DAMAGED if a bucket is corrupt, in which case the replica has halted
+   */
   async load(buckets: readonly BucketId[], forEntry = false): Promise<void> {
     while (this.#held !== undefined) await this.#held;
     this.#refuseClosed();
@@ -53,7 +58,7 @@ export class BucketLoads<Answer> {
     await Promise.all(wanted.map((bucket) => this.#join(bucket, forEntry)));
   }
 
-  /** From now on no load begins; resolves once those that have begun are done. @returns how to let go */
+  /** Suspends loading, and resolves when the loads in progress have finished. @returns a function that resumes loading */
   async hold(): Promise<() => void> {
     let release = (): void => undefined;
     this.#held = new Promise<void>((resolve) => {
@@ -69,7 +74,7 @@ export class BucketLoads<Answer> {
     };
   }
 
-  /** What is still on its way reaches no machine. */
+  /** Aborts the loads in progress, so that they never reach the state machine. */
   close(): void {
     this.#closed = true;
   }
@@ -89,7 +94,7 @@ export class BucketLoads<Answer> {
       place.leave();
     });
     done.catch((error: unknown) => {
-      // Whoever asked looks again: a split gave the bucket away while it waited.
+      // The replica has closed, or a split moved the bucket to another group. The caller has to check again.
       if (error instanceof StoreError && error.code === 'CLOSED') return;
       this.replica.halt(`bucket ${JSON.stringify(bucket)} cannot be loaded: ${describe(error)}`);
     });
@@ -115,6 +120,6 @@ export class BucketLoads<Answer> {
   }
 
   #refuseClosed(): void {
-    if (this.#closed) throw new StoreError('CLOSED', 'the replica is closed: it loads nothing more');
+    if (this.#closed) throw new StoreError('CLOSED', 'the replica is closed and cannot load buckets');
   }
 }

@@ -1,2 +1,5 @@
-/** How many entries a copy may lack and still lead soon, or be made a voter: about what is under way in a sale. */
+/**
+ * A replica that lacks at most this many entries counts as caught up, so it may become a voter or the leader. The number is about
+ * as many entries as are in flight during a sale.
+ */
 export const CAUGHT_UP_ENTRIES = 128;

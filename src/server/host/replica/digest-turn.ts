@@ -1,4 +1,7 @@
-/** When the leader of a group should name the next digest: by bytes applied since the last one, or by the age of a change. */
+/**
+ * Decides when a leader should mark an entry as a digest point, at which all replicas compare their rows. One is due when enough
+ * bytes have been applied since the last one, or when the oldest change since then is old enough.
+ */
 import type { Clock } from '../../../env/env.js';
 import type { HostLimits } from '../node-config.js';
 
@@ -13,14 +16,14 @@ export class DigestTurn {
     private readonly limits: Pick<HostLimits, 'digestLogBytes' | 'digestAgeMs'>,
   ) {}
 
-  /** An entry that names none; an empty one changes nothing. */
+  /** Counts an applied entry that is not a digest point. An empty entry changes no rows and is ignored. */
   applied(bytes: number): void {
     if (bytes === 0) return;
     this.#sinceMs ??= this.clock.monotonicMs();
     this.#bytes += bytes + ENTRY_BYTES;
   }
 
-  /** The log took an entry here that names one, or one came from elsewhere: until then it stays due. */
+  /** Resets the counters when a digest point has been proposed or applied. After a rejected proposal, a digest point stays due. */
   named(): void {
     this.#bytes = 0;
     this.#sinceMs = undefined;

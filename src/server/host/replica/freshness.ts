@@ -1,71 +1,89 @@
-/** How old what a replica has applied may be: when it was last known to have all that its leader had committed. */
+/**
+ * Bounds the staleness of a replica's state, which stale reads report as their age.
+ *
+ * A replica is fresh as of time t if it has applied everything that was committed at t. Leaders' messages provide the evidence: a
+ * message that was sent after t and carries commit index i shows that at most i was committed at t. Once i is applied, the
+ * replica is therefore fresh as of t. The time used is a lower bound for when the message was sent, and not its arrival, because
+ * a delayed message would otherwise make old state look new.
+ */
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
 import type { Position } from '../../../store/group-state.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
-/** What was committed at a word of its leader, in which term, and when that was said. */
-type Word = Position & { readonly atMs: number };
+/** Evidence from a leader: its commit index and term at the monotonic time `atMs`. */
+type CommitNotice = Position & { readonly atMs: number };
 
 export class Freshness {
-  /** The highest commit index that a leader told of. */
+  /** The highest commit index that any leader has reported. */
   #knownCommit: LogIndex = 0;
-  /** Of the words that tell of more than is applied here: one that is far behind never gets to the last. */
-  #first: Word | undefined;
-  #last: Word | undefined;
+  /**
+   * The oldest and the newest notice that are not applied yet. The oldest is kept because a replica that lags constantly never
+   * reaches the newest, and its freshness would then never advance.
+   */
+  #oldest: CommitNotice | undefined;
+  #newest: CommitNotice | undefined;
   #freshMs = Number.NEGATIVE_INFINITY;
 
-  /** Monotonic ms; before its first word from a leader, long ago. */
+  /** The monotonic time as of which the replica is fresh. It is negative infinity before the first message from a leader. */
   get freshMs(): number {
     return this.#freshMs;
   }
 
-  /** A word of the leader of this term. @param sentMs it was said after this, monotonic */
+  /** Records a message from the current leader. @param sentMs a lower bound for its send time, on the monotonic clock */
   heard(message: Message, applied: Position, sentMs: number): void {
     if (message.type !== 'app' && message.type !== 'heartbeat') return;
-    // A heartbeat's commit index says no more than what is known to be here; its index names all that is committed.
+    // A heartbeat's `commit` is capped at what this follower is known to have. Its `index` carries the leader's real commit
+    // index.
     const committed = message.type === 'app' ? message.commit : Math.max(message.commit, message.index);
     this.committed(committed, message.term, applied, sentMs);
   }
 
-  /** As fresh as the word that told of it: entries are applied late, and after a restart without any word at all. */
+  /**
+   * Advances the freshness to the time of the notices that are now applied. The time of applying proves nothing, because entries
+   * are applied late, and after a restart without any contact with a leader.
+   */
   applied(applied: Position): void {
-    while (this.#first !== undefined && covers(applied, this.#first)) {
-      this.#freshMs = Math.max(this.#freshMs, this.#first.atMs);
-      this.#first = this.#last;
-      this.#last = undefined;
+    while (this.#oldest !== undefined && covers(applied, this.#oldest)) {
+      this.#freshMs = Math.max(this.#freshMs, this.#oldest.atMs);
+      this.#oldest = this.#newest;
+      this.#newest = undefined;
     }
   }
 
-  /** The leader of this term, which may be this replica, had committed no more at that time. */
+  /** Records that the leader of `term`, which may be this replica, had committed at most `index` at the time `atMs`. */
   committed(index: LogIndex, term: Term, applied: Position, atMs: number): void {
     this.#knownCommit = Math.max(this.#knownCommit, index);
-    const told = { index: this.#knownCommit, term, atMs };
-    if (covers(applied, told)) this.#freshMs = Math.max(this.#freshMs, atMs);
-    else if (this.#first === undefined) this.#first = told;
-    else this.#last = told;
+    const notice = { index: this.#knownCommit, term, atMs };
+    if (covers(applied, notice)) this.#freshMs = Math.max(this.#freshMs, atMs);
+    else if (this.#oldest === undefined) this.#oldest = notice;
+    else this.#newest = notice;
   }
 }
 
-/** A new leader does not know all that was committed before it: its word counts once an entry of its own term is applied. */
-const covers = (applied: Position, told: Position): boolean =>
-  applied.index >= told.index && applied.term >= told.term;
+/** The term is compared too, because a new leader's commit index may be too low until an entry of its own term is committed. */
+const covers = (applied: Position, notice: Position): boolean =>
+  applied.index >= notice.index && applied.term >= notice.term;
 
 type Liveness = ReplicaNode['liveness'];
 
-/** Of a leader: when a majority was last known to hear its node. Until then nobody else was elected. */
+/**
+ * For a leader: the last time at which a majority was known to be in contact with its node. No other leader was elected before
+ * then.
+ */
 export function ledUntilMs({ members }: HostedReplica, liveness: Liveness): number {
   const heardMs: number[] = [];
   for (const { node, learner } of members.values()) if (!learner) heardMs.push(liveness.sentAfterMs(node));
   return heardMs.sort((a, b) => b - a)[Math.floor(heardMs.length / 2)] ?? Number.NEGATIVE_INFINITY;
 }
 
-/** When the replica last knew that it was up to date, also while nothing is said in its group; monotonic ms. */
+/** Returns the last monotonic time at which the replica is known to have been up to date, even if its group is quiesced. */
 export function upToDateMs(replica: HostedReplica, liveness: Liveness): number {
   const { applied, raft, leaderNode, freshMs } = replica;
   if (!covers(applied, { index: raft.commit, term: raft.term })) return freshMs;
   if (replica.isLeader) return ledUntilMs(replica, liveness);
-  // Asleep it holds everything, as long as its leader's node lives: that one wakes it before it changes anything.
+  // A quiesced follower is up to date as long as its leader's node is alive, because the leader wakes it before changing
+  // anything.
   return replica.asleep && leaderNode !== undefined ? liveness.sentAfterMs(leaderNode) : freshMs;
 }

@@ -1,22 +1,24 @@
-/** Who the members of a group are as far as one replica has applied its log, and on which nodes. Changed by entries of the log
- *  alone: a change of members, or a split that the store has carried out. */
+/**
+ * The members of a group and their nodes, as of one replica's applied index. They change only through log entries: a membership
+ * change, or a split that the store has executed.
+ */
 import { pb } from '../../../proto/index.js';
 import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { decodeMembers, type GroupMeta, type Member } from '../../../store/group-meta.js';
 import type { MetaChange } from '../../../store/group-state.js';
 
-/** More than can be new at once; who is forgotten speaks again. */
+/** More than the members that can be new at one time. A dropped stranger is added again with its next message. */
 const STRANGERS_MAX = 16;
 
 export class GroupMembers {
   meta: GroupMeta;
   byId: ReadonlyMap<ReplicaId, Member>;
-  /** Since the last checkpoint. */
+  /** True if the members have changed since the last checkpoint. */
   #changed = false;
-  /** Where those are who spoke and are not known as members: they are answered too. */
+  /** The nodes of replicas that have sent messages but are not known as members, so that responses can reach them. */
   readonly strangers = new Map<ReplicaId, string>();
-  /** Where a member last left, at the latest: what was applied at the start may say so. */
+  /** An upper bound for the index of the last removal. It starts at the applied index, because that entry may have been a removal. */
   #leftAt: LogIndex;
 
   constructor(meta: GroupMeta) {
@@ -36,7 +38,7 @@ export class GroupMembers {
     return !this.byId.has(id) && id <= replicaId(recoveryEpoch, replicaCounter) && applied > this.#leftAt;
   }
 
-  /** @returns who is a member no more */
+  /** Applies a membership change. @returns the members that it removed */
   change(index: LogIndex, change: ConfChange, configuration: Configuration): readonly Member[] {
     const before = this.byId;
     this.meta = { ...this.meta, configuration, ...memberChanges(this.meta, change, configuration) };
@@ -48,13 +50,13 @@ export class GroupMembers {
     return gone;
   }
 
-  /** The store has written the state of after a split, members and all. */
+  /** Adopts the metadata that the store wrote in a split. It includes the members, so they need no checkpoint. */
   splitDone(meta: GroupMeta): void {
     this.meta = meta;
     this.#changed = false;
   }
 
-  /** What a checkpoint that begins now has to write of them. */
+  /** Returns the changed metadata that the next checkpoint has to write, and clears the change flag. */
   takeChange(): MetaChange {
     if (!this.#changed) return {};
     this.#changed = false;
@@ -70,7 +72,7 @@ export class GroupMembers {
 const membersOf = ({ members }: GroupMeta): ReadonlyMap<ReplicaId, Member> =>
   new Map(members.map((member) => [member.replica, member]));
 
-/** The members after a change: who is in the configuration, on the node that the change or the past names. */
+/** Computes the members after a change. A new member's node comes from the change's context, and the others keep theirs. */
 function memberChanges(
   meta: GroupMeta,
   change: ConfChange,

@@ -1,4 +1,4 @@
-/** A replica as the group host, its schedulers and status see it, whatever its state machine answers. */
+/** The interface of a replica that is independent of its state machine. The group host, the schedulers and status reports use it. */
 import type { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
@@ -27,14 +27,17 @@ export interface HostedReplica {
   readonly leaderNode: string | undefined;
   readonly term: Term;
   readonly applied: Readonly<{ index: LogIndex; term: Term }>;
-  /** How many committed entries other members have yet to apply, as each said last. */
+  /** The number of committed but unapplied entries that each other member last reported. */
   readonly backlogs: Map<ReplicaId, number>;
   readonly freshMs: number;
   readonly asleep: boolean;
-  /** Since anything but heartbeats happened. */
+  /** The ticks since the last activity other than heartbeats. */
   readonly idleTicks: number;
   readonly closed: boolean;
-  /** Replicas have different rows and nobody can tell whose are right: nothing that counts is served. */
+  /**
+   * Describes a digest mismatch without a majority. While it is set, the replica serves no sales, linearizable reads or
+   * snapshots.
+   */
   divergence: string | undefined;
   readonly logBytesSinceCheckpoint: number;
   readonly dirtySinceMs: number | undefined;
@@ -46,29 +49,33 @@ export interface HostedReplica {
     expireEntry(timeMs: number, nameDigest?: boolean): Uint8Array;
     flush(): void;
   };
-  /** One entry, with who waits for it. */
+  /** Proposes one entry. If the result is `ok`, the waiter receives its outcome. */
   propose(data: Uint8Array, waiter: Waiter<never>): 'ok' | 'notLeader' | 'busy';
-  /** @param sentMs it was sent after this, monotonic */
+  /** @param sentMs a lower bound for the message's send time, on the monotonic clock */
   receive(message: Message, sentMs: number): void;
   strangerSpoke(id: ReplicaId, node: string): void;
   tick(pace: Pace): void;
   pump(): void;
-  /** What no answer waits for: see `StateMachine.meanwhile`. */
+  /** Does the work that no response waits for: see `StateMachine.meanwhile`. */
   meanwhile(): void;
+  /** Wakes the replica if it is quiesced, resets its idle time, and schedules a pump. */
   stir(): void;
   campaign(): void;
   expire(nowMs: number): void;
   checkpoint(): Promise<LogIndex>;
   compactTo(index: LogIndex): void;
   readIndex(request: ReadRequest): void;
-  /** For whoever looks at a follower: has it apply what it has put off (`apply-turn.ts`), mostly at once.
-   *  @returns up to where it ever put entries off: what is not applied of them will be in a moment, unless it has a backlog */
+  /**
+   * Makes a follower apply the entries that it has deferred (`apply-turn.ts`), usually synchronously. Call it before reading.
+   * @returns the highest index that was ever deferred. Entries up to it will be applied in a moment, unless the replica has a
+   *   backlog.
+   */
   catchUp(): LogIndex;
   whenApplied(index: LogIndex, run: () => void): () => void;
   proposeConfChange(change: ConfChange): ConfChangeResult;
   transferLeader(to: ReplicaId): 'ok' | TransferRefusal;
   isRemoved(id: ReplicaId): boolean;
-  /** On a leader: whether the next entry should name a digest. Whose entry the log took says so. */
+  /** On a leader: whether the next entry should be a digest point. The proposer calls `named` once such an entry is accepted. */
   readonly digestTurn: { readonly isDue: boolean; named(): void };
   close(why: RailkvError): void;
   halt(reason: string): void;
@@ -79,7 +86,7 @@ export function hasMemberOn(replica: HostedReplica, node: string): boolean {
   return false;
 }
 
-/** As its own log has it. */
+/** Returns the group's route according to the replica's own applied state. */
 export function routeOf(replica: HostedReplica): pb.Route.$Properties {
   const { group, range, epoch, members, configuration } = replica.meta;
   return {
@@ -92,12 +99,15 @@ export function routeOf(replica: HostedReplica): pb.Route.$Properties {
   };
 }
 
-/** The context of a change of members: which nodes carry the replicas that it names. */
+/** Encodes the context of a membership change, which gives the nodes of the replicas that it adds. */
 export function encodeMemberContext(added: readonly Member[]): Uint8Array {
   return pb.Route.encode({ replicas: encodeMembers(added) }).finish();
 }
 
-/** Of a recovery from lost quorum: the only member, and the least confVersion, since those who are lost may have had newer ones. */
+/**
+ * Encodes the context of a recovery from lost quorum: the only remaining member, and a minimum `confVersion`. The minimum is
+ * needed because the lost replicas may have reached a higher version than the survivor.
+ */
 export function encodeRecoveryContext(only: Member, confVersion: number): Uint8Array {
   return pb.Route.encode({ replicas: encodeMembers([only]), epoch: { confVersion } }).finish();
 }

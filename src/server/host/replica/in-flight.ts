@@ -1,15 +1,19 @@
-/** Entries that this leader proposed and has not answered: each is answered once it is applied here and on its ack quorum.
- *  First in, first out, since a log applies in order. Whatever ends the leadership first leaves them UNKNOWN: they may yet
- *  commit, and only the same request id may be asked again. */
+/**
+ * The entries that this leader has proposed and not yet answered. An entry is answered when it is applied locally and durable on
+ * the ack quorum. The queue is first in, first out, because a log is applied in order.
+ *
+ * If the leadership ends first, the outcome is UNKNOWN. The entry may still commit under the next leader, so its commands are
+ * safe to retry only with the same request ids.
+ */
 
 import { fail } from '../../../env/invariant.js';
 import type { LogIndex, Term } from '../../../raft/ids.js';
 
-/** Who waits for one entry. Exactly one of `answered` and `unknown` ends it. */
+/** Receives the outcome of one entry. Exactly one of `answered` and `unknown` is called. */
 export interface Waiter<Answer> {
   answered(answers: readonly Answer[]): void;
   unknown(why: string): void;
-  /** Gives up those that waited past their deadline; called about every tick. */
+  /** Fails the requests whose deadline has passed. Called at about every tick. */
   expire(nowMs: number): void;
 }
 
@@ -23,19 +27,19 @@ interface Proposed<Answer> {
 
 export class InFlight<Answer> {
   #entries: Proposed<Answer>[] = [];
-  /** How many of them, from the front, are applied. */
+  /** The number of entries at the front of the queue that have been applied. */
   #applied = 0;
 
   get size(): number {
     return this.#entries.length;
   }
 
-  /** Proposed and not yet applied: what the state in memory does not show. */
+  /** The number of proposed entries that the state in memory does not reflect yet. */
   get unapplied(): number {
     return this.#entries.length - this.#applied;
   }
 
-  /** The first of them. */
+  /** The data of the first unapplied entry. */
   get next(): Uint8Array | undefined {
     return this.#entries[this.#applied]?.data;
   }
@@ -46,24 +50,24 @@ export class InFlight<Answer> {
     this.#entries.push({ index, term, data, waiter, answers: undefined });
   }
 
-  /** Whether somebody waits for the answers of the entry at `index`. */
+  /** True if the entry at `index` is the next to be applied and has a waiter for its answers. */
   awaits(index: LogIndex): boolean {
     return this.#entries[this.#applied]?.index === index;
   }
 
-  /** The state machine applied the entry at `index`. An entry of another term there means that ours is gone. */
+  /** Stores the answers of an applied entry. If it has a different term, another leader has overwritten the proposed entry. */
   applied(index: LogIndex, term: Term, answers: readonly Answer[]): void {
     const next = this.#entries[this.#applied];
     if (next === undefined || next.index > index) return;
     if (next.index !== index || next.term !== term) {
-      this.lose('another leader wrote the log at its place');
+      this.lose("another leader overwrote the command's log entry");
       return;
     }
     next.answers = answers;
     this.#applied += 1;
   }
 
-  /** Answers what is applied and durable on the ack quorum. */
+  /** Answers the entries that are applied and durable on the ack quorum. */
   release(answerable: LogIndex): void {
     let released = 0;
     while (released < this.#applied && this.#entries[released]!.index <= answerable) released += 1;

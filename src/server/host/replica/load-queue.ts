@@ -1,17 +1,22 @@
-/** Which buckets a node loads next, of all its groups: a bounded number at once, or a search that touches hundreds of runs
- *  would take disk and processor from sales. What an entry waits for goes first, then the oldest. */
+/**
+ * Schedules the bucket loads of all groups on a node. Concurrency is limited, because a search that touches hundreds of runs
+ * would otherwise take disk and CPU time from sales. Loads that an entry waits for go first, and otherwise the oldest does.
+ */
 
-/** Each decodes up to a slice a turn: together they delay others by some milliseconds. */
+/** The most concurrent loads for reads. Each decodes up to one slice in a turn, so together they delay other work by milliseconds. */
 export const READ_LOADS_MAX = 8;
-/** All together. Reads leave most places free, so that an entry with many cold runs waits for none of them. */
+/**
+ * The most concurrent loads in total. Reads leave most slots free, so an entry that needs many uncached runs never waits for
+ * them.
+ */
 export const LOADS_MAX = 32;
 
 export interface Place {
-  /** Resolves when it is its turn. */
+  /** Resolves when the load may start. */
   readonly taken: Promise<void>;
-  /** An entry waits for it too. */
+  /** Raises the load's priority, because an entry now waits for it too. */
   hurry(): void;
-  /** Once, after it was taken. */
+  /** Frees the slot. Call it exactly once, after `taken` has resolved. */
   leave(): void;
 }
 

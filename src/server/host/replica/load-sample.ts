@@ -1,5 +1,7 @@
-/** A bounded sample of the runs or plain keys that a group's last requests were about, and the key at which its range would have
- *  to be cut for half of them to lie on either side. Pure, and cheap enough for every command of a sale. */
+/**
+ * Samples the runs or plain keys of a group's recent requests, and finds the split key that would divide their load in half. The
+ * sample is bounded, and recording is cheap enough to be done for every command.
+ */
 import { boundaryKey } from '../../../proto/boundary.js';
 import { runBucket, trainRouteKey } from '../../../store/tickets/buckets.js';
 import { cutPlainKeys } from './plain-key-cut.js';
@@ -10,20 +12,22 @@ export interface SampledRun {
   readonly date: string;
 }
 
-/** Requests per sample, and samples kept: the last two thousand requests or so. */
+/** One request in 8 is sampled and 256 samples are kept, which covers about the last 2,000 requests. */
 const REQUESTS_PER_SAMPLE = 8;
 const SAMPLES_MAX = 256;
-/** 2^32 divided by the golden ratio. Its multiples pick requests at uneven intervals, because a fixed interval would see the same
- *  key every time when clients take turns. */
+/**
+ * 2^32 divided by the golden ratio. Its multiples pick requests at uneven intervals, because a fixed interval would see the same
+ * key every time when clients take turns.
+ */
 const GOLDEN_STEP = 0x9e3779b9;
-/** Fewer say nothing. */
+/** Fewer samples than this are not representative. */
 const SAMPLES_MIN = 32;
-/** The larger half may have so much of the load, or the cut is not worth it. */
+/** A split is worthwhile only if the busier side gets at most this fraction of the load. */
 const LARGER_HALF_MAX = 0.75;
 
 export type SplitAdvice =
   | { readonly kind: 'cut'; readonly key: Uint8Array }
-  /** @param why for people */
+  /** No split would help. `why` is a readable explanation. */
   | { readonly kind: 'none'; readonly why: string };
 
 interface Weighed {
@@ -55,7 +59,7 @@ export class LoadSample {
 
   advice(): SplitAdvice {
     if (this.#samples.length < SAMPLES_MIN)
-      return { kind: 'none', why: 'too few commands were seen to say where its load lies' };
+      return { kind: 'none', why: 'too few commands were sampled to show how its load is distributed' };
     const samples = [...this.#samples.slice(this.#next), ...this.#samples.slice(0, this.#next)];
     const runs = samples.filter((sample) => typeof sample !== 'string');
     return runs.length > 0
@@ -63,7 +67,7 @@ export class LoadSample {
       : adviceOnKeys(samples.filter((sample) => typeof sample === 'string'));
   }
 
-  /** @returns undefined where no cut would help */
+  /** @returns undefined if no split would help */
   splitKey(): Uint8Array | undefined {
     const advice = this.advice();
     return advice.kind === 'cut' ? advice.key : undefined;
@@ -76,7 +80,10 @@ function adviceOnKeys(samples: readonly string[]): SplitAdvice {
   return { kind: 'cut', key: boundaryKey({ key }) };
 }
 
-/** Before a train where that halves the load well enough, else before a date of one. */
+/**
+ * Prefers a split between two trains. If none divides the load well enough, it also considers splits between the dates of a
+ * train.
+ */
 function adviceOnRuns(samples: readonly SampledRun[]): SplitAdvice {
   const total = samples.length;
   const runs = weigh(samples);
@@ -93,7 +100,7 @@ function adviceOnRuns(samples: readonly SampledRun[]): SplitAdvice {
   };
 }
 
-/** Runs in key order, with how often each was seen. */
+/** Returns the sampled runs in key order, each with its number of samples. */
 function weigh(samples: readonly SampledRun[]): readonly Weighed[] {
   const counts = new Map<string, Weighed>();
   for (const run of samples) {
@@ -103,7 +110,7 @@ function weigh(samples: readonly SampledRun[]): readonly Weighed[] {
   return [...counts].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, weighed]) => weighed);
 }
 
-/** The cut between two neighbours that `may` be cut that leaves the halves most alike. */
+/** Finds the most even split among the pairs of adjacent runs that `may` allows. */
 function best(
   runs: readonly Weighed[],
   total: number,

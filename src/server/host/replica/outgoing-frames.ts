@@ -1,7 +1,10 @@
-/** The messages of all replicas on their way to other nodes: one frame a peer and turn.
+/**
+ * Batches the Raft messages of all local replicas into one frame for each peer in each turn.
  *
- *  An append without entries says only what is committed, and nobody's answer waits for it. It is kept back for a moment: in a sale the
- *  next append to that replica says as much, and takes its place. That spares half of an entry's messages. */
+ * An append without entries only carries the commit index, and no client's response waits for it. It is held back briefly,
+ * because during a sale the next append to that replica carries the same information and replaces it. This saves half of the
+ * messages for an entry.
+ */
 import type { Clock, Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import type { Message } from '../../../raft/message.js';
@@ -9,7 +12,7 @@ import type { PeerTransport } from '../../peer-transport.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { encodeMessage, messageBytes } from './raft-codec.js';
 
-/** How much later a follower may learn of a commit, unless the node is between two rounds (proposal-rounds.ts). */
+/** The longest time that a commit index is held back. It is longer while the node is between two rounds (proposal-rounds.ts). */
 export const KEPT_MS = 5;
 
 type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
@@ -19,7 +22,7 @@ type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
 interface Frame {
   readonly node: string;
   messages: pb.GroupMessage.$Properties[];
-  /** Of each message. */
+  /** The sender of each message. */
   senders: Sender[];
   bytes: number;
   readonly kept: Map<Sender, Message>;
@@ -66,7 +69,10 @@ export class OutgoingFrames {
     this.#timer = undefined;
   }
 
-  /** Also ahead of the node's heartbeat, by which followers date whatever comes behind it. */
+  /**
+   * Also sends the messages that were held back. This must precede a node heartbeat, because followers assume that every message
+   * after a heartbeat was created after it, and would take an old commit index for a fresh one.
+   */
   sendAll(): void {
     for (const frame of this.#frames.values()) {
       for (const [sender, message] of frame.kept) if (!sender.closed) this.#put(frame, sender, message);

@@ -1,12 +1,17 @@
-/** How fast the clocks of a replica's core run, by how slow the other members of its group and its own disk have been. */
+/** Applies the adaptive timeouts to a replica: its Raft timers run slower if its peers or its own disk have recently been slow. */
 import { quorumSizes } from '../../../raft/quorum-sizes.js';
 import type { Pace } from '../../../raft/tick.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
-/** Elections go by the leader, and by the slowest voter whose vote is needed. Heartbeats go by the quickest voter, who misses them first,
- *  and still come twice within the timeout of one who has no patience.
- *  @param diskPatience counts where nobody leads: votes wait for disks, heartbeats do not */
+/**
+ * Returns the fraction of a tick by which the election timer and the heartbeat timer advance.
+ *
+ * The election timer follows the slower of the leader and the slowest voter whose vote is needed. The heartbeat timer follows the
+ * fastest voter, because that one times out first. Heartbeats are still sent at least twice in an unstretched election timeout.
+ * @param diskPatience the disk's timeout factor. It counts only while there is no leader, because votes wait for the disk and
+ *   heartbeats do not.
+ */
 export function paceOf(
   replica: HostedReplica,
   { liveness, config }: ReplicaNode,

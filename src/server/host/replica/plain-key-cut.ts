@@ -1,4 +1,4 @@
-/** Chooses the plain key at which a busy group is split, from a sample of the keys that it was asked for. Pure. */
+/** Chooses the plain key at which a busy group is split, from a sample of the keys in its requests. */
 import { boundaryKey, boundaryOf } from '../../../proto/boundary.js';
 import { compareKeys, isServiceKey, plainKey } from '../../../proto/keys.js';
 

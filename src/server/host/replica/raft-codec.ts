@@ -1,5 +1,8 @@
-/** Raft's messages and configuration changes, to and from the wire. Decoding copies every `bytes` field, since a decoded
- *  one pins the whole frame, and checks the numbers: a message that makes no sense is a `RangeError`, dropped by the host. */
+/**
+ * Converts Raft messages and configuration changes to and from their protobuf form. Decoding copies every `bytes` field, because
+ * a view would keep the whole frame in memory. It also validates the numbers and throws a `RangeError` for an invalid message,
+ * which the host then drops.
+ */
 
 import { pb } from '../../../proto/index.js';
 import {
@@ -14,7 +17,7 @@ import {
 } from '../../../raft/message.js';
 import { encodeConfiguration } from '../../../store/group-meta.js';
 
-/** By their numbers on the wire. */
+/** The message types, indexed by their number on the wire. */
 const TYPES: readonly (MessageType | undefined)[] = [undefined, ...MESSAGE_TYPES];
 const NUMBERS = new Map(TYPES.map((type, number) => [type, number]));
 
@@ -42,10 +45,10 @@ export function encodeMessage(message: Message): pb.RaftMessage.$Properties {
   };
 }
 
-/** @throws RangeError when it is not a message that could have been sent. */
+/** @throws RangeError if the message is invalid */
 export function decodeMessage(wire: pb.RaftMessage.$Properties): Message {
   const type = TYPES[wire.type ?? 0];
-  if (type === undefined) throw new RangeError(`no Raft message has type ${wire.type}`);
+  if (type === undefined) throw new RangeError(`unknown Raft message type ${wire.type}`);
   return {
     type,
     to: count(wire.to),
@@ -63,7 +66,7 @@ export function decodeMessage(wire: pb.RaftMessage.$Properties): Message {
   };
 }
 
-/** About what a message adds to a frame. */
+/** Estimates the bytes that a message adds to a frame. */
 export function messageBytes(message: Message): number {
   let bytes = 48;
   for (const entry of message.entries) bytes += entry.data.length + 24;
@@ -132,12 +135,12 @@ export function encodeConfChange(change: ConfChange): Uint8Array {
 export function decodeConfChange(data: Uint8Array): ConfChange {
   const wire = pb.ConfChange.decode(data);
   const transition = TRANSITIONS[wire.transition];
-  if (transition === undefined) throw new RangeError(`no change of members goes by ${wire.transition}`);
+  if (transition === undefined) throw new RangeError(`unknown membership transition ${wire.transition}`);
   return {
     transition,
     changes: wire.changes.map((single) => {
       const type = CHANGE_TYPES[single.type ?? 0];
-      if (type === undefined) throw new RangeError(`no change of members has type ${single.type}`);
+      if (type === undefined) throw new RangeError(`unknown membership change type ${single.type}`);
       return { type, replica: count(single.replicaId) };
     }),
     ackQuorum: wire.ackQuorum,
@@ -147,6 +150,7 @@ export function decodeConfChange(data: Uint8Array): ConfChange {
 
 function count(value: number | null | undefined): number {
   const number = value ?? 0;
-  if (!Number.isSafeInteger(number) || number < 0) throw new RangeError(`${number} is not a count`);
+  if (!Number.isSafeInteger(number) || number < 0)
+    throw new RangeError(`${number} is not a non-negative integer`);
   return number;
 }

@@ -1,14 +1,17 @@
-/** Linearizable reads of one replica: one ReadIndex round serves all that wait when it begins; those that come later wait
- *  for the next. Rounds travel on lossy messages: one that stays out is asked again under a new id. */
+/**
+ * Batches the linearizable reads of one replica. One ReadIndex round serves all reads that are waiting when it begins. A later
+ * read waits for the next round, because the running one may miss a write that was acknowledged in between. Messages may be lost,
+ * so a round without a response is repeated with a new id.
+ */
 import type { RawNode } from '../../../raft/raw-node.js';
 import type { ReadState } from '../../../raft/ready.js';
 import type { HostLimits } from '../node-config.js';
 import type { Applier } from './applying.js';
 
 export interface ReadRequest {
-  /** Monotonic. */
+  /** On the monotonic clock. */
   readonly deadlineMs: number;
-  /** The replica has applied all that was acknowledged before the read was asked for. */
+  /** Called when the replica has applied every write that was acknowledged before the read began. */
   ready(): void;
   failed(why: string): void;
 }
@@ -21,9 +24,9 @@ interface Round {
 
 export class ReadRounds {
   #waiting: ReadRequest[] = [];
-  /** Under way. */
+  /** The round in progress. */
   #round: Round | undefined;
-  /** Confirmed, until the replica has applied what was committed then. */
+  /** Reads that have their read index and are waiting for the replica to apply it. */
   readonly #confirmed = new Set<ReadRequest>();
   #nextId = 1;
 
@@ -41,11 +44,11 @@ export class ReadRounds {
     this.#waiting.push(request);
   }
 
-  /** Starts a round when some wait and none is under way. */
+  /** Starts a round if reads are waiting and no round is in progress. */
   begin(): void {
     if (this.#round !== undefined || this.#waiting.length === 0) return;
     const requestId = this.#nextId;
-    if (this.raft.readIndex(requestId) !== 'ok') return; // no leader: asked again at the next pump
+    if (this.raft.readIndex(requestId) !== 'ok') return; // there is no leader, so the next pump retries
     this.#nextId += 1;
     this.#round = { requestId, requests: this.#waiting, ticks: 0 };
     this.#waiting = [];
@@ -61,21 +64,25 @@ export class ReadRounds {
     });
   }
 
-  /** The core gave the round up: its reads wait for the next, until their deadlines. */
+  /** Called when the core has dropped a round. Its reads join the next round, unless their deadlines pass first. */
   dropped(requestId: number): void {
-    if (this.#round?.requestId === requestId) this.#giveBack(this.#round);
+    if (this.#round?.requestId === requestId) this.#requeue(this.#round);
   }
 
-  /** @param part of a tick that passes  @returns whether any read waits */
+  /**
+   * Abandons the round in progress after an election timeout.
+   * @param part the fraction of a tick that has passed
+   * @returns whether any read is waiting
+   */
   tick(part = 1): boolean {
     if (this.#round !== undefined) {
       this.#round.ticks += part;
-      if (this.#round.ticks > this.limits.electionTicks) this.#giveBack(this.#round);
+      if (this.#round.ticks > this.limits.electionTicks) this.#requeue(this.#round);
     }
     return this.size > 0;
   }
 
-  #giveBack(round: Round): void {
+  #requeue(round: Round): void {
     this.#round = undefined;
     this.#waiting = [...round.requests, ...this.#waiting];
   }

@@ -1,11 +1,14 @@
-/** What a leader with nothing left to do knows of the other copies, as far as it matters for whether its group may be quiesced. */
+/** Provides what an idle leader needs to know about the other replicas to decide whether its group may quiesce. */
 import type { Hearing } from '../../../raft/quiescence.js';
 import { CAUGHT_UP_ENTRIES } from './caught-up.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
-/** Whose node is dead for long is no reason to stay awake: its return wakes the group (waking.ts), and so does a message. One
- *  that is still to come to a node that lives says nothing when it could: it has to be spoken to. */
+/**
+ * Tells the Raft core which members are unresponsive. A member whose node has long been down does not keep the group awake,
+ * because the node's return wakes the group (waking.ts), as does any message. A replica that does not exist yet on a live node
+ * does keep it awake, because that replica is created only when the leader contacts it.
+ */
 export function hearingOf(
   { members, group }: HostedReplica,
   idleTicks: number,
@@ -20,7 +23,10 @@ export function hearingOf(
   };
 }
 
-/** A sleeper would not hear that it is worked off, nor know who can take over. */
+/**
+ * True if a reachable member has a backlog. The leader must stay awake then, because it would otherwise not learn when the
+ * backlog is applied, and so would not know which member can take over.
+ */
 export function hearsOfBacklog({ backlogs }: HostedReplica, hearing: Hearing): boolean {
   for (const [id, unapplied] of backlogs)
     if (unapplied > CAUGHT_UP_ENTRIES && !hearing.isSilent(id)) return true;

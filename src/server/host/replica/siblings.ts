@@ -1,18 +1,18 @@
-/** Groups that lie side by side since a split, as this node knows them from their own logs. */
+/** Finds the groups that are adjacent after a split, from the state of the local replicas and without the placement driver. */
 import type { pb } from '../../../proto/index.js';
 import { compareKeys } from '../../../proto/keys.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { type HostedReplica, routeOf } from './hosted-replica.js';
 import { lastSplitOf } from './split-order.js';
 
-/** The replica here of the group whose range begins at a key. */
+/** Returns the local replica of the group whose range begins at `key`. */
 export function beginningAt(replicas: Iterable<HostedReplica>, key: Uint8Array): HostedReplica | undefined {
   for (const replica of replicas)
     if (replica.group !== 0 && compareKeys(replica.meta.range.start, key) === 0) return replica;
   return undefined;
 }
 
-/** The route of a group, and of the one that it gave its last keys to: what a caller with an older route needs. */
+/** Returns the routes of a group and of the child of its last split, which a client with an outdated route needs. */
 export function siblingRoutes(
   replica: HostedReplica,
   here: { get(group: GroupId): HostedReplica | undefined },

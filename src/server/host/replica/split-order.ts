@@ -1,5 +1,7 @@
-/** The entry that orders a split, and the two groups that each replica makes of it. Pure. The entry names everything, so that all
- *  replicas make the same groups, whatever else they know. */
+/**
+ * Encodes the log entry that orders a split, and derives the parent's and the child's metadata from it. The entry contains every
+ * decision, so that all replicas derive the same two groups whatever else their nodes know.
+ */
 import { pb } from '../../../proto/index.js';
 import { isPlainSpace } from '../../../proto/keys.js';
 import { KEY_RANGES_ENTRY_FORMAT, ROWS_FORMAT, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
@@ -14,7 +16,10 @@ import {
   NO_CONFIGURATION,
 } from '../../../store/group-meta.js';
 
-/** What a leader orders: the child's replicas stand where the parent's do. Its own comes first, since it will lead. */
+/**
+ * The child gets its replicas on the same nodes as the parent. The leader's node comes first, which makes it the preferred
+ * leader.
+ */
 export function encodeSplitEntry(
   meta: GroupMeta,
   order: { readonly key: Uint8Array; readonly child: number; readonly leader: number },
@@ -39,11 +44,11 @@ export function encodeSplitEntry(
 
 export interface Halves {
   readonly parent: Partial<GroupMeta> & Pick<GroupMeta, 'range' | 'epoch'>;
-  /** Its replica is 0 when none of it belongs on this node. */
+  /** Its `replica` is 0 if the child has no replica on this node. */
   readonly child: GroupSeed;
 }
 
-/** What both groups are after the order, at a replica of the parent. */
+/** Returns the metadata of both groups after the split, for one replica of the parent. */
 export function halvesOf(
   meta: GroupMeta,
   order: pb.SplitOrder.$Properties,
@@ -93,7 +98,7 @@ function configurationOf(members: readonly Member[], ackQuorum: number): Configu
   return { ...NO_CONFIGURATION, voters: ids(false), learners: ids(true), ackQuorum };
 }
 
-/** What the group gave away last, for placement; undefined: it was never split. */
+/** Returns the record of the group's last split, which is reported to the placement driver, or undefined if it was never split. */
 export function lastSplitOf({ host }: GroupMeta): pb.SplitBirth.$Properties | undefined {
   if (host.length === 0) return undefined;
   return pb.GroupHostRow.decode(host).lastSplit ?? undefined;

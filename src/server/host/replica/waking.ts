@@ -1,9 +1,15 @@
-/** What wakes a sleeping group from outside, or deposes its leader: news of a node that carries a replica of it. */
+/**
+ * Reacts to changes in the liveness of other nodes: it wakes quiesced groups, starts fast failover, and deposes isolated leaders.
+ * Election timeouts alone would be too slow, because quiesced groups do not tick and ticks come late on a busy machine.
+ */
 import type { GroupId } from '../../../raft/ids.js';
 import { hasBacklog } from './backlog-time.js';
 import { type HostedReplica, hasMemberOn } from './hosted-replica.js';
 
-/** Groups led there, and groups led here with replicas there: what they believe of each other may be old. */
+/**
+ * Wakes the groups that `node` leads, and those led here that have a replica on it, because their view of each other may be
+ * outdated.
+ */
 export function wakeGroupsOf(replicas: Iterable<HostedReplica>, node: string): void {
   for (const replica of replicas) {
     if (!replica.asleep) continue;
@@ -11,12 +17,17 @@ export function wakeGroupsOf(replicas: Iterable<HostedReplica>, node: string): v
   }
 }
 
-/** For how many ticks each of those who could lead leaves the others alone: more than an election takes. */
+/** The ticks between the campaigns of successive candidates. This is longer than an election takes. */
 const TURN_TICKS = 3;
 
-/** The process that led these groups has ended, or has been silent for long: there is nothing more to wait for. Those who are left try one after
- *  the other, in each group in another order, so that nobody takes votes from another and leaders spread. Who has a backlog could not
- *  sell before it is applied, and comes after all others; where it alone has the whole log, that costs their turns. */
+/**
+ * Starts elections in the groups led by a node that has exited, restarted or long been silent, without waiting for their
+ * timeouts.
+ *
+ * The remaining voters campaign one after another, so that they do not split the vote. The order differs for each group, which
+ * spreads the new leaders. A replica with a backlog goes last, because it could not sell until it has applied the backlog. If
+ * only that replica has the whole log, the election is delayed by the turns of the others.
+ */
 export function replaceLeadersOn(
   replicas: Iterable<HostedReplica>,
   node: string,
@@ -25,24 +36,27 @@ export function replaceLeadersOn(
   for (const replica of replicas) {
     const { group, members, raft } = replica;
     if (replica.closed || replica.isLeader || replica.leaderNode !== node) continue;
-    const heirs = [...raft.configuration.voters]
+    const successors = [...raft.configuration.voters]
       .filter((id) => id === replica.id || !liveness.isAway(members.get(id)?.node ?? '', group))
       .sort((a, b) => a - b);
-    const at = heirs.indexOf(replica.id);
-    const place = ((at + group) % heirs.length) + (hasBacklog(replica) ? heirs.length : 0);
+    const at = successors.indexOf(replica.id);
+    const place = ((at + group) % successors.length) + (hasBacklog(replica) ? successors.length : 0);
     if (at < 0) raft.forgetLeader();
     else raft.succeed(1 + TURN_TICKS * place);
     replica.stir();
   }
 }
 
-/** The node lives, but its replica of this group has stopped: who sleeps, believing in it, elects another. */
+/** Wakes a quiesced follower whose leader has halted on a node that is still alive, so that the group elects another leader. */
 export function wakeUnder(replica: HostedReplica | undefined, node: string): void {
   if (replica?.asleep === true && replica.leaderNode === node) replica.stir();
 }
 
-/** On a busy machine the event loop turns late, and a late turn is one tick: leaders would check their quorum after minutes.
- *  @param lost nodes that have been silent so long, by the clock, that whoever can elect another has done so */
+/**
+ * Deposes local leaders that have lost their quorum, by elapsed time instead of ticks. On a busy machine a late turn of the event
+ * loop counts as only one tick, so check-quorum could take minutes.
+ * @param lost the nodes that have been silent for so long that they have elected another leader if they can
+ */
 export function deposeWithout(replicas: Iterable<HostedReplica>, lost: ReadonlySet<string>): void {
   if (lost.size === 0) return;
   for (const replica of replicas) {
