@@ -125,6 +125,14 @@ describe('loads of a node', () => {
     await all;
   });
 
+  it('can be held by only one caller at a time', async () => {
+    const loads = replicaLoads();
+    const release = await loads.hold();
+    await expect(loads.hold()).rejects.toThrow('already held');
+    release();
+    await expect(loads.hold()).resolves.toBeTypeOf('function');
+  });
+
   it('end with the replica, and leave their places to others', async () => {
     const loads = replicaLoads();
     const all = loads.load(named('a', 2 * READ_LOADS_MAX));

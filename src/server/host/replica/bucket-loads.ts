@@ -6,6 +6,7 @@
 
 import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
+import { fail } from '../../../env/invariant.js';
 import type { BucketId, Rows } from '../../../store/bucket.js';
 import type { GroupState } from '../../../store/group-state.js';
 import { isPaged } from '../../../store/physical-key.js';
@@ -58,8 +59,13 @@ export class BucketLoads<Answer> {
     await Promise.all(wanted.map((bucket) => this.#join(bucket, forEntry)));
   }
 
-  /** Suspends loading, and resolves when the loads in progress have finished. @returns a function that resumes loading */
+  /**
+   * Suspends loading, and resolves when the loads in progress have finished. Only one caller may hold at a time, because the first
+   * release would resume loading for both.
+   * @returns a function that resumes loading
+   */
   async hold(): Promise<() => void> {
+    if (this.#held !== undefined) fail('bucket loads are already held by another caller');
     let release = (): void => undefined;
     this.#held = new Promise<void>((resolve) => {
       release = resolve;
