@@ -98,7 +98,7 @@ describe('a group with a silent replica on a node that lives', () => {
     const free = cluster.live().find((node) => node.replica(group) === undefined)!;
     const { installs } = free.running.core;
     const begin = installs.begin.bind(installs);
-    installs.begin = async () => false; // others own its keys, say
+    installs.begin = async () => 'ended'; // as if another replica still owned its keys
     await changeGroup(cluster, group, { addReplica: { nodeId: free.id, learner: true } });
     await cluster.run(120_000);
     expect(free.replica(group)).toBeUndefined();

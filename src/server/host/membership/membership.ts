@@ -35,7 +35,7 @@ import type { Member } from '../../../store/group-meta.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import type { InstallingNode, SnapshotInstalls } from '../state/snapshot-installs.js';
+import type { FirstSnapshotResult, InstallingNode, SnapshotInstalls } from '../state/snapshot-installs.js';
 
 export interface MembershipNode extends InstallingNode {
   /** Creates the initial replicas of new groups. */
@@ -110,8 +110,12 @@ export class Membership {
   }
 
   /** Waits for a replica's first snapshot, and deletes the replica's remains if it was removed in the meantime. */
-  async #awaitFirstSnapshot(group: GroupId, replica: ReplicaId, coming: Promise<boolean>): Promise<void> {
-    if (await coming) this.#discard(group, replica);
+  async #awaitFirstSnapshot(
+    group: GroupId,
+    replica: ReplicaId,
+    result: Promise<FirstSnapshotResult>,
+  ): Promise<void> {
+    if ((await result) === 'removed') this.#discard(group, replica);
   }
 
   /** True if the placement shows that the group's membership has changed since its creation, and lists this replica. */

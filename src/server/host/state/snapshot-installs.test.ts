@@ -143,7 +143,7 @@ describe('an offered snapshot', () => {
     void made.repair(GROUP, 1);
     await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
     expect(pull).toHaveBeenCalledTimes(1);
-    await expect(made.repair(GROUP, 1)).resolves.toBe(true);
+    await expect(made.repair(GROUP, 1)).resolves.toBe('removed');
     expect(pull).toHaveBeenCalledTimes(1);
     await store.close();
   });

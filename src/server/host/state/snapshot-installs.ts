@@ -1,7 +1,11 @@
-/** Rows that come to a replica here whole. The leader only says that there is a snapshot; the receiver pulls it into a place of
- *  its own beside what it has, on which it goes on voting and acknowledging. Once all of it is here the replica stops for as
- *  long as its own disk takes to put it in place, and its core starts anew. The core never sees an install: it wakes up behind
- *  one. */
+/**
+ * Pulls and installs snapshots, for replicas that are too far behind and for new replicas that have no state yet.
+ *
+ * The leader's Raft message only offers a snapshot. The receiver pulls the rows into a staging area, and meanwhile keeps voting and
+ * acknowledging with its old state, so a long or failed transfer does not reduce the group's availability. When the snapshot is
+ * complete, the replica is closed for as long as the local disk needs to install it, and is reopened with a new Raft core. The core
+ * therefore never handles an install. It only ever starts from an installed snapshot.
+ */
 
 import { describe } from '../../../env/describe.js';
 import { fail } from '../../../env/invariant.js';
@@ -18,43 +22,61 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type Chunk, SnapshotPull } from './snapshot-pull.js';
 
 const RETRY_MS = 1_000;
-const INSTALLS_AT_ONCE = 4;
+/** The most concurrent transfers, because each needs disk space for its staged rows. */
+const INSTALL_CONCURRENCY = 4;
 const BEGIN_ATTEMPTS_MAX = 10;
-/** A new replica whose keys are still owned here is looked at again after so long, whether they are or not. */
+/** After this time, a new replica that was blocked by an overlapping range is tried again even if the overlap persists. */
 const BLOCKED_MS = 10_000;
-/** Room is looked for after so much more of a snapshot. */
-const ROOM_BYTES = 16 << 20;
-/** One for which there was no room is begun again after so long. */
-const NO_ROOM_MS = 10_000;
+/** The free disk space is checked each time this many more bytes have arrived. */
+const SPACE_CHECK_BYTES = 16 << 20;
+/** After a snapshot did not fit on the disk, the group's offers are ignored for this long. */
+const NO_SPACE_MS = 10_000;
 
 export interface InstallingNode extends NodeView {
-  /** Ends and opens replicas. */
   readonly roster: {
     close(replica: HostedReplica, why: RailkvError): Promise<void>;
     open(group: GroupId): HostedReplica;
   };
 }
 
-interface Wanted {
+/**
+ * How the request for a replica's first snapshot ended.
+ * - `removed`: the replica was removed from its group in the meantime, so the caller must delete its remains.
+ * - `ended`: the caller has nothing to do. The replica is running, or the request was skipped or abandoned.
+ */
+export type FirstSnapshotResult = 'ended' | 'removed';
+
+interface SnapshotRequest {
   readonly group: GroupId;
   readonly replicaId: ReplicaId;
   readonly minIndex: LogIndex;
 }
 
+/**
+ * - `transferring`: an attempt is in progress, and counts against `INSTALL_CONCURRENCY`.
+ * - `waiting`: the install is between two attempts, and uses no resources.
+ * - `idle`: there is no install. The record remains only for its backoff.
+ */
+type Phase = 'transferring' | 'waiting' | 'idle';
+
+/** One group's install. The two backoffs are set by a failed attempt and outlast the install. Times are monotonic. */
+interface Install {
+  readonly phase: Phase;
+  /** Set if the snapshot did not fit on the disk. */
+  readonly noSpaceUntilMs: number | undefined;
+  /** Set if another local replica owned keys of the snapshot, because it has not yet applied a split or been deleted. */
+  readonly blocked: { readonly range: KeyRange; readonly sinceMs: number } | undefined;
+}
+
 export class SnapshotInstalls {
-  /** Groups whose rows are coming, or are waited for. */
-  readonly #groups = new Set<GroupId>();
-  /** Those of them that wait for their next attempt: they hold nothing, and take nobody's place. */
-  readonly #waiting = new Set<GroupId>();
-  /** Attempts under way, and how to end their pulls. */
+  readonly #installs = new Map<GroupId, Install>();
+  /** The number of installs in the phase `transferring`. It is checked too often to be counted each time. */
+  #transferring = 0;
+  /** The attempts and pulls in progress, which `stop` has to await and abort. */
   readonly #attempts = new Set<Promise<unknown>>();
   readonly #pulls = new Set<SnapshotPull>();
-  /** Groups for whose snapshot there was no room, and until when they are let be; monotonic ms. */
-  readonly #noRoom = new Map<GroupId, number>();
-  /** New replicas that wait until others here let go of their keys: a split is not applied yet, or a stale one not gone. */
-  readonly #blocked = new Map<GroupId, { readonly range: KeyRange; readonly sinceMs: number }>();
   #stopped = false;
-  /** Since the start. */
+  /** The number of snapshots installed since the process started. */
   installed = 0;
 
   constructor(
@@ -63,77 +85,101 @@ export class SnapshotInstalls {
     private readonly transport: Pick<PeerTransport, 'pullSnapshot'>,
   ) {}
 
+  /** The groups whose snapshot is being transferred or is waiting for its next attempt. */
   get groups(): ReadonlySet<GroupId> {
-    return this.#groups;
+    return new Set([...this.#installs.keys()].filter((group) => this.isInstalling(group)));
   }
 
   isInstalling(group: GroupId): boolean {
-    return this.#groups.has(group);
+    return (this.#installs.get(group)?.phase ?? 'idle') !== 'idle';
   }
 
-  /** Nothing of it is under way until its next attempt. */
+  /** True if the group's install is between two attempts, so that it is not using the store. */
   isWaiting(group: GroupId): boolean {
-    return this.#waiting.has(group);
+    return this.#installs.get(group)?.phase === 'waiting';
   }
 
-  /** Each that is under way needs room: also those that waited begin again only in place of others. */
   get #isFull(): boolean {
-    return this.#groups.size - this.#waiting.size >= INSTALLS_AT_ONCE;
+    return this.#transferring >= INSTALL_CONCURRENCY;
+  }
+
+  /** Changes a group's record. A record without an install or a backoff is deleted. */
+  #update(group: GroupId, change: Partial<Install>): void {
+    const before: Install = this.#installs.get(group) ?? {
+      phase: 'idle',
+      noSpaceUntilMs: undefined,
+      blocked: undefined,
+    };
+    const after: Install = { ...before, ...change };
+    if (before.phase === 'transferring') this.#transferring -= 1;
+    if (after.phase === 'transferring') this.#transferring += 1;
+    const isEmpty =
+      after.phase === 'idle' && after.noSpaceUntilMs === undefined && after.blocked === undefined;
+    if (isEmpty) this.#installs.delete(group);
+    else this.#installs.set(group, after);
   }
 
   // --- a replica that is too far behind ---
 
-  /** @returns whether the offer is taken over; when not, the core answers it. */
+  /**
+   * Handles a leader's offer of a snapshot.
+   * @returns false if the replica does not need the snapshot. The caller then passes the message to the Raft core, which responds.
+   */
   offered(replica: HostedReplica, message: Message, fromNode: string): boolean {
-    if (this.#groups.has(replica.group)) return true;
+    if (this.isInstalling(replica.group)) return true;
     const { snapshot } = message;
     const { raft } = replica;
     if (snapshot === undefined || message.term < raft.term || snapshot.index <= raft.commit) return false;
-    if (holds(replica, snapshot)) return false;
-    if (this.#isFull || this.#lacksRoom(replica.group)) return true; // it is offered again
-    void this.#takeOver(replica, message, fromNode);
+    if (logContains(replica, snapshot)) return false;
+    if (this.#isFull || this.#lacksSpace(replica.group)) return true; // the leader repeats its offer
+    void this.#acceptOffer(replica, message, fromNode);
     return true;
   }
 
-  async #takeOver(replica: HostedReplica, message: Message, fromNode: string): Promise<void> {
+  async #acceptOffer(replica: HostedReplica, message: Message, fromNode: string): Promise<void> {
     const { group } = replica;
-    this.#groups.add(group);
+    this.#update(group, { phase: 'transferring' });
     try {
-      await this.#attempt(group, this.#replace(replica, message, fromNode));
+      await this.#attempt(group, this.#replaceState(replica, message, fromNode));
     } catch (error) {
-      this.node.env.log.warn({ group, error: describe(error) }, 'snapshot not taken');
+      this.node.env.log.warn({ group, error: describe(error) }, 'snapshot install failed');
     }
-    this.#groups.delete(group);
+    this.#update(group, { phase: 'idle' });
   }
 
-  async #replace(replica: HostedReplica, message: Message, fromNode: string): Promise<void> {
+  async #replaceState(replica: HostedReplica, message: Message, fromNode: string): Promise<void> {
     const { group, id, raft } = replica;
     const minIndex = message.snapshot?.index ?? 0;
-    const tellCore = this.#keep(message, group, fromNode);
+    const deliverOffer = this.#deferOffer(message, group, fromNode);
     const staged = await this.#stage(fromNode, { group, replicaId: id, minIndex }, true);
     if (this.#stopped || replica.closed) return;
     if (
       staged === undefined ||
       staged.meta.applied.index <= raft.commit ||
-      holds(replica, staged.meta.applied)
+      logContains(replica, staged.meta.applied)
     ) {
-      tellCore(replica); // it caught up by itself, or the core says so
+      deliverOffer(replica); // the replica caught up during the transfer, and the core reports that
       return;
     }
     const { applied, range } = staged.meta;
     if (applied.index < minIndex) fail(`snapshot ${applied.index} of group ${group} is below ${minIndex}`);
     const groups = this.store.overlapping(group, range);
-    if (groups.length > 0) throw new Overlapping(groups, range);
+    if (groups.length > 0) throw new RangeOverlapError(groups, range);
     const { roster } = this.node;
     await roster.close(replica, new RailkvError('NO_LEADER', 'its state is being replaced by a snapshot'));
-    // Entries may have become durable since.
-    const reopened = holds(replica, applied) ? roster.open(group) : await this.#install(staged, true);
-    tellCore(reopened);
+    // Check again, because more entries may have become durable while the replica was closing.
+    const reopened = logContains(replica, applied) ? roster.open(group) : await this.#install(staged, true);
+    deliverOffer(reopened);
   }
 
-  /** @returns how to give the offer to a core later. That takes it for a word of its leader, and then refuses votes for an election
-   *  timeout: so it is dropped if its sender has gone meanwhile. One that is heard again offers again. */
-  #keep(offer: Message, group: GroupId, fromNode: string): (replica: HostedReplica) => void {
+  /**
+   * Returns a function that passes the offer to a Raft core after the transfer, so that the core responds to the leader.
+   *
+   * The core treats the offer as fresh contact with its leader, and rejects votes for an election timeout. The offer is therefore
+   * dropped if its sender has become unavailable or has restarted, because it would delay the failover. A leader that returns
+   * repeats its offer.
+   */
+  #deferOffer(offer: Message, group: GroupId, fromNode: string): (replica: HostedReplica) => void {
     const { liveness } = this.node;
     const incarnation = liveness.incarnation(fromNode);
     return (replica) => {
@@ -142,165 +188,173 @@ export class SnapshotInstalls {
     };
   }
 
-  // --- a replica without rows ---
+  // --- a replica without state ---
 
-  /** Gets a replica that has a log and never had rows its first ones, from whoever carries the group, however long it takes.
-   *  @returns whether it was removed meanwhile, as a member says or this node's own disk: what was begun of it has to go */
-  repair(group: GroupId, replicaId: ReplicaId): Promise<boolean> {
-    return this.#bring({ group, replicaId, minIndex: 1 }, [], Number.POSITIVE_INFINITY);
+  /** Pulls the first snapshot of a replica that has a log but no state, from any node of its group. It retries without limit. */
+  repair(group: GroupId, replicaId: ReplicaId): Promise<FirstSnapshotResult> {
+    return this.#pullFirstSnapshot({ group, replicaId, minIndex: 1 }, [], Number.POSITIVE_INFINITY);
   }
 
-  /** A replica that never was here: `fromNode`, whose leader spoke to it, has its rows. Given up after some attempts, since
-   *  the leader goes on speaking while it wants the replica.
-   *  @returns as `repair` */
-  async begin(group: GroupId, replicaId: ReplicaId, fromNode: string): Promise<boolean> {
-    if (this.#isFull || this.#lacksRoom(group) || this.#isBlocked(group)) return false; // it is spoken to again
-    return this.#bring({ group, replicaId, minIndex: 0 }, [fromNode], BEGIN_ATTEMPTS_MAX);
+  /**
+   * Pulls the first snapshot of a replica that has never existed on this node. The request may be skipped, or abandoned after a few
+   * attempts. That is harmless, because the leader's next message causes another call.
+   * @param fromNode the node that contacted the replica, which is tried first
+   */
+  async begin(group: GroupId, replicaId: ReplicaId, fromNode: string): Promise<FirstSnapshotResult> {
+    if (this.#isFull || this.#lacksSpace(group) || this.#isBlocked(group)) return 'ended';
+    return this.#pullFirstSnapshot({ group, replicaId, minIndex: 0 }, [fromNode], BEGIN_ATTEMPTS_MAX);
   }
 
-  async #bring(wanted: Wanted, first: readonly string[], attemptsMax: number): Promise<boolean> {
-    const { group } = wanted;
-    if (this.#groups.has(group) || this.#stopped) return false;
-    this.#groups.add(group);
+  async #pullFirstSnapshot(
+    request: SnapshotRequest,
+    preferredSources: readonly string[],
+    attemptsMax: number,
+  ): Promise<FirstSnapshotResult> {
+    const { group } = request;
+    if (this.isInstalling(group) || this.#stopped) return 'ended';
+    this.#update(group, { phase: 'waiting' });
     try {
-      return await this.#tryInTurn(wanted, first, attemptsMax);
+      return await this.#trySources(request, preferredSources, attemptsMax);
     } finally {
-      this.#groups.delete(group);
-      this.#waiting.delete(group);
+      this.#update(group, { phase: 'idle' });
     }
   }
 
-  async #tryInTurn(wanted: Wanted, first: readonly string[], attemptsMax: number): Promise<boolean> {
-    const { group, replicaId } = wanted;
+  async #trySources(
+    request: SnapshotRequest,
+    preferredSources: readonly string[],
+    attemptsMax: number,
+  ): Promise<FirstSnapshotResult> {
+    const { group, replicaId } = request;
     const { env, host } = this.node;
     for (let attempts = 0; ; ) {
-      if (replicaId < this.store.leastReplica(group)) return true; // removed here, or given up, while it waited
-      if (host.get(group) !== undefined) return false; // a split brought it meanwhile
-      this.#waiting.add(group);
-      const sources = [...first, ...carriersOf(this.node, group)];
+      if (replicaId < this.store.leastReplica(group)) return 'removed'; // a tombstone was written meanwhile
+      if (host.get(group) !== undefined) return 'ended'; // a split created the replica meanwhile
+      const sources = [...preferredSources, ...carriersOf(this.node, group)];
       const source = sources[attempts % sources.length];
       if (source !== undefined && !this.#isFull) {
-        this.#waiting.delete(group);
-        const end = await this.#tryFrom(source, wanted);
-        if (end !== 'again') return end === 'removed';
-        this.#waiting.add(group);
+        this.#update(group, { phase: 'transferring' });
+        const result = await this.#trySource(source, request);
+        if (result !== 'retry') return result;
+        this.#update(group, { phase: 'waiting' });
         attempts += 1;
-        if (attempts === attemptsMax) return false;
+        if (attempts === attemptsMax) return 'ended';
       }
       await new Promise<void>((resolve) => env.clock.after(RETRY_MS, resolve));
-      if (this.#stopped) return false;
+      if (this.#stopped) return 'ended';
     }
   }
 
-  async #tryFrom(source: string, wanted: Wanted): Promise<'ended' | 'removed' | 'again'> {
-    const { group, minIndex } = wanted;
+  async #trySource(source: string, request: SnapshotRequest): Promise<FirstSnapshotResult | 'retry'> {
+    const { group, minIndex } = request;
     const { env } = this.node;
     try {
-      await this.#attempt(group, this.#first(source, wanted));
+      await this.#attempt(group, this.#installFirstSnapshot(source, request));
       return 'ended';
     } catch (error) {
-      env.log.warn({ group, peer: source, error: describe(error) }, 'snapshot not pulled');
+      env.log.warn({ group, peer: source, error: describe(error) }, 'snapshot pull failed');
       if (error instanceof RailkvError && error.reason === 'REPLICA_REMOVED') return 'removed';
-      if (error instanceof RefusedForGood) return 'ended';
-      if (!(error instanceof Overlapping) || minIndex > 0) return 'again';
-      // What holds the keys of a new one may need this place to catch up.
-      this.#blocked.set(group, { range: error.range, sinceMs: env.clock.monotonicMs() });
+      if (error instanceof TombstonedError) return 'ended';
+      if (!(error instanceof RangeOverlapError) || minIndex > 0) return 'retry';
+      // Stop retrying, because the replica that owns the keys may need a transfer slot itself to catch up and release them.
+      this.#update(group, { blocked: { range: error.range, sinceMs: env.clock.monotonicMs() } });
       return 'ended';
     }
   }
 
-  async #first(source: string, wanted: Wanted): Promise<void> {
-    const { group } = wanted;
-    const staged = await this.#stage(source, wanted, false);
+  async #installFirstSnapshot(source: string, request: SnapshotRequest): Promise<void> {
+    const { group } = request;
+    const staged = await this.#stage(source, request, false);
     if (this.#stopped) return;
     if (staged !== undefined) await this.#install(staged, false);
     else if (this.node.host.get(group) === undefined) this.node.roster.open(group);
   }
 
-  /** Whether a replica here still owns keys of it, as when it last was refused. It need not be pulled to learn that; but not
-   *  for ever: a split may have taken from it what is owned here, and its newest snapshot ends before those keys. */
+  /**
+   * True if a local replica still owns part of the range of the last rejected snapshot, in which case another pull would be wasted.
+   * The block expires, because the group may have split since, so that its newest snapshot no longer includes those keys.
+   */
   #isBlocked(group: GroupId): boolean {
-    const blocked = this.#blocked.get(group);
+    const blocked = this.#installs.get(group)?.blocked;
     if (blocked === undefined) return false;
     const { range, sinceMs } = blocked;
-    const since = this.node.env.clock.monotonicMs() - sinceMs;
-    if (since < BLOCKED_MS && this.store.overlapping(group, range).length > 0) return true;
-    this.#blocked.delete(group);
+    const elapsedMs = this.node.env.clock.monotonicMs() - sinceMs;
+    if (elapsedMs < BLOCKED_MS && this.store.overlapping(group, range).length > 0) return true;
+    this.#update(group, { blocked: undefined });
     return false;
   }
 
-  // --- both ---
+  // --- steps of both kinds of install ---
 
-  /** Everything an attempt left beside the rows goes with it. */
+  /** Awaits an attempt, and deletes its staged rows whether it succeeded or not. */
   async #attempt<T>(group: GroupId, work: Promise<T>): Promise<T> {
-    const whole = work.finally(() => this.store.dropStaged(group));
-    this.#attempts.add(whole);
+    const attempt = work.finally(() => this.store.dropStaged(group));
+    this.#attempts.add(attempt);
     try {
-      return await whole;
+      return await attempt;
     } finally {
-      this.#attempts.delete(whole);
+      this.#attempts.delete(attempt);
     }
   }
 
-  /** Pulls all of a snapshot beside what is here. @returns undefined when what is here is as new */
-  async #stage(source: string, wanted: Wanted, replaces: boolean): Promise<Staged | undefined> {
-    const { group, replicaId } = wanted;
-    const chunks = this.transport.pullSnapshot(source, wanted)[Symbol.asyncIterator]();
-    const pull = new SnapshotPull(this.node.env.clock, chunks);
+  /** Pulls a whole snapshot into the staging area. @returns undefined if the store already has state that is to be kept */
+  async #stage(source: string, request: SnapshotRequest, replaces: boolean): Promise<Staged | undefined> {
+    const { group, replicaId } = request;
+    const stream = this.transport.pullSnapshot(source, request)[Symbol.asyncIterator]();
+    const pull = new SnapshotPull(this.node.env.clock, stream);
     this.#pulls.add(pull);
     try {
       let range: KeyRange | undefined;
-      const fitting = this.#fitting(group, pull, (header) => {
+      const chunks = this.#checkSpaceWhilePulling(group, pull, (header) => {
         range = rangeOf(header);
       });
-      const result = await this.store.stageSnapshot(group, replicaId, fitting, replaces);
+      const result = await this.store.stageSnapshot(group, replicaId, chunks, replaces);
       if (result.kind === 'staged') return result.staged;
       if (result.kind === 'exists' && this.store.state.has(group)) return undefined;
       throw refusalOf(result, range);
     } finally {
       this.#pulls.delete(pull);
-      pull.end('the snapshot is not pulled any further');
+      pull.end('the snapshot pull has ended');
     }
   }
 
-  /** Passes chunks on while there is room for them twice: beside the rows, and in their place.
-   *  @param begins hears the first */
-  async *#fitting(
+  /** Yields the pull's chunks as long as the disk has space for the rows twice: once staged, and once installed. */
+  async *#checkSpaceWhilePulling(
     group: GroupId,
     pull: SnapshotPull,
-    begins: (header: Chunk) => void,
+    onHeader: (header: Chunk) => void,
   ): AsyncGenerator<Chunk, void> {
     const { env, config } = this.node;
     const { lowDiskBytes } = config.limits;
     let bytes = 0;
-    let lookAt = 0;
+    let nextCheckBytes = 0;
     for (;;) {
       const next = await pull.next();
       if (next.done === true) return;
       const chunk = next.value;
-      if (chunk.header) begins(chunk);
+      if (chunk.header) onHeader(chunk);
       for (const row of chunk.rows ?? []) bytes += (row.key?.length ?? 0) + (row.value?.length ?? 0);
-      if (bytes >= lookAt || chunk.footer) {
-        lookAt = bytes + ROOM_BYTES;
+      if (bytes >= nextCheckBytes || chunk.footer) {
+        nextCheckBytes = bytes + SPACE_CHECK_BYTES;
         const free = await this.store.freeBytes();
         if (free !== undefined && free < lowDiskBytes + bytes) {
-          this.#noRoom.set(group, env.clock.monotonicMs() + NO_ROOM_MS);
-          throw new NoRoom(free, lowDiskBytes + bytes);
+          this.#update(group, { noSpaceUntilMs: env.clock.monotonicMs() + NO_SPACE_MS });
+          throw new NoSpaceError(free, lowDiskBytes + bytes);
         }
       }
       yield chunk;
     }
   }
 
-  #lacksRoom(group: GroupId): boolean {
-    const untilMs = this.#noRoom.get(group);
+  #lacksSpace(group: GroupId): boolean {
+    const untilMs = this.#installs.get(group)?.noSpaceUntilMs;
     if (untilMs === undefined) return false;
     if (this.node.env.clock.monotonicMs() < untilMs) return true;
-    this.#noRoom.delete(group);
+    this.#update(group, { noSpaceUntilMs: undefined });
     return false;
   }
 
-  /** @param replaces whether a state that is here may be replaced: it is stopped */
+  /** @param replaces true if existing state may be replaced. Its replica must be closed. */
   async #install(staged: Staged, replaces: boolean): Promise<HostedReplica> {
     const { env, host, roster } = this.node;
     const { group, range } = staged.meta;
@@ -310,12 +364,13 @@ export class SnapshotInstalls {
       env.log.info({ group, index: result.meta.applied.index }, 'snapshot installed');
       return roster.open(group);
     }
-    if (result.kind === 'exists' && this.store.state.has(group)) return host.get(group) ?? roster.open(group); // it is as new
-    if (result.kind === 'overlap' && replaces) roster.open(group); // all is as it was
+    // The store kept the state that it already had.
+    if (result.kind === 'exists' && this.store.state.has(group)) return host.get(group) ?? roster.open(group);
+    if (result.kind === 'overlap' && replaces) roster.open(group); // nothing was changed, so reopen the old state
     throw refusalOf(result, range);
   }
 
-  /** Nothing is pulled any more; what is being put in place gets there. */
+  /** Aborts the pulls, and waits for the snapshots that are already being installed. */
   async stop(): Promise<void> {
     this.#stopped = true;
     for (const pull of this.#pulls) pull.end('the node is shutting down');
@@ -323,35 +378,35 @@ export class SnapshotInstalls {
   }
 }
 
-/** Where the log holds the last entry of a snapshot, nothing is to be replaced (Raft, figure 13, step 6): entries behind it
- *  may be acknowledged, and would be lost. The core only learns what is committed. */
-function holds(replica: HostedReplica, { index, term }: { index: LogIndex; term: Term }): boolean {
+/**
+ * True if the log contains a snapshot's last entry. The snapshot must not be installed then (Raft, figure 13, step 6), because that
+ * would discard later entries that may have been acknowledged. The core only advances its commit index instead.
+ */
+function logContains(replica: HostedReplica, { index, term }: { index: LogIndex; term: Term }): boolean {
   return replica.log.term(index) === term;
 }
 
-/** The replica was removed here, or followed by a newer one. */
-class RefusedForGood extends Error {
+/** The replica was removed from this node, or a newer replica of its group has succeeded it. */
+class TombstonedError extends Error {
   constructor() {
-    super('the store takes no snapshot of a replica that was removed');
+    super('the store rejected the snapshot because the replica was removed');
   }
 }
 
-class NoRoom extends Error {
-  constructor(free: number, wanted: number) {
-    super(
-      `${free} bytes are free where ${wanted} are wanted for a snapshot beside the rows that it replaces: free room on the disk`,
-    );
+class NoSpaceError extends Error {
+  constructor(free: number, needed: number) {
+    super(`the disk has ${free} bytes free, but the snapshot needs ${needed}: free some disk space`);
   }
 }
 
-/** Others here own keys of it. */
-class Overlapping extends Error {
+/** Other groups on this node own keys in the snapshot's range. */
+class RangeOverlapError extends Error {
   constructor(
     groups: readonly GroupId[],
     readonly range: KeyRange,
   ) {
     super(
-      `its keys are still owned by ${groups.length === 0 ? 'a split under way' : `group ${groups.join(', ')}`} here`,
+      `the snapshot's keys are still owned by ${groups.length === 0 ? 'a split in progress' : `group ${groups.join(', ')}`} on this node`,
     );
   }
 }
@@ -362,7 +417,7 @@ const rangeOf = ({ header }: Chunk): KeyRange => ({
 });
 
 function refusalOf(refusal: Refusal, range: KeyRange | undefined): Error {
-  if (refusal.kind === 'tombstoned') return new RefusedForGood();
-  if (refusal.kind === 'overlap' && range !== undefined) return new Overlapping(refusal.groups, range);
+  if (refusal.kind === 'tombstoned') return new TombstonedError();
+  if (refusal.kind === 'overlap' && range !== undefined) return new RangeOverlapError(refusal.groups, range);
   return new Error(`the store refused the snapshot: ${refusal.kind}`);
 }
