@@ -62,6 +62,17 @@ describe('the driver', () => {
     expect(history(driven).every(({ result }) => result === 'done')).toBe(true);
   });
 
+  it('gives a leadership transfer a deadline of two minutes', () => {
+    setState(driven, 'n1', DRAINING);
+    const transfers = () =>
+      [...driven.machine.operators.running()].filter(
+        ({ steps }) => steps.length === 1 && steps[0]?.kind === 'transferLeader',
+      );
+    driven.run(30, () => transfers().length > 0);
+    const [transfer] = transfers();
+    expect(transfer && transfer.deadlineMs - transfer.startedMs).toBe(2 * 60_000);
+  });
+
   it('advances running operators between turns without starting new ones', () => {
     join(driven, 'n5', 'b');
     expect(driven.driver.isOperating).toBe(false);

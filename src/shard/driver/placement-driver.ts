@@ -7,7 +7,7 @@
  */
 
 import type { pb } from '../../proto/index.js';
-import { stepToWire } from '../../proto/operator-steps.js';
+import { type OperatorStep, stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import { type PlacedOperator, planToWire } from '../operator.js';
 import type { PlacementAnswer } from '../placement-answer.js';
@@ -293,11 +293,19 @@ const frozen = ({ view, operators }: PlacementFacts, facts: () => PlacementFacts
 
 function startCommand(decided: readonly Proposal[], wallMs: number): pb.PlacementCommand.$Properties {
   const plans = decided.map((proposal) => {
-    const minutes = proposal.steps.reduce((sum, { kind }) => sum + (MINUTES[kind] ?? 5), 0);
+    const minutes = proposal.steps.reduce((sum, { kind }) => sum + MINUTES[kind], 0);
     return planToWire({ ...proposal, deadlineMs: Math.floor(wallMs) + minutes * MINUTE_MS });
   });
   return { startOperators: { plans } };
 }
 
-/** The minutes that each kind of step adds to an operator's deadline. The default is 5. */
-const MINUTES: Readonly<Record<string, number>> = { catchUp: 60, transfer: 2, split: 10 };
+/** The minutes that each kind of step adds to an operator's deadline. */
+const MINUTES: Readonly<Record<OperatorStep['kind'], number>> = {
+  addLearner: 5,
+  catchUp: 60,
+  joint: 5,
+  transferLeader: 2,
+  remove: 5,
+  split: 10,
+  setAckQuorum: 5,
+};
