@@ -247,7 +247,7 @@ describe('a node', () => {
     node.running.core.store.markDamaged = () => Promise.reject(new Error('the write failed'));
     node.running.core.host.get(group)!.halt('a test says so');
     await cluster.until(() => !cluster.live().includes(node), 'it has ended');
-    expect(node.exitReason).toContain(`the damage of group ${group} could not be recorded`);
+    expect(node.exitReason).toContain(`failed to record that the replica of group ${group} is damaged`);
   });
 });
 

@@ -24,7 +24,7 @@ it('is left once that node counts as down, and the copy there is replaced', asyn
   const meta = () => cluster.leaderOf(group)?.replica(group)?.meta;
   expect(meta()?.configuration).toMatchObject({ ackQuorum: 3, ackQuorumOutgoing: 2 });
   const waits = await askChange(cluster, group, { setAckQuorum: { ackQuorum: 3 } });
-  expect(waits?.doing).toContain(`${gone.id} does not respond: start it, or where a disk is lost for good`);
+  expect(waits?.doing).toContain(`${gone.id} does not respond: start it, or if a disk is permanently lost`);
   await cluster.until(
     () => meta()?.members.every(({ node }) => node !== gone.id) === true && meta()?.members.length === 3,
     'it has three copies again',

@@ -33,7 +33,7 @@ describe('two people who change a group at once', () => {
     const overtaken = await cluster.finish(first);
     expect(await cluster.finish(second)).toMatchObject({ done: true, now: { ackQuorum: 1 } });
     expect(overtaken).toMatchObject({ done: true, now: { ackQuorum: 1 }, after: { ackQuorum: 1 } });
-    expect(overtaken.doing).toBe('it was done, and somebody has asked for another change since');
+    expect(overtaken.doing).toBe('the change was completed, and another change has been requested since');
     await cluster.run(1_000);
     expect(confVersion(group)).toBe(before + 4); // into a joint configuration and out of it, twice
   });

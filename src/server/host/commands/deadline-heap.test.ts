@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { DeadlineHeap } from './deadline-heap.js';
 
 describe('the deadline heap', () => {
-  it('gives what is due, earliest first, ties by key', () => {
+  it('returns due keys earliest first, with ties broken by key', () => {
     const heap = new DeadlineHeap();
     heap.set(2, 20);
     heap.set(1, 20);
@@ -17,7 +17,7 @@ describe('the deadline heap', () => {
     ]);
   });
 
-  it('forgets a deadline that was replaced or taken back', () => {
+  it('forgets a deadline that was replaced or removed', () => {
     const heap = new DeadlineHeap();
     heap.set(1, 10);
     heap.set(1, 50);
@@ -28,7 +28,7 @@ describe('the deadline heap', () => {
     expect(heap.size).toBe(0);
   });
 
-  it('agrees with a list that is searched', () => {
+  it('agrees with a linear search', () => {
     const step = fc.record({
       key: fc.nat(12),
       due: fc.option(fc.nat(100), { nil: undefined }),

@@ -21,7 +21,7 @@ const knowing = (revision: number, level: number): Gates => {
 };
 
 describe('a leader', () => {
-  it('writes entries of the newer format from the level on at which all read it', () => {
+  it('writes the newer entry format once the cluster level supports it', () => {
     expect([1, 2, 3, 4, 6, 8].map((level) => knowing(7, level).commandFormat())).toEqual([
       ENTRY_FORMAT,
       ENTRY_FORMAT,
@@ -32,7 +32,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('sells to buyers only where nobody has to pay, and waits for word of that', () => {
+  it('sells to buyers only if no payment is required, and waits until it knows that', () => {
     const selling = (revision: number, sales: string, addresses: string[] = []): Gates =>
       new Gates({
         config: { nodeId: 'n1' },
@@ -87,7 +87,7 @@ describe('a leader', () => {
       expect(knowing(7, ledger - 1).levelObstacle(command)).toBeUndefined();
   });
 
-  it('tells no outcome before it knows the level: what it tells by an entry of the first format could change', () => {
+  it('reports no outcome before it knows the cluster level', () => {
     expect(knowing(0, 1).outcomeObstacle()).toMatchObject({ reason: 'NO_LEADER', retryAfterMs: 200 });
     expect(knowing(1, 1).outcomeObstacle()).toBeUndefined();
   });

@@ -30,7 +30,7 @@ function group() {
   return { clock, expired, deadlines, run };
 }
 
-it('a hold that fell due by a clock an hour ahead expires a second after the clock is right again, not an hour', () => {
+it('an expiry delayed by a clock an hour ahead is retried after a second, not after an hour', () => {
   const { clock, expired, run } = group();
   run(8_000);
   clock.aheadMs = 3_600_000;
@@ -41,7 +41,7 @@ it('a hold that fell due by a clock an hour ahead expires a second after the clo
   expect(expired).toHaveLength(1);
 });
 
-it('an entry that was ordered while the clock was in doubt is written once it is not', () => {
+it('an expiry entry requested while the clock was suspect is proposed once it is trusted', () => {
   const { clock, expired, deadlines, run } = group();
   clock.aheadMs = 3_600_000;
   deadlines.order(3);

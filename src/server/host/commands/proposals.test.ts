@@ -75,7 +75,7 @@ function soldOut(queuedCommandsMax: number) {
 }
 
 describe('refusals from memory', () => {
-  it('that wait for a round take room in the queue like commands that wait for the log', async () => {
+  it('count against the queue limit while they wait for a ReadIndex round', async () => {
     const { proposals, reads, outcomes, submit } = soldOut(2);
     for (const sequence of [1, 2, 3]) submit(sequence);
     await Promise.resolve();
@@ -91,7 +91,7 @@ describe('refusals from memory', () => {
     expect(reads).toHaveLength(3);
   });
 
-  it('are not for one that may be done already, nor for a copy of what is under way', () => {
+  it('are not used for a command that may have run, or for a duplicate of a pending one', () => {
     const { proposals, reads, outcomes, submit } = soldOut(3);
     submit(1, true);
     submit(1);
@@ -100,7 +100,7 @@ describe('refusals from memory', () => {
     expect(proposals.size).toBe(2);
   });
 
-  it('are for everybody else meanwhile, or a run that many ask for would never leave the log', () => {
+  it('are still used for other request ids while commands are pending', () => {
     const { reads, outcomes, submit } = soldOut(3);
     submit(1, true);
     submit(2);
@@ -108,7 +108,7 @@ describe('refusals from memory', () => {
     expect(outcomes).toMatchObject([{ sequence: 2, answer: { refusal: { reason: 'SOLD_OUT' } } }]);
   });
 
-  it('are given up for one of which a copy went into the log while it waited', () => {
+  it('are abandoned if a duplicate of the command was queued for the log meanwhile', () => {
     const { proposals, reads, outcomes, submit } = soldOut(3);
     submit(1);
     submit(1, true);
@@ -117,7 +117,7 @@ describe('refusals from memory', () => {
     expect(proposals.size).toBe(2);
   });
 
-  it('that a round confirmed after the lead was lost go to the leader, and wait in no queue here', () => {
+  it('redirect to the new leader if the leadership was lost during their round', () => {
     const { replica, proposals, reads, outcomes, submit } = soldOut(3);
     submit(1);
     replica.isLeader = false;
@@ -146,8 +146,8 @@ describe('a command', () => {
   });
 });
 
-describe('a question after an outcome', () => {
-  it('is refused while the leader cannot tell, and where no command has so late a notAfter by the time of the group', async () => {
+describe('a GetOutcome command', () => {
+  it('is rejected while the cluster level is unknown, or if its notAfter is too far ahead', async () => {
     let obstacle: RailkvError | undefined = new RailkvError('NO_LEADER', 'not yet');
     const replica = {
       group: 2,
@@ -185,8 +185,8 @@ describe('a question after an outcome', () => {
   });
 });
 
-describe('a command that may be done already', () => {
-  it('waits for word of group 0 where the group may have forgotten it: entries do not say so before', async () => {
+describe('a command that may already have run', () => {
+  it('is rejected until the state of group 0 is known, if its result may have been deleted', async () => {
     const { replica, proposals, gates, outcomes, submit } = soldOut(9);
     const unheard = new RailkvError('NO_LEADER', 'not yet');
     const refused = async (change: { forgottenMs: number; isCurrentLeader: boolean; heard: boolean }) => {
@@ -252,7 +252,7 @@ describe('an entry', () => {
     return { log, replica, proposals, submit, entries };
   };
 
-  it('leaves at once when none is under way, and else gathers until many commands wait or that one is applied', () => {
+  it('is proposed immediately if none is in flight, and otherwise when many commands wait or that one is applied', () => {
     const { replica, proposals, submit, entries } = leading();
     const sizes = (): number[] => {
       proposals.offer();
@@ -270,7 +270,7 @@ describe('an entry', () => {
     expect(sizes()).toEqual([1, 64, 1]);
   });
 
-  it('says beside the buyer who sold, for whoever audits the log', () => {
+  it('records the seller beside the buyer, for audits', () => {
     for (const seller of ['kiosk-7', '']) {
       const { proposals, entries } = leading(seller);
       proposals.offer();
@@ -278,7 +278,7 @@ describe('an entry', () => {
     }
   });
 
-  it('says which ids may have been sent before, from the format on that knows it', () => {
+  it('flags request ids that may have been sent before, in formats that support it', () => {
     for (const format of [TIME_ENTRY_FORMAT - 1, TIME_ENTRY_FORMAT]) {
       const { proposals, submit, entries } = leading('', format);
       submit(2, true);
@@ -288,7 +288,7 @@ describe('an entry', () => {
     }
   });
 
-  it('names the digest that is due once, also where the log had no room for it at first', () => {
+  it('is marked as a digest point once, even if the first proposal was rejected', () => {
     const { log, proposals, submit, entries } = leading();
     log.answer = 'busy';
     proposals.offer();

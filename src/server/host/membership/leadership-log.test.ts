@@ -21,15 +21,15 @@ function begin() {
   return { note, told };
 }
 
-it('tells in one line which groups a node leads from now on, and in which terms', () => {
+it('logs the gained leaderships and their terms in one line', () => {
   const { note, told } = begin();
   for (let group = 1; group <= 3; group += 1) note(group, 10 + group);
-  expect(told()).toEqual([['leads', { terms: { 1: 11, 2: 12, 3: 13 } }]]);
+  expect(told()).toEqual([['leadership gained', { terms: { 1: 11, 2: 12, 3: 13 } }]]);
   note(1, 11);
   expect(told()).toEqual([]);
 });
 
-it('tells which it leads no longer, since which term, and why', () => {
+it('logs the lost leaderships with their terms and reasons', () => {
   const { note, told } = begin();
   for (let group = 1; group <= 5; group += 1) note(group, 7);
   told();
@@ -40,23 +40,23 @@ it('tells which it leads no longer, since which term, and why', () => {
   note(4, 7, { isLeader, members: new Map() });
   note(5, 7, { isLeader, closed: true });
   expect(told()).toEqual([
-    ['leads no longer', { why: 'a later term began', terms: { 1: 7 } }],
-    ['leads no longer', { why: 'too few others were heard', terms: { 2: 7, 3: 7 } }],
-    ['leads no longer', { why: 'its replica here was removed', terms: { 4: 7 } }],
-    ['leads no longer', { why: 'its replica here has ended', terms: { 5: 7 } }],
+    ['leadership lost', { why: 'a later term began', terms: { 1: 7 } }],
+    ['leadership lost', { why: 'too few voters were reachable', terms: { 2: 7, 3: 7 } }],
+    ['leadership lost', { why: 'the local replica was removed', terms: { 4: 7 } }],
+    ['leadership lost', { why: 'the local replica was closed', terms: { 5: 7 } }],
   ]);
   note(2, 7, { isLeader });
   expect(told()).toEqual([]);
 });
 
-it('tells of a lead that was lost and won again within a tick', () => {
+it('logs a leadership that was lost and regained within one tick', () => {
   const { note, told } = begin();
   note(1, 7);
   told();
   note(1, 8, { isLeader: false });
   note(1, 9);
   expect(told()).toEqual([
-    ['leads no longer', { why: 'a later term began', terms: { 1: 7 } }],
-    ['leads', { terms: { 1: 9 } }],
+    ['leadership lost', { why: 'a later term began', terms: { 1: 7 } }],
+    ['leadership gained', { terms: { 1: 9 } }],
   ]);
 });

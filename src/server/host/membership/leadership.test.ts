@@ -73,19 +73,19 @@ function stray() {
   return { parts, spreadUntil };
 }
 
-it('a leader whose transfer came to nothing is asked again after five seconds, not after a minute', () => {
+it('a failed transfer is retried after five seconds, not after a minute', () => {
   const { spreadUntil } = stray();
   expect(spreadUntil(11_000)).toEqual([0, 5_000, 10_000]);
 });
 
-it('a leader who was given back and came back is left for a minute, lest it goes to and fro', () => {
+it('a leadership that returned after a transfer stays for a minute', () => {
   const { parts, spreadUntil } = stray();
   expect(spreadUntil(1_000)).toEqual([0]);
   parts.term = 6; // led elsewhere in between
   expect(spreadUntil(61_000)).toEqual([60_000]);
 });
 
-it('a leader who comes back by itself every time is given back more and more rarely', () => {
+it('the backoff grows if the leadership returns after every transfer', () => {
   const { parts, spreadUntil } = stray();
   const asked: number[] = [];
   for (let turn = 0; turn < 5; turn += 1) {
@@ -97,31 +97,31 @@ it('a leader who comes back by itself every time is given back more and more rar
   expect(asked).toEqual([1, 60, 120, 240, 480]);
 });
 
-it('a group whose commands never stop is given back all the same, after a while', () => {
+it('a group that always has commands in flight is still transferred after a while', () => {
   const { parts, spreadUntil } = stray();
   parts.inFlight = 5;
   expect(spreadUntil(12_000)).toEqual([10_000]);
 });
 
-it('a leader does not stop for one that is far behind', () => {
+it('a leadership is not transferred to a replica that is far behind', () => {
   const { parts, spreadUntil } = stray();
   parts.last = 1_000;
   expect(spreadUntil(20_000)).toEqual([]);
 });
 
-it('nobody hands over to a node whose clock is in doubt', () => {
+it('a leadership is not transferred to a node whose clock is suspect', () => {
   const { parts, spreadUntil } = stray();
   parts.off = true;
   expect(spreadUntil(20_000)).toEqual([]);
 });
 
-it('nobody hands over to a damaged copy: while nothing is sold its log is as long as any', () => {
+it('a leadership is not transferred to a corrupt replica, even if its log is complete', () => {
   const { parts, spreadUntil } = stray();
   parts.damaged = true;
   expect(spreadUntil(20_000)).toEqual([]);
 });
 
-it('group 0 goes to the node that should lead it once placement has nothing under way', () => {
+it('group 0 moves to its preferred leader once no operator is in progress', () => {
   const { parts, spreadUntil } = stray();
   parts.group = 0;
   parts.rests = false;
@@ -130,7 +130,7 @@ it('group 0 goes to the node that should lead it once placement has nothing unde
   expect(spreadUntil(21_000)).toEqual([21_000]);
 });
 
-it('what placement has under way is no reason for other groups to stay', () => {
+it('operators in progress do not delay the transfers of other groups', () => {
   const { parts, spreadUntil } = stray();
   parts.rests = false;
   expect(spreadUntil(1_000)).toEqual([0]);

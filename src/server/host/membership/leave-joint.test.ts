@@ -39,11 +39,11 @@ function joint(change: { readonly outgoing?: readonly number[]; readonly isCurre
   return { gone, stirred };
 }
 
-it('a joint configuration is left without nodes that are down, removed or declared lost, and without no others', () => {
+it('a group leaves a joint configuration without exactly the nodes that are down, removed or declared lost', () => {
   expect(joint()).toEqual({ gone: [['down', 'removed', 'lost']], stirred: 1 });
 });
 
-it('a group in no joint configuration sleeps on, and only its leader asks', () => {
+it('only the leader of a group in a joint configuration is woken to leave it', () => {
   expect(joint({ outgoing: [] })).toEqual({ gone: [], stirred: 0 });
   expect(joint({ isCurrentLeader: false })).toEqual({ gone: [], stirred: 0 });
 });

@@ -15,7 +15,7 @@ import {
 import type { SnapshotInstalls } from '../state/snapshot-installs.js';
 import { Membership, type MembershipNode } from './membership.js';
 
-it('a replica that a split brings to life this very moment is not buried: it is, and asks by itself', async () => {
+it('a replica that a split is creating right now gets no tombstone', async () => {
   const env = testEnv();
   const disk = await newDisk();
   const store = await openNode(disk, env);

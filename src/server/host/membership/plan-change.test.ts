@@ -52,26 +52,26 @@ const remove = (node: string): GroupChange => ({ kind: 'removeReplica', node, ac
 const SOUND: Copy = {};
 const LAGGING: Copy = { match: LAST - 129 };
 
-it('a node that was removed gets no copy, and loses one that it has', () => {
+it('a removed node cannot get a replica, but its replica can be removed', () => {
   const group = { ...picture(2, SOUND, SOUND, SOUND), removed: new Set(['n3', 'n4']) };
   const add: GroupChange = { kind: 'addReplica', node: 'n4', learner: true, ackQuorum: 0 };
   expect(planChange(group, add)).toMatchObject({ reason: 'NODE_REMOVED' });
   expect(planChange(group, remove('n3'))).toMatchObject({ kind: 'propose' });
 });
 
-describe('a voter is taken away', () => {
-  it('where an ack quorum of the others has everything', () => {
+describe('a voter is removed', () => {
+  it('if an ack quorum of the other voters is caught up', () => {
     expect(planChange(picture(2, SOUND, SOUND, SOUND), remove('n3'))).toMatchObject({
       kind: 'propose',
       changes: [{ type: 'remove', replica: 3 }],
     });
   });
 
-  it('only once an ack quorum of the others is caught up: the group would stop selling', () => {
+  it('only once an ack quorum of the others is caught up, because sales would stop', () => {
     expect(planChange(picture(2, SOUND, LAGGING, SOUND), remove('n3'))).toEqual({
       kind: 'wait',
       doing:
-        'it waits until 2 of the 2 voters that stay are caught up, or sales would wait for them: n2 is 129 entries behind',
+        'waiting until 2 of the 2 remaining voters are caught up, so that sales are not delayed: n2 is 129 entries behind',
     });
     const close = { match: LAST - 128 };
     expect(planChange(picture(2, SOUND, close, SOUND), remove('n3'))).toMatchObject({ kind: 'propose' });
@@ -85,21 +85,21 @@ describe('a voter is taken away', () => {
     expect(step).toMatchObject({ kind: 'wait', doing: expect.stringContaining(why) });
   });
 
-  it('also when the leader itself leaves: it hands over only then', () => {
+  it('with the same wait if it is the leader, which transfers its leadership only afterwards', () => {
     expect(planChange(picture(2, SOUND, SOUND, LAGGING), remove('n1'))).toMatchObject({ kind: 'wait' });
     expect(planChange(picture(2, SOUND, SOUND, SOUND), remove('n1'))).toMatchObject({
       kind: 'transferLeader',
     });
   });
 
-  it('and the copies that lag are all named, silent ones too', () => {
+  it('after a wait that names all lagging replicas, including unresponsive ones', () => {
     const step = planChange(picture(3, SOUND, LAGGING, SOUND, { heard: false }, SOUND), remove('n5'));
     expect(step).toMatchObject({
       doing: expect.stringMatching(/: n2 is 129 entries behind, n4 does not respond$/),
     });
   });
 
-  it('at once when it lags itself: nothing is lost that the group sells with, and two that never catch up would wait for each other', () => {
+  it('immediately if it lags itself, because two lagging voters would wait for each other', () => {
     expect(planChange(picture(3, SOUND, LAGGING, LAGGING, SOUND), remove('n3'))).toMatchObject({
       kind: 'propose',
     });
@@ -111,10 +111,10 @@ describe('a voter is taken away', () => {
   });
 });
 
-describe('a copy is moved', () => {
+describe('a replica is moved', () => {
   const move: GroupChange = { kind: 'moveReplica', from: 'n3', to: 'n4', ackQuorum: 0 };
 
-  it('once the new one is caught up, whatever lags besides: it takes the place of the old one', () => {
+  it('once the new replica is caught up, even if others lag', () => {
     const learner = { learner: true };
     expect(planChange(picture(2, SOUND, LAGGING, SOUND, learner), move)).toMatchObject({ kind: 'propose' });
     expect(planChange(picture(2, SOUND, SOUND, SOUND, { ...learner, ...LAGGING }), move)).toEqual({
@@ -123,7 +123,7 @@ describe('a copy is moved', () => {
     });
   });
 
-  it('begins though another lags: the new copy is what is missing', () => {
+  it('starting even while another replica lags', () => {
     expect(planChange(picture(2, SOUND, LAGGING, SOUND), move)).toMatchObject({
       kind: 'propose',
       changes: [{ type: 'addLearner', replica: 99 }],
@@ -131,19 +131,21 @@ describe('a copy is moved', () => {
   });
 });
 
-describe('a damaged copy on a node that lives', () => {
+describe('a corrupt replica on a live node', () => {
   const DAMAGED: Copy = { damaged: true };
 
-  it('holds no change: one that needs it is refused', () => {
+  it('does not count as responding, so a change that needs it is rejected', () => {
     const toAll = planChange(picture(2, SOUND, SOUND, DAMAGED), { kind: 'setAckQuorum', ackQuorum: 3 });
     expect(toAll).toMatchObject({ kind: 'refused', reason: 'NODE_AWAY' });
-    expect(toAll).toMatchObject({ message: expect.stringContaining('the copy on n3 is damaged: move it') });
+    expect(toAll).toMatchObject({
+      message: expect.stringContaining('the replica on n3 is damaged: move it'),
+    });
     expect(planChange(picture(2, SOUND, SOUND, DAMAGED), remove('n2'))).toMatchObject({ kind: 'refused' });
     expect(planChange(picture(2, SOUND, SOUND, DAMAGED), remove('n3'))).toMatchObject({ kind: 'propose' });
     expect(planChange(picture(1, SOUND, SOUND, DAMAGED), remove('n2'))).toMatchObject({ kind: 'refused' });
   });
 
-  it('is nobody to lead where there is none, and the refusal lists in order who could be', () => {
+  it('(like a node without a replica) cannot lead, and the error for a non-member lists the voters in order', () => {
     const { members, ...rest } = picture(2, SOUND, SOUND, SOUND);
     const shuffled = { ...rest, members: [...members].reverse() };
     expect(planChange(shuffled, { kind: 'transferLeader', node: 'n9' })).toMatchObject({
@@ -152,7 +154,7 @@ describe('a damaged copy on a node that lives', () => {
     });
   });
 
-  it('takes over from nobody', () => {
+  it('is never chosen to take over the leadership', () => {
     expect(planChange(picture(2, SOUND, DAMAGED, SOUND, SOUND), remove('n1'))).toMatchObject({
       kind: 'transferLeader',
       to: 3,

@@ -24,28 +24,28 @@ const plan = (over: Partial<SplitPicture> = {}, key: Uint8Array = AT) =>
   planSplit(2, picture(over), key, 0, GROUPS_MAX);
 
 describe('a split', () => {
-  it('is ordered where nothing is in its way, under the number that placement gave', () => {
+  it('is ordered with the id that the placement driver assigned', () => {
     expect(plan()).toMatchObject({ kind: 'splitGroup', child: CHILD });
   });
 
-  it('waits while its node splits as many groups as it may at once, and no longer', () => {
+  it('waits only while its node is running the maximum number of splits', () => {
     expect(plan({ splitting: SPLITS_AT_ONCE_MAX - 1 }).kind).toBe('splitGroup');
     expect(plan({ splitting: SPLITS_AT_ONCE_MAX })).toEqual({
       kind: 'wait',
-      doing: `this node splits ${SPLITS_AT_ONCE_MAX} other groups, the most at once`,
+      doing: `this node is already splitting ${SPLITS_AT_ONCE_MAX} other groups, which is the maximum`,
     });
   });
 
-  it('is refused where the cluster has as many groups as it can, and not before', () => {
+  it('is rejected only when the cluster has the maximum number of groups', () => {
     expect(plan({ groups: GROUPS_MAX - 1 }).kind).toBe('splitGroup');
     expect(plan({ groups: GROUPS_MAX })).toMatchObject({
       kind: 'refused',
       reason: 'SPLIT_IMPOSSIBLE',
-      message: expect.stringContaining(`${GROUPS_MAX} groups already`) as string,
+      message: expect.stringContaining(`already has ${GROUPS_MAX} groups`) as string,
     });
   });
 
-  it('is refused outside the range, and at a key that is no boundary', () => {
+  it('is rejected outside the range, and at a key that is not a valid boundary', () => {
     const elsewhere = trainKey('huning', 'G5');
     for (const key of [elsewhere, plainKey('k'), AT.subarray(0, AT.length - 2)])
       expect(plan({ holderOf: () => undefined }, key)).toMatchObject({
@@ -64,7 +64,7 @@ describe('a split', () => {
     expect(plan(keys, plainKey('m'))).toMatchObject({ kind: 'splitGroup', key: plainKey('m') });
   });
 
-  it('is refused at what is no date: nothing would ever lie between, and no group is merged again', () => {
+  it('is rejected at an invalid date, because a split cannot be undone', () => {
     expect(plan({}, boundaryKey({ line: 'jinghu', train: 'G5', date: '2026-12-31' })).kind).toBe(
       'splitGroup',
     );
@@ -72,7 +72,7 @@ describe('a split', () => {
       expect(plan({}, boundaryKey({ line: 'jinghu', train: 'G5', date }))).toMatchObject({
         kind: 'refused',
         reason: 'SPLIT_KEY_INVALID',
-        message: expect.stringContaining(`${date} is no date`) as string,
+        message: expect.stringContaining(`${date} is not a valid date`) as string,
       });
   });
 

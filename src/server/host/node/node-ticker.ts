@@ -59,7 +59,7 @@ export class NodeTicker {
     this.#timer = env.clock.after(this.#nextTickMs - nowMs, () => this.#tick());
     if (nowMs >= this.#nextHeartbeatMs) this.#heartbeat(nowMs);
     for (const node of liveness.sweep()) {
-      env.log.warn({ peer: node }, 'peer is unresponsive');
+      env.log.warn({ peer: node }, 'peer is silent');
       wakeGroupsOf(host.replicas(), node);
     }
     for (const node of liveness.lasting()) replaceLeadersOn(host.replicas(), node, liveness);

@@ -3,8 +3,8 @@ import { listensAt, PeerAddresses } from './peer-addresses.js';
 
 const hello = (peerAddress: string, incarnation: number) => ({ nodeId: 'n2', peerAddress, incarnation });
 
-describe('where another node is dialled', () => {
-  it('is where group 0 has it, as long as nobody says otherwise', () => {
+describe('the address at which a peer is dialled', () => {
+  it('is the one in group 0 if no other is known', () => {
     expect(new PeerAddresses().of('n2', 'a:1')).toEqual({ nodeId: 'n2', address: 'a:1' });
     expect(new PeerAddresses(new Map([['n2', 'a:1']])).of('n2', 'a:1')).toEqual({
       nodeId: 'n2',
@@ -12,12 +12,12 @@ describe('where another node is dialled', () => {
     });
   });
 
-  it('is tried where the cluster file has it first: it may have been moved since', () => {
+  it('is first the one in the cluster file, because the node may have moved', () => {
     const addresses = new PeerAddresses(new Map([['n2', 'b:1']]));
     expect(addresses.of('n2', 'a:1')).toEqual({ nodeId: 'n2', address: 'b:1', alsoAt: ['a:1'] });
   });
 
-  it('is where the node itself last said, by its newest life', () => {
+  it('is the one that the latest incarnation of the peer advertised', () => {
     const addresses = new PeerAddresses(new Map([['n2', 'b:1']]));
     expect(addresses.note(hello('c:1', 4))).toBe(true);
     expect(addresses.note(hello('c:1', 4))).toBe(false);
@@ -28,15 +28,15 @@ describe('where another node is dialled', () => {
 });
 
 describe('a copy of a disk that is started elsewhere', () => {
-  it('does not put out the node that is heard', () => {
+  it('is rejected while the original node is reachable', () => {
     const addresses = new PeerAddresses();
     addresses.note(hello('a:1', 4));
     const refusal = addresses.twice(hello('b:1', 5), true);
     expect(refusal?.reason).toBe('HEARD_ELSEWHERE');
-    expect(refusal?.message).toContain('n2 is heard from a:1');
+    expect(refusal?.message).toContain('n2 is reachable at a:1');
   });
 
-  it('is no copy but the node, which was moved, once nothing comes from the old address', () => {
+  it('is accepted as the moved node once the old address is unresponsive', () => {
     const addresses = new PeerAddresses();
     addresses.note(hello('a:1', 4));
     expect(addresses.twice(hello('b:1', 5), false)).toBeUndefined();
@@ -45,8 +45,8 @@ describe('a copy of a disk that is started elsewhere', () => {
   });
 });
 
-describe('what a node says of itself', () => {
-  it('is where its own entry has it, and nothing of a port that the system picks', () => {
+describe('the addresses that a node advertises', () => {
+  it('come from its own configuration entry, unless the operating system chooses the port', () => {
     const own = { nodeId: 'n1', labels: {}, placement: true };
     const nodes = [{ ...own, peerAddress: '127.0.0.1:0', clientAddress: '127.0.0.1:7201' }];
     expect(listensAt({ nodes, nodeId: 'n1' })).toEqual({ peerAddress: '', clientAddress: '127.0.0.1:7201' });

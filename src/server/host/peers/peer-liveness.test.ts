@@ -37,7 +37,7 @@ function watching(tickMs = 100, lives = memory()) {
 const hello = (incarnation: number, life: number, ...past: number[]) => ({ incarnation, life, past });
 
 describe('peer liveness', () => {
-  it('tells once that a peer fell silent, and that it is heard again', () => {
+  it('reports once that a peer is unresponsive, and once that it is reachable again', () => {
     const peers = watching();
     expect(peers(0).heard('n2', 1, beat())).toBe('newIncarnation');
     expect(peers(500).sweep()).toEqual([]);
@@ -48,7 +48,7 @@ describe('peer liveness', () => {
     expect(peers(2_600).heard('n2', 1, beat())).toBeUndefined();
   });
 
-  it('calls nobody silent in a turn that came late itself: what was sent meanwhile is not read yet', () => {
+  it('marks no peer unresponsive in a late tick, because frames may be unread', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat());
     peers(0).heard('n3', 1, beat());
@@ -58,7 +58,7 @@ describe('peer liveness', () => {
     expect(peers(3_100).sweep()).toEqual(['n3']);
   });
 
-  it('takes the end of a peer for silence at once, and tells it once', () => {
+  it('marks an exited peer unresponsive immediately, and reports it once', () => {
     const peers = watching();
     expect(peers(0).ended('n2')).toBe(false);
     peers(0).heard('n2', 1, beat());
@@ -69,7 +69,7 @@ describe('peer liveness', () => {
     expect(peers(1_200).heard('n2', 1, beat())).toBe('heardAgain');
   });
 
-  it('knows after when something was sent by what its sender had heard by then, and not by when it came', () => {
+  it('bounds the send time of a frame by the last echo, not by its arrival', () => {
     const peers = watching();
     expect(peers(0).sentAfterMs('n2')).toBe(Number.NEGATIVE_INFINITY);
     peers(100).heard('n2', 4, { ...beat(), sentMs: 7_000 });
@@ -82,7 +82,7 @@ describe('peer liveness', () => {
     expect(peers(5_100).sentAfterMs('n1')).toBe(5_100);
   });
 
-  it('tells a new process of a peer nothing that was heard of the last one', () => {
+  it('does not echo the heartbeat of an earlier process to a restarted peer', () => {
     const peers = watching();
     peers(100).heard('n2', 4, { ...beat(), sentMs: 7_000_000 });
     expect(peers(200).heard('n2', 5)).toBe('newIncarnation');
@@ -92,14 +92,14 @@ describe('peer liveness', () => {
     expect(peers(300).echoTo('n2')).toEqual({ heardMs: 10, heardIncarnation: 5 });
   });
 
-  it('believes an older program, which does not say what it has heard, by when it is heard', () => {
+  it('uses the arrival time for an older version that sends no echoes', () => {
     const peers = watching();
     peers(100).heard('n2', 1, beat());
     expect(peers(900).sentAfterMs('n2')).toBe(100);
     expect(peers(900).echoTo('n2')).toEqual({ heardMs: 0, heardIncarnation: 0 });
   });
 
-  it('notices silence also while every turn comes late', () => {
+  it('detects an unresponsive peer even if every tick is late', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat());
     expect(peers(100).sweep()).toEqual([]);
@@ -107,7 +107,7 @@ describe('peer liveness', () => {
     expect(peers(1_700).sweep()).toEqual(['n2']);
   });
 
-  it('knows of a peer that its clock is in doubt there, when most others are far from it', () => {
+  it('considers the clock of a peer suspect if it differs from most others', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(3_600_000));
     expect(peers(100).isOff('n2')).toBe(true); // of two clocks nobody knows which is right
@@ -120,13 +120,13 @@ describe('peer liveness', () => {
     expect(peers(100).isOff('n3')).toBe(true); // of four clocks only two agree
   });
 
-  it('tells of a restart that was too fast for a silence', () => {
+  it('reports a restart that was faster than the liveness timeout', () => {
     const peers = watching();
     peers(0).heard('n2', 4, beat());
     expect(peers(100).heard('n2', 5, beat())).toBe('newIncarnation');
   });
 
-  it('refuses an older incarnation with the remedy, and does not count it as heard', () => {
+  it('rejects an older incarnation with the remedy, and does not count it as reachable', () => {
     const peers = watching();
     expect(peers().greet('n2', hello(5, 77))).toBeUndefined();
     peers(0).heard('n2', 5, beat());
@@ -154,14 +154,14 @@ describe('peer liveness', () => {
     expect(peers().greet('n2', hello(7, 91, 90, 77, 76))).toBeUndefined();
   });
 
-  it('welcomes a life whose directory does not say what came before: an older program, or long ago', () => {
+  it('accepts a Hello without comparable boot ids, from an older version or after many boots', () => {
     const peers = watching();
     peers().greet('n2', hello(5, 77));
     expect(peers().greet('n2', hello(6, 78))).toBeUndefined();
     expect(peers().greet('n2', hello(100, 500, 499, 498))).toBeUndefined();
   });
 
-  it('refuses an old copy also after it was started anew itself', () => {
+  it('rejects an old disk image even after this node has restarted', () => {
     const lives = memory();
     watching(100, lives)().greet('n2', hello(5, 77));
     const peers = watching(100, lives);
@@ -169,7 +169,7 @@ describe('peer liveness', () => {
     expect(peers().greet('n2', hello(5, 77))).toBeUndefined();
   });
 
-  it('takes no frame of a life that it would forget at a power cut', () => {
+  it('accepts no frame until the boot id of its sender is durable', () => {
     const lives = memory();
     const peers = watching(100, lives);
     peers().greet('n2', hello(5, 77));
@@ -179,7 +179,7 @@ describe('peer liveness', () => {
     expect(peers().admits('n2', 5)).toBe(true);
   });
 
-  it('suspects our clock when more than half of those heard are far from it', () => {
+  it('suspects our clock if it differs from more than half of the reachable peers', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(60_000));
     peers(0).heard('n3', 1, beat(10));
@@ -190,7 +190,7 @@ describe('peer liveness', () => {
     expect(peers(2_000).clockSuspect()).toBe(false);
   });
 
-  it('finds a clock the same only while its node is heard', () => {
+  it('counts a clock as agreeing only while its node is reachable', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(0));
     expect(peers(500).agrees('n2')).toBe(true);
@@ -214,7 +214,7 @@ describe('peer liveness', () => {
     expect(peers(10, -6_000).clockSuspect()).toBe(true);
   });
 
-  it('suspects our clock when it steps while nobody is heard', () => {
+  it('suspects our clock if it steps while no peer is reachable', () => {
     const peers = watching();
     expect(peers(0, 60_000).clockSuspect()).toBe(false); // nobody to compare with, ever
     peers(0).heard('n2', 1, beat(0));

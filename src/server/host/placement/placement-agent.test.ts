@@ -70,40 +70,40 @@ async function agentOf(
   return { agent, node, store, opened, timers, said, fatals: base.fatals };
 }
 
-describe('a replica that group 0 gives to this node', () => {
-  it('is made once the one that still holds its range here is gone', async () => {
+describe('a replica that group 0 assigns to this node', () => {
+  it('is created once no other local replica owns its range', async () => {
     const { agent, store, opened, timers, said } = await agentOf(placed(7, 'jinghu'));
     await newGroup(store, metaOf(2, 'jinghu'));
     agent.nudge();
     await until(() => timers.length > 0 && !agent.isCreating(7));
-    expect(said).toEqual(['replica not created yet: its range is still held here']);
+    expect(said).toEqual(['replica not created yet: another local replica still owns its range']);
     await store.removeGroup(2, 2);
     timers.shift()?.();
     await until(() => opened.length > 0);
     expect(opened).toEqual([7]);
   });
 
-  it('is not made where a later replica of its group has spoken: that one gets a snapshot', async () => {
+  it('is not created if a later replica of its group has a log here', async () => {
     const { agent, store, opened, timers, said } = await agentOf(placed(7, 'jinghu'));
     await new Promise<void>((done) => {
       store.log.submit({ group: 7, replica: 4, hardState: hard(3), entries: [], done });
     });
     agent.nudge();
     await until(() => said.length > 0);
-    expect(said).toEqual(['replica not created: its group has lived on']);
+    expect(said).toEqual(['replica not created: its group has changed since its creation']);
     expect([opened, timers]).toEqual([[], []]);
   });
 
-  it('ends the process where the store has it and nobody opened it', async () => {
+  it('ends the process if it is in the store but was never opened', async () => {
     const { agent, store, fatals } = await agentOf(placed(7, 'jinghu'));
     await newGroup(store, metaOf(7, 'jinghu'));
     agent.nudge();
     await until(() => fatals.length > 0);
-    expect(fatals.join()).toContain('the replica of group 7 is in the store, and nobody opened it');
+    expect(fatals.join()).toContain('the replica of group 7 is in the store, but was never opened');
   });
 });
 
-describe('a stranger who is asked what group 0 says', () => {
+describe('an unknown node from which the state of group 0 is pulled', () => {
   const node = (nodeId: string, state = 0) => ({ nodeId, peerAddress: `${nodeId}:1`, state, revision: 5 });
   const answers = (nodes: pb.PlacementDelta.$Properties['nodes']): Pulls => {
     return (asked) => {
@@ -113,7 +113,7 @@ describe('a stranger who is asked what group 0 says', () => {
   };
   const REMOVED = 3;
 
-  it('is believed when it counts itself and this node among the members', async () => {
+  it('is trusted if it lists itself and this node as members', async () => {
     const { agent, node: asking } = await agentOf(placed(7, 'jinghu'), answers([node('n1'), node('n4')]));
     agent.nudge('n4');
     await until(() => asking.view.revision === 5);
@@ -137,7 +137,7 @@ describe('a stranger who is asked what group 0 says', () => {
     expect(asking.view.revision).toBe(0);
   });
 
-  it('named while another one is asked is asked next', async () => {
+  it('is tried next if it appears during another pull', async () => {
     const asked: string[] = [];
     const { agent, timers } = await agentOf(placed(7, 'jinghu'), (whom) => {
       asked.push(whom);

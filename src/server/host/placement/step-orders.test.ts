@@ -27,7 +27,7 @@ function orders() {
   return { members, asked, orders: new StepOrders(node as unknown as OrderedNode) };
 }
 
-it('a step that was done and undone again before placement saw it is done again when it is ordered again', () => {
+it('a repeated order performs a step again if it was undone in the meantime', () => {
   const { members, asked, orders: steps } = orders();
   steps.take([order]);
   members.set(2, { node: 'n4' });
@@ -54,18 +54,21 @@ const BRINGS: readonly [string, pb.OperatorStep.$Properties][] = [
   ['a move to there', { joint: { addNodeId: 'n4', removeNodeId: 'n1' } }],
 ];
 
-it.each(BRINGS)('a person who removes what placement brings ends that: %s', (_name, what) => {
-  const { asked, orders: steps } = orders();
-  steps.take([{ ...order, what }]);
-  steps.overrule(3, { kind: 'removeReplica', node: 'n4', ackQuorum: 0 });
-  expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
-  asked.length = 0;
-  steps.take([{ ...order, what }]);
-  steps.tick();
-  expect(asked).toEqual([]);
-});
+it.each(BRINGS)(
+  'an administrator who removes a replica that is being added fails the order: %s',
+  (_name, what) => {
+    const { asked, orders: steps } = orders();
+    steps.take([{ ...order, what }]);
+    steps.overrule(3, { kind: 'removeReplica', node: 'n4', ackQuorum: 0 });
+    expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
+    asked.length = 0;
+    steps.take([{ ...order, what }]);
+    steps.tick();
+    expect(asked).toEqual([]);
+  },
+);
 
-it('a person who removes what placement has just brought ends the operator too', () => {
+it('an administrator who removes a replica that was just added ends the operator too', () => {
   const { members, orders: steps } = orders();
   members.set(2, { node: 'n4' });
   steps.take([order]);
@@ -74,7 +77,7 @@ it('a person who removes what placement has just brought ends the operator too',
   expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
 });
 
-it('a person brings what placement takes away, or gives the lead elsewhere', () => {
+it('an administrator overrules an ordered removal or leadership transfer', () => {
   const { orders: steps } = orders();
   steps.take([{ ...order, what: { remove: { nodeId: 'n4' } } }]);
   steps.overrule(3, { kind: 'addReplica', node: 'n4', learner: false, ackQuorum: 0 });
@@ -84,7 +87,7 @@ it('a person brings what placement takes away, or gives the lead elsewhere', () 
   expect(steps.answer(3)?.refusedReason).toBe('CHANGE_PENDING');
 });
 
-it('a person who asks for something else leaves the order as it is', () => {
+it('an unrelated change by an administrator does not affect the order', () => {
   const { orders: steps } = orders();
   steps.take([order]);
   steps.overrule(3, { kind: 'removeReplica', node: 'n5', ackQuorum: 0 });

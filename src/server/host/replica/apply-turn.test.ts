@@ -7,7 +7,7 @@ function behindItsTurn(phase: number): ApplyTurn {
   return turn;
 }
 
-it('comes early once so many bytes are put off', () => {
+it('a turn comes early when the limit of deferred bytes is reached', () => {
   const turn = behindItsTurn(0);
   const half = { type: 'normal', term: 1, index: 1, data: new Uint8Array(PUT_OFF_MAX.bytes / 2) } as const;
   turn.committed(half);
@@ -16,7 +16,7 @@ it('comes early once so many bytes are put off', () => {
   expect(turn.isDue).toBe(true);
 });
 
-it('comes at another tick for each of neighbouring phases', () => {
+it('adjacent phases have their turns at different ticks', () => {
   const ticksOf = (phase: number): number => {
     const turn = behindItsTurn(phase);
     let ticks = 0;

@@ -14,7 +14,7 @@ function applied(turns: readonly { readonly otherMs: number; readonly entries: n
   });
 }
 
-it('is short where the node has little else to do, and half of its time where it has much', () => {
+it('the time for backlogs is short on an idle node, and half of the time on a busy one', () => {
   const turns = [0, 1, 70, 2].map((otherMs) => ({ otherMs, entries: 1_000 }));
   expect(applied(turns)).toEqual([BACKLOG_MS_MIN, BACKLOG_MS_MIN, 70, BACKLOG_MS_MIN]);
 });

@@ -24,7 +24,7 @@ class Turns {
   }
 }
 
-describe('a run that thousands wanted', () => {
+describe('a run with thousands of requests', () => {
   it('has its index rebuilt over many turns, unknown until the end, while others are loaded', async () => {
     const REQUESTS = 1_500;
     const replica = new Replica();
@@ -89,7 +89,7 @@ describe('loads of a node', () => {
     queue = new LoadQueue();
   });
 
-  it('are a few at once for the reads of all groups, the oldest first', async () => {
+  it('have a concurrency limit for the reads of all groups, and start oldest first', async () => {
     void replicaLoads().load(named('a', READ_LOADS_MAX + 1));
     void replicaLoads().load(named('b', 2));
     await turns.pass();
@@ -99,7 +99,7 @@ describe('loads of a node', () => {
     expect(begun.slice(READ_LOADS_MAX)).toEqual([`a${READ_LOADS_MAX}`, 'b0']);
   });
 
-  it('wait for no read where an entry needs them, also those that a read asked for', async () => {
+  it('have priority if an entry needs them, even if a read requested them first', async () => {
     const loads = replicaLoads();
     void loads.load(named('a', 100));
     await turns.pass();
@@ -111,7 +111,7 @@ describe('loads of a node', () => {
     expect(begun.at(-1)).toBe(`b${LOADS_MAX - READ_LOADS_MAX - 1}`);
   });
 
-  it('stand still while a split cuts the rows, which waits for none that has not begun', async () => {
+  it('are suspended during a split, which waits only for those in progress', async () => {
     const loads = replicaLoads();
     const all = loads.load(named('a', READ_LOADS_MAX + 1));
     await turns.pass();
@@ -133,7 +133,7 @@ describe('loads of a node', () => {
     await expect(loads.hold()).resolves.toBeTypeOf('function');
   });
 
-  it('end with the replica, and leave their places to others', async () => {
+  it('end when the replica closes, and free their slots', async () => {
     const loads = replicaLoads();
     const all = loads.load(named('a', 2 * READ_LOADS_MAX));
     await turns.pass();

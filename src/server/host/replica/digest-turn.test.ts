@@ -13,7 +13,7 @@ function turn(): { turn: DigestTurn; pass: (ms: number) => void } {
 }
 
 describe('a digest is due', () => {
-  it('after so many bytes, until it was named', () => {
+  it('after enough bytes, until a digest point is proposed', () => {
     const { turn: bytes } = turn();
     bytes.applied(900);
     expect(bytes.isDue).toBe(false);
@@ -32,7 +32,7 @@ describe('a digest is due', () => {
     expect(age.isDue).toBe(true);
   });
 
-  it('never of a group that nothing changed in, and not again when another leader named one', () => {
+  it('never in an unchanged group, and not after a digest point of another leader', () => {
     const { turn: quiet, pass } = turn();
     quiet.applied(0);
     pass(1e9);

@@ -7,19 +7,19 @@ const heartbeat = (committed: number) => messageOf('heartbeat', 2, 1, { index: c
 const append = (commit: number) => messageOf('app', 2, 1, { commit });
 
 describe('how fresh a replica is', () => {
-  it('is not known before a leader spoke, whatever it applies of its own log', () => {
+  it('is unknown before the first message from a leader, whatever the replica applies', () => {
     const fresh = new Freshness();
     fresh.applied(at(7));
     expect(fresh.freshMs).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  it('follows the word of a leader of which it has applied everything', () => {
+  it('follows a leader message whose commit index is applied', () => {
     const fresh = new Freshness();
     fresh.heard(heartbeat(7), at(7), 1_000);
     expect(fresh.freshMs).toBe(1_000);
   });
 
-  it('is the time of the word, not that of applying what it told of', () => {
+  it('is the time of the leader message, not the time of applying', () => {
     const fresh = new Freshness();
     fresh.heard(append(7), at(5), 1_000);
     fresh.applied(at(6));
@@ -28,7 +28,7 @@ describe('how fresh a replica is', () => {
     expect(fresh.freshMs).toBe(1_000);
   });
 
-  it('goes on where words never cease and it always lags a little', () => {
+  it('advances even if the replica always lags a little', () => {
     const fresh = new Freshness();
     for (let index = 2; index < 100; index += 1) {
       fresh.heard(append(index), at(index - 2), 100 * index);
@@ -37,7 +37,7 @@ describe('how fresh a replica is', () => {
     expect(9_900 - fresh.freshMs).toBeLessThanOrEqual(300);
   });
 
-  it('owes nothing to a new leader before an entry of its term is applied: it may not know all that is committed', () => {
+  it('ignores a new leader until an entry of its term is applied', () => {
     const fresh = new Freshness();
     fresh.heard({ ...append(7), term: 2 }, at(7), 1_000);
     fresh.applied(at(8));

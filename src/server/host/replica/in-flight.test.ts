@@ -37,7 +37,7 @@ describe('entries in flight', () => {
     expect(flight.unapplied).toBe(1);
   });
 
-  it('are unknown when another term wrote the log at their place', () => {
+  it('are unknown if an entry of another term overwrote them', () => {
     const told: string[] = [];
     const flight = new InFlight<string>();
     flight.push(7, 2, Uint8Array.of(7), waiter('a', told));
@@ -47,7 +47,7 @@ describe('entries in flight', () => {
     expect(flight.size).toBe(0);
   });
 
-  it('are unknown when the lead is lost, though they were applied: d copies were never seen', () => {
+  it('are unknown if the leadership is lost before the ack quorum, even if they were applied', () => {
     const told: string[] = [];
     const flight = new InFlight<string>();
     flight.push(7, 2, Uint8Array.of(7), waiter('a', told));

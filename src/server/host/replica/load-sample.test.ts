@@ -65,7 +65,7 @@ describe('the load of a group', () => {
     expect(said(sample)).toMatch(/^too few commands/);
   });
 
-  it('is that of the last commands, whatever came before', () => {
+  it('reflects only the most recent commands', () => {
     const sample = seen({ 'G1 d1': 1 });
     for (let turn = 0; turn < 400; turn += 1)
       for (const train of ['G5', 'G7'])

@@ -35,21 +35,21 @@ function sending(isOpen = true) {
   return { frames, sender, sent, timers };
 }
 
-it('tells a commit a moment later', () => {
+it('sends an empty append after a short delay', () => {
   const { sent, timers } = sending();
   expect(sent).toEqual([]);
   for (const run of timers) run();
   expect(sent).toEqual([[COMMIT]]);
 });
 
-it('sends the next append in its place', () => {
+it('replaces a held-back empty append with the next append', () => {
   const { frames, sender, sent, timers } = sending();
   frames.add(sender, 'n2', APPEND);
   frames.send();
   expect([sent, timers.size]).toEqual([[[APPEND]], 0]);
 });
 
-it('keeps it for a group beside the append of another', () => {
+it('keeps holding back the empty append of one group when another group appends', () => {
   const { frames, sender, sent } = sending();
   frames.add({ ...sender, group: 2 }, 'n2', APPEND);
   frames.send();
@@ -57,7 +57,7 @@ it('keeps it for a group beside the append of another', () => {
   expect(sent).toEqual([[APPEND], [COMMIT]]);
 });
 
-it('lets no other message overtake it', () => {
+it('sends a held-back append before any other message of its replica', () => {
   const { frames, sender, sent } = sending();
   const beat = heartbeat(2, 1, 1, 5, 5, 0);
   frames.add(sender, 'n2', beat);
@@ -65,13 +65,13 @@ it('lets no other message overtake it', () => {
   expect(sent).toEqual([[COMMIT, beat]]);
 });
 
-it('tells the core whom a frame did not reach', () => {
+it('reports the recipients of a failed frame to the core as unreachable', () => {
   const { frames, sender } = sending(false);
   frames.sendAll();
   expect(sender.raft.reportUnreachable).toHaveBeenCalledExactlyOnceWith(2);
 });
 
-it('keeps it for as long as the host asks', () => {
+it('holds back an empty append for as long as the host requests', () => {
   const after = vi.fn(() => ({ cancel() {} }));
   const frames = new OutgoingFrames({ send: () => true }, { after }, 1_024);
   frames.add(sending().sender, 'n2', COMMIT);

@@ -22,11 +22,11 @@ it('elections wait for a slow voter only where it leads or its vote is needed, a
   expect(paceWith({ b: 4, learner: 1 }, undefined).election).toBe(1 / 4);
 });
 
-it('heartbeats come twice an election timeout, however slow all are', () => {
+it('heartbeats are sent twice in an election timeout, however slow the peers are', () => {
   const { heartbeat } = paceWith({ a: 6, b: 6 }, 'a');
   expect(HOST_LIMITS.heartbeatTicks / heartbeat).toBe(HOST_LIMITS.electionTicks / 2);
 });
 
-it('a slow disk counts only where nobody leads, and silence not at all', () => {
+it('a slow disk counts only without a leader, and an unresponsive peer not at all', () => {
   expect([paceWith({}, 'a', 5).election, paceWith({}, undefined, 5).election]).toEqual([1, 1 / 5]);
 });

@@ -26,7 +26,7 @@ const throughTheWire = (from: Message): Message =>
   decodeMessage(pb.RaftMessage.decode(pb.RaftMessage.encode(encodeMessage(from)).finish()));
 
 describe("Raft's messages on the wire", () => {
-  it('come back as they went', () => {
+  it('survive a round trip', () => {
     expect(throughTheWire(message)).toEqual(message);
   });
 
@@ -49,21 +49,21 @@ describe("Raft's messages on the wire", () => {
     expect(throughTheWire(snap)).toEqual(snap);
   });
 
-  it('do not pin the frame they came in', () => {
+  it('do not retain the frame that they arrived in', () => {
     const bytes = pb.RaftMessage.encode(encodeMessage(message)).finish();
     const data = decodeMessage(pb.RaftMessage.decode(bytes)).entries[0]?.data;
     expect(data?.buffer).not.toBe(bytes.buffer);
   });
 
-  it('are refused when no replica could have sent them', () => {
+  it('are rejected if they are invalid', () => {
     expect(() => decodeMessage({ ...encodeMessage(message), type: 0 })).toThrow(RangeError);
     expect(() => decodeMessage({ ...encodeMessage(message), index: -1 })).toThrow(RangeError);
     expect(() => decodeMessage({ ...encodeMessage(message), term: 1.5 })).toThrow(RangeError);
   });
 });
 
-describe('a change of members', () => {
-  it('comes back from the log as it went', () => {
+describe('a membership change', () => {
+  it('survives a round trip through the log', () => {
     const change = {
       transition: 'explicit',
       changes: [

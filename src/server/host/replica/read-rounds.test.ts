@@ -30,7 +30,7 @@ function rounds(answer: () => 'ok' | 'noLeader' = () => 'ok') {
 }
 
 describe('read rounds', () => {
-  it('serve all that wait when a round begins, once the replica has applied', () => {
+  it('serve all reads that were waiting at their start, once the read index is applied', () => {
     const { reads, applied, asked, told, add } = rounds();
     add('a');
     add('b');
@@ -47,7 +47,7 @@ describe('read rounds', () => {
     expect(asked).toEqual([1, 2]);
   });
 
-  it('are asked again under a new id when the answer stays out, and an old answer confirms nothing', () => {
+  it('are repeated with a new id if no response arrives, and ignore the old response', () => {
     const { reads, applied, asked, told, add } = rounds();
     add('a');
     reads.begin();

@@ -177,7 +177,7 @@ export class Checkpoints {
       (error: unknown) => {
         this.#scrubbing = false;
         this.#scrub = undefined;
-        replica.halt(`the scrubber found corrupt data: ${describe(error)}`);
+        replica.halt(`the scrubber found damage: ${describe(error)}`);
       },
     );
   }

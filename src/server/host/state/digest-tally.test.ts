@@ -12,13 +12,13 @@ function tally(own: number, ...said: readonly [number, number, typeof GOOD][]): 
   return made;
 }
 
-describe('digests of one position', () => {
-  it('that are equal say nothing', () => {
+describe('digests at one log index', () => {
+  it('report no problem if they are equal', () => {
     const equal = tally(1, [1, 10, GOOD], [2, 10, GOOD], [3, 10, GOOD]);
     expect(equal.verdict(VOTERS)).toEqual({ kind: 'fine', outvoted: [] });
   });
 
-  it('convict the one that a majority contradicts, and name it to the others', () => {
+  it('identify the replica that a majority contradicts, on it and on the others', () => {
     const said: [number, number, typeof GOOD][] = [
       [1, 10, BAD],
       [2, 10, GOOD],
@@ -31,7 +31,7 @@ describe('digests of one position', () => {
     });
   });
 
-  it('are in dispute until a majority has spoken', () => {
+  it('are in dispute until a majority agrees', () => {
     const two = tally(1, [1, 10, GOOD], [2, 10, BAD]);
     expect(two.verdict(VOTERS)).toEqual({ kind: 'disputed', index: 10, with: [2] });
     two.add(3, 10, GOOD);
@@ -40,13 +40,13 @@ describe('digests of one position', () => {
     expect(three.verdict(VOTERS)).toMatchObject({ kind: 'disputed' });
   });
 
-  it('are in dispute for good between two voters, and no more once one of them is removed', () => {
+  it('stay in dispute between two voters until one of them is removed', () => {
     const two = tally(1, [1, 10, GOOD], [2, 10, BAD]);
     expect(two.verdict([1, 2])).toMatchObject({ kind: 'disputed' });
     expect(two.verdict([1])).toMatchObject({ kind: 'fine' });
   });
 
-  it('of who has no vote decide nothing, but it is convicted as others are', () => {
+  it('of a learner do not count towards a majority, but the learner is judged too', () => {
     const said: [number, number, typeof GOOD][] = [
       [1, 10, GOOD],
       [2, 10, GOOD],

@@ -33,7 +33,7 @@ function quiet() {
   return { world, digests };
 }
 
-it('the last change of a group that goes quiet is compared once the clock is right and its log has room', () => {
+it('the last change of an idle group is compared once the clock is trusted and the log accepts an entry', () => {
   const { world, digests } = quiet();
   world.clockSuspect = true;
   digests.sweep();

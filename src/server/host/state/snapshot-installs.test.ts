@@ -80,7 +80,7 @@ const offer = (index: number, term: number): Message => {
 };
 
 describe('an offered snapshot', () => {
-  it('is left to the core where the log holds its last entry: what was acknowledged behind it stays', async () => {
+  it('is left to the core if the log contains its last entry, so that later entries are kept', async () => {
     const { store, replica } = await follower(20);
     const { made, pull } = snapshots(store, { index: 10, term: 1 });
     expect(made.offered(replica, offer(10, 1), 'n2')).toBe(false);
@@ -102,7 +102,7 @@ describe('an offered snapshot', () => {
     await store.close();
   });
 
-  it('that is lost while its replica halts is not pulled again: damaged bytes are kept, not replaced', async () => {
+  it('that fails while its replica halts is not pulled again, so the corrupt data is kept', async () => {
     const { store, replica } = await follower(5);
     const { made } = snapshots(store, { index: 10, term: 1 }, async () => {
       (replica as { closed: boolean }).closed = true;
@@ -114,7 +114,7 @@ describe('an offered snapshot', () => {
     await store.close();
   });
 
-  it('is let be while there is no room for it beside what is here, and what runs goes on', async () => {
+  it('is ignored while the disk lacks space for it, and the replica keeps running', async () => {
     const { store, replica, closed } = await follower(5);
     let free = 99;
     let nowMs = 0;
@@ -156,8 +156,8 @@ async function owned(): Promise<NodeStore> {
   return store;
 }
 
-describe('a new copy', () => {
-  it('is looked for again where its keys were owned by another one: a newer snapshot may leave those out', async () => {
+describe('a new replica', () => {
+  it('is pulled again some time after its range overlapped, because a newer snapshot may not overlap', async () => {
     const store = await owned();
     let nowMs = 0;
     const { made, pull } = snapshots(store, { index: 9, term: 1 }, undefined, [], {
@@ -176,7 +176,7 @@ describe('a new copy', () => {
     await store.close();
   });
 
-  it('reads no row of a snapshot whose keys are owned by another one', async () => {
+  it('reads no rows of a snapshot whose keys another group owns', async () => {
     const store = await owned();
     const { made, read } = snapshots(store, { index: 9, term: 1 });
     void made.begin(GROUP, 1, 'n2');
@@ -185,7 +185,7 @@ describe('a new copy', () => {
     await store.close();
   });
 
-  it('comes with three others when what all waited for is back, and not all at once', async () => {
+  it('is one of at most four transfers when a source becomes available for many', async () => {
     const { store } = await follower(5);
     const sources: string[] = [];
     const timers: (() => void)[] = [];
@@ -216,7 +216,7 @@ describe('a new copy', () => {
     await store.close();
   });
 
-  it('begins though others wait for nodes that are away', async () => {
+  it('starts even though other installs are waiting for unavailable nodes', async () => {
     const { store, replica } = await follower(5);
     const { made, pull } = snapshots(store, { index: 3, term: 1 });
     for (let group = 11; group < 19; group += 1) void made.repair(group, 1);
