@@ -32,7 +32,7 @@ export class GroupMembers {
     this.strangers.set(id, node);
   }
 
-  /** See Replica.isRemoved. */
+  /** See `HostedReplica.isRemoved`. */
   isRemoved(id: ReplicaId, applied: LogIndex): boolean {
     const { recoveryEpoch, replicaCounter } = this.meta;
     return !this.byId.has(id) && id <= replicaId(recoveryEpoch, replicaCounter) && applied > this.#leftAt;

@@ -22,6 +22,7 @@ export interface HostedReplica {
   readonly members: ReadonlyMap<ReplicaId, Member>;
   readonly role: Role;
   readonly isLeader: boolean;
+  /** True for a leader that has applied an entry of its own term, so that its state includes every acknowledged command. */
   readonly isCurrentLeader: boolean;
   readonly leader: ReplicaId;
   readonly leaderNode: string | undefined;
@@ -29,6 +30,7 @@ export interface HostedReplica {
   readonly applied: Readonly<{ index: LogIndex; term: Term }>;
   /** The number of committed but unapplied entries that each other member last reported. */
   readonly backlogs: Map<ReplicaId, number>;
+  /** The last monotonic time at which the replica is known to have applied everything that its leader had committed. */
   readonly freshMs: number;
   readonly asleep: boolean;
   /** The ticks since the last activity other than heartbeats. */
@@ -53,17 +55,28 @@ export interface HostedReplica {
   propose(data: Uint8Array, waiter: Waiter<never>): 'ok' | 'notLeader' | 'busy';
   /** @param sentMs a lower bound for the message's send time, on the monotonic clock */
   receive(message: Message, sentMs: number): void;
+  /**
+   * Records the node of a sender that is not a known member yet, so that responses reach it. Otherwise a leader that joined while
+   * this replica missed the membership changes would never learn how far behind this replica is.
+   */
   strangerSpoke(id: ReplicaId, node: string): void;
   tick(pace: Pace): void;
+  /** Passes all input to the Raft core, then executes the core's output until there is none left. */
   pump(): void;
   /** Does the work that no response waits for: see `StateMachine.meanwhile`. */
   meanwhile(): void;
   /** Wakes the replica if it is quiesced, resets its idle time, and schedules a pump. */
   stir(): void;
   campaign(): void;
+  /** Fails the requests whose deadline has passed. Called at about every tick. */
   expire(nowMs: number): void;
+  /**
+   * Makes everything applied so far durable in the state store. Entries applied during the write belong to the next checkpoint.
+   * @returns the applied index that the checkpoint covers
+   */
   checkpoint(): Promise<LogIndex>;
   compactTo(index: LogIndex): void;
+  /** Queues a linearizable read. All waiting reads share one ReadIndex round. */
   readIndex(request: ReadRequest): void;
   /**
    * Makes a follower apply the entries that it has deferred (`apply-turn.ts`), usually synchronously. Call it before reading.
@@ -71,13 +84,25 @@ export interface HostedReplica {
    *   backlog.
    */
   catchUp(): LogIndex;
+  /**
+   * Calls `run` once `index` is applied, and never synchronously. It is not called if the replica closes first.
+   * @returns a function that cancels the wait
+   */
   whenApplied(index: LogIndex, run: () => void): () => void;
+  /** Proposes a membership change, which takes effect when it is applied. It is rejected while another one is pending. */
   proposeConfChange(change: ConfChange): ConfChangeResult;
   transferLeader(to: ReplicaId): 'ok' | TransferRefusal;
+  /**
+   * True if a replica was removed and the group no longer needs its vote. That requires an applied entry after the removal. Every
+   * future leader then has that entry, and so knows that the removal is committed. Any earlier, the remaining members might need
+   * the removed replica's vote to leave a joint configuration.
+   */
   isRemoved(id: ReplicaId): boolean;
   /** On a leader: whether the next entry should be a digest point. The proposer calls `named` once such an entry is accepted. */
   readonly digestTurn: { readonly isDue: boolean; named(): void };
+  /** @param why the error for pending requests */
   close(why: RailkvError): void;
+  /** Stops the replica permanently as corrupt. It never votes again, and its data is kept. */
   halt(reason: string): void;
 }
 
