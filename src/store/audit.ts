@@ -1,5 +1,8 @@
-/** Looks at a node's directory while no node runs it: everything that can be verified is, and nothing is written by us
- *  (LevelDB itself has no read-only mode: opening replays its own log into tables). A directory in use is refused. */
+/**
+ * The offline audit: verifies everything that can be verified in the data directory of a stopped node, and refuses a directory
+ * that is in use. The audit itself writes nothing, but LevelDB has no read-only mode and replays its write-ahead log into tables
+ * when it opens.
+ */
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
 import { type Digest, formatDigest } from './digest.js';
 import type { Disk, Engine } from './engine.js';
@@ -35,11 +38,11 @@ export interface AuditedGroup {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly applied: LogIndex;
-  /** Digest rows and rows read. */
+  /** The number of rows read, digest rows included. */
   readonly rows: number;
-  /** Of the rows at `applied`: equal on every replica applied up to there. Hex. */
+  /** The digest of the rows at index `applied`, in hex. It is equal on all replicas that have applied up to that index. */
   readonly digest: string;
-  /** Of the log at `applied`: equal on every replica that applied this entry. Hex. */
+  /** The log's chain checksum at index `applied`, in hex. It is equal on all replicas that have applied that entry. */
   readonly chain: string;
 }
 
@@ -47,9 +50,9 @@ export type AuditFinding =
   | { readonly kind: 'identity'; readonly identity: NodeIdentity }
   | AuditedGroup
   | { readonly kind: 'tombstone'; readonly group: GroupId; readonly leastReplica: ReplicaId }
-  /** Bytes that are not what was written, or that contradict each other. */
+  /** Corrupt or inconsistent data. */
   | { readonly kind: 'problem'; readonly where: string; readonly what: string }
-  /** Harmless leftovers, and what the next start will finish. */
+  /** Harmless leftovers, or an interrupted operation that the next start will finish. */
   | { readonly kind: 'note'; readonly where: string; readonly what: string };
 
 /** @throws StoreError LOCKED while a node runs there, NOT_FOUND, NEWER_FORMAT */
@@ -60,20 +63,20 @@ export async function* audit(disk: Disk): AsyncGenerator<AuditFinding, void> {
   const engines: Engine[] = [];
   try {
     const broken = yield* brokenFiles(disk);
-    if (broken) return; // a database that reads them may end the process
+    if (broken) return; // LevelDB may abort the process if it reads a corrupt table
     for (const name of ['log', 'state'] as const)
       engines.push(await disk.openEngine(name, { create: false }));
     const [log, state] = engines;
     if (log !== undefined && state !== undefined) yield* new Audit(disk, log, state).run();
   } catch (error) {
-    // What the database itself cannot read: nothing behind it can be told.
+    // LevelDB itself could not read the data, so the audit cannot continue.
     yield { kind: 'problem', where: 'store', what: damageOf(error) };
   } finally {
     for (const engine of engines) await engine.close();
   }
 }
 
-/** @throws StoreError LOCKED: files that a node is writing are not broken */
+/** @throws StoreError LOCKED if a node is running, because files that it is still writing only look corrupt */
 async function* brokenFiles(disk: Disk): AsyncGenerator<AuditFinding, boolean> {
   const findings: AuditFinding[] = [];
   for (const where of ['log', 'state'] as const)
@@ -126,7 +129,7 @@ class Audit {
     }
   }
 
-  /** Without a log that can be trusted, the rows still say whether they are whole. */
+  /** Verifies the rows against their own digests, which is still possible when the log database is corrupt. */
   async *#rowsAlone(): AsyncGenerator<AuditFinding, void> {
     for (const { group, meta, problem } of await recoverMetas(this.stateEngine, () => false, CHUNK_BYTES)) {
       const where = `group ${group}`;
@@ -227,7 +230,7 @@ class Audit {
     const log = found.chainBroken ? undefined : this.#logs.get(group);
     const verdict = await judge({ ...found, group, record, log });
     if (verdict.kind === 'nothing') return;
-    // Its group went on elsewhere: nothing of it is missed.
+    // A quorum recovery continued the group on another node, so this abandoned replica is not a problem.
     const ended = found.recovery !== undefined && found.recovery.takeover === undefined;
     if (verdict.kind === 'damaged') yield { kind: ended ? 'note' : 'problem', where, what: verdict.reason };
     const installs = verdict.kind === 'finishInstall';

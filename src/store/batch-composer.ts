@@ -1,5 +1,8 @@
-/** Turns what groups submitted into the operations of one batch, and into what memory learns once the batch is durable.
- *  Composes while no other batch is under way, so the logs in memory are the state it builds on. */
+/**
+ * Turns the writes that groups have submitted into the operations of one database batch, and into the steps that update the
+ * in-memory logs once that batch is durable. A batch is composed only while no other is in flight, so the in-memory logs are its
+ * starting point.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
@@ -19,13 +22,13 @@ import type { GroupWrite } from './log-store.js';
 import type { RecordTable } from './record-table.js';
 import { smallBytes } from './small-bytes.js';
 
-/** What happens to a log in memory once the batch is durable, in order. */
+/** A change to apply to an in-memory log once the batch is durable. */
 type Step =
   | { readonly kind: 'reset'; readonly start: LogStart }
   | { readonly kind: 'append'; readonly entries: readonly Entry[]; readonly chains: readonly number[] }
   | { readonly kind: 'compact'; readonly start: LogStart };
 
-/** Of a replica that never had a state. */
+/** The record of a replica that has no state yet. */
 export const newRecord = (replica: ReplicaId): GroupRecord => ({
   replica,
   hardState: { term: 0, vote: 0, commit: 0 },
@@ -38,9 +41,9 @@ export const newRecord = (replica: ReplicaId): GroupRecord => ({
 export class GroupPart {
   record: GroupRecord;
   readonly steps: Step[] = [];
-  /** Called once memory followed: the reset was the end of an install. */
+  /** Set if this batch finishes a snapshot install. It is called after the in-memory log has been updated. */
   completes: (() => void) | undefined;
-  /** Chains that `prepare` has read for the write that is composed next. */
+  /** The chain checksums that `prepare` has read for the next call of `compose`. */
   #read: Map<LogIndex, number | undefined> | undefined;
 
   constructor(
@@ -51,8 +54,10 @@ export class GroupPart {
     this.record = log?.record ?? newRecord(replica);
   }
 
-  /** Composing awaits nothing: what a write needs of entries that are not in memory is read first.
-   *  @returns undefined when nothing has to be, as with every append at the end of a log */
+  /**
+   * Reads the chain checksums that the write needs from disk, because `compose` is synchronous.
+   * @returns undefined if nothing has to be read, as for every plain append
+   */
   prepare({ entries: [first], compactTo }: GroupWrite): Promise<void> | undefined {
     const overwrites = first !== undefined && first.index <= this.record.last;
     if (!overwrites && compactTo === undefined) return undefined;
@@ -66,7 +71,7 @@ export class GroupPart {
         this.#read.set(index, await this.log?.chainAt(index));
   }
 
-  /** The chain at an index as of what was composed so far. */
+  /** The chain checksum at an index, taking into account the writes composed so far. */
   #chainAt(index: LogIndex): number {
     if (index === this.record.start.index) return this.record.start.chain;
     if (index === this.record.last) return this.record.chain;
@@ -94,7 +99,7 @@ export class GroupPart {
     return term;
   }
 
-  /** After `prepare`. */
+  /** Adds the write's operations to `ops`. Call `prepare` first. */
   compose(write: GroupWrite, chainOfReset: number | undefined, ops: Op[]): void {
     if (write.replica !== this.record.replica)
       fail(`group ${this.group} is replica ${this.record.replica} here`);
@@ -107,7 +112,7 @@ export class GroupPart {
   }
 
   #composeReset(reset: { index: LogIndex; term: number }, chain: number | undefined, ops: Op[]): void {
-    // Older entries are cleared later; newer ones would stand beyond the new end.
+    // Entries after the new end must be deleted in this batch, or recovery would take them for corruption. Older ones can wait.
     this.#deleteBeyond(reset.index, ops);
     const start = { ...reset, chain: chain ?? firstChain(this.group, reset.index, reset.term) };
     this.record = { ...this.record, start, last: start.index, chain: start.chain };
@@ -160,7 +165,7 @@ export class GroupPart {
     if (op !== undefined) ops.push(op);
   }
 
-  /** The batch is durable: memory follows. */
+  /** Updates the in-memory log. Call it once the batch is durable. */
   tell(log: GroupLog): void {
     for (const step of this.steps) {
       switch (step.kind) {
@@ -179,7 +184,7 @@ export class GroupPart {
   }
 }
 
-/** What Raft never takes back. */
+/** Asserts Raft's invariants: the term and the commit index never decrease, and a vote never changes within a term. */
 function assertForward(group: GroupId, old: HardState, now: HardState): void {
   if (now.term < old.term) fail(`group ${group}: term ${now.term} after ${old.term}`);
   if (now.term <= old.term && old.vote !== 0 && now.vote !== old.vote)

@@ -1,4 +1,4 @@
-/** What a bucket's digest row says: the sum of its rows' hashes, and how many there are. An empty bucket has none. */
+/** The content of a bucket's digest row: the sum of its rows' hashes, and the number of rows. An empty bucket has no digest row. */
 import { addDigest, type Digest, sameDigest, subtractDigest, ZERO_DIGEST } from './digest.js';
 import { readU32, writeU32 } from './sealed.js';
 

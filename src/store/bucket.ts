@@ -7,29 +7,29 @@
  */
 import type { BucketDigest } from './bucket-digest.js';
 
-/** An encoded key prefix that all rows of the bucket share; see `keys.ts`. Buckets are compared by these bytes as a
- *  latin1 string, cheap as a Map key. */
+/** The encoded key prefix that all rows of a bucket share (see `keys.ts`), as a latin1 string so that it can be a Map key. */
 export type BucketId = string;
 
-/** Key of a row within its bucket, latin1 of its bytes. */
+/** The key of a row within its bucket, as a latin1 string. */
 export type RowKey = string;
 
 export type Rows = ReadonlyMap<RowKey, Uint8Array>;
 
-/** What a group's state machine sees of the store: its own rows, nothing of other groups. All calls are synchronous except
- *  loading. */
+/** A state machine's access to the rows of its own group. All methods except `load` are synchronous. */
 export interface BucketStore {
-  /** Loads a bucket whole and checks every row and the digest. An unknown bucket is an empty one.
-   *  The same promise is given to all who ask while it runs. While loaded, the store remembers each row's hash.
-   *  @param keeps false only reads and verifies the rows, changes included, and the bucket does not count as loaded
-   *  @throws StoreError DAMAGED when a row or the digest is wrong: the replica stops. */
+  /**
+   * Loads a whole bucket and verifies every row's checksum and the digest. An unknown bucket is empty. Concurrent calls share one
+   * promise. While the bucket is loaded, the store remembers each row's hash.
+   * @param keeps if false, the rows (with pending changes) are only read and verified, and the bucket does not count as loaded
+   * @throws StoreError DAMAGED if a row or the digest is wrong. The replica then stops.
+   */
   load(bucket: BucketId, keeps?: boolean): Promise<Rows>;
   isLoaded(bucket: BucketId): boolean;
-  /** Sets or (undefined) deletes a row of a loaded bucket; keeps the group's digest. The bytes are copied. */
+  /** Sets a row of a loaded bucket, or deletes it if `value` is undefined, and updates the group's digest. The bytes are copied. */
   put(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): void;
-  /** Whether it has changes that no finished checkpoint holds: such a bucket may not be forgotten. */
+  /** Whether the bucket has changes that no finished checkpoint contains. A dirty bucket must stay loaded. */
   isDirty(bucket: BucketId): boolean;
-  /** Forgets a clean, loaded bucket. */
+  /** Unloads a loaded bucket that is not dirty. */
   forget(bucket: BucketId): void;
 }
 

@@ -1,24 +1,28 @@
-/** Rows of one bucket that have changed since a checkpoint began, copied side by side with room for their seals. What the codec makes is
- *  cut from a pool, between messages that are sent and forgotten: to keep it for a minute would keep all of those. What a row
- *  was stays in its chunk until the checkpoint, and counts towards that. */
+/**
+ * The rows of one bucket that have changed since the last checkpoint began.
+ *
+ * Values are copied into chunks, with space left for their checksums. The copy is needed because the protobuf encoder allocates
+ * from a shared pool, so keeping its output until the checkpoint would keep the whole pool alive. An overwritten value stays in
+ * its chunk until the checkpoint and counts towards the dirty bytes that trigger it.
+ */
 import type { RowKey } from './bucket.js';
 import type { Op } from './engine.js';
 import { SEAL_BYTES, sealInPlace } from './sealed.js';
 
-/** Each is as large as all before it, up to this: an import changes a few small rows of each of thousands of buckets. */
+/** Chunks start small and double up to this size, because an import changes a few small rows in each of thousands of buckets. */
 const CHUNK_BYTES_MAX = 64 * 1_024;
-/** A larger one has an array of its own, which goes when the row changes again. */
+/** A larger value gets its own buffer, which is freed when the row changes again. */
 const SHARING_BYTES_MAX = CHUNK_BYTES_MAX / 8;
 const NO_CHUNK = new ArrayBuffer(0);
 
 export class ChangedRows {
   readonly #rows = new Map<RowKey, Uint8Array | undefined>();
   #chunk = NO_CHUNK;
-  /** Of the chunk, and of all chunks. */
+  /** The bytes used in the current chunk, and in all chunks. */
   #used = 0;
   #usedInAll = 0;
 
-  /** undefined: deleted. A value stays as it is, whatever becomes of its row. */
+  /** An undefined value marks a deleted row. The bytes of a value never change, even if its row is set again. */
   get rows(): ReadonlyMap<RowKey, Uint8Array | undefined> {
     return this.#rows;
   }
@@ -28,12 +32,12 @@ export class ChangedRows {
   }
 
   #copy(value: Uint8Array): Uint8Array {
-    const copy = this.#room(value.length);
+    const copy = this.#allocate(value.length);
     copy.set(value);
     return copy;
   }
 
-  #room(length: number): Uint8Array {
+  #allocate(length: number): Uint8Array {
     const sealed = length + SEAL_BYTES;
     if (sealed > SHARING_BYTES_MAX) return new Uint8Array(new ArrayBuffer(sealed), 0, length);
     if (this.#used + sealed > this.#chunk.byteLength) {
@@ -45,7 +49,7 @@ export class ChangedRows {
     return new Uint8Array(this.#chunk, this.#used - sealed, length);
   }
 
-  /** @param keyOf where a row stands in the database */
+  /** @param keyOf returns the database key of a row */
   *operations(keyOf: (row: RowKey) => Uint8Array): Generator<Op, void> {
     for (const [row, value] of this.#rows) {
       const key = keyOf(row);

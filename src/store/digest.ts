@@ -1,6 +1,10 @@
-/** Digests of rows: two 32-bit lanes, each the sum modulo 2^32 of its half of the rows' 64-bit hashes. A sum knows no order,
- *  so a row is added and taken away without a scan, a group's digest is the sum of its buckets', and a split only moves
- *  summands. Guards against lost and mixed-up rows, not against an adversary. */
+/**
+ * Order-independent digests of rows. A digest has two 32-bit halves, each the sum modulo 2^32 of the same half of the rows'
+ * 64-bit hashes.
+ *
+ * Because it is a sum, a row can be added or removed without a scan, a group's digest is the sum of its buckets' digests, and a
+ * split only moves summands. It detects lost and misplaced rows, but it is not cryptographic.
+ */
 import xxhash from 'xxhash-wasm';
 
 export interface Digest {
@@ -14,7 +18,7 @@ const { h64Raw } = await xxhash();
 
 let scratch = new Uint8Array(4096);
 
-/** @returns the hash of a key and a value as one row. The key's length is part of it: no other cut gives the same. */
+/** Hashes a row. The key's length is hashed too, so that ("ab", "c") and ("a", "bc") differ. */
 export function rowHash(key: Uint8Array, value: Uint8Array): Digest {
   const length = 4 + key.length + value.length;
   if (scratch.length < length) scratch = new Uint8Array(2 * length);

@@ -1,12 +1,14 @@
-/** Whether the data directory is still the one that this node opened. When somebody deletes, moves or replaces it, the system lets
- *  the process go on writing, into files without a name: whatever it acknowledged from then on would end with it. */
+/**
+ * Ends the process if its data directory is deleted, moved or replaced. The operating system would let the node keep writing to
+ * the unlinked files, and every write that it acknowledged from then on would be lost when it exits.
+ */
 
 import { die } from '../env/end-process.js';
 import type { Env, Timer } from '../env/env.js';
 import type { Disk } from './engine.js';
 import { StoreError } from './store-error.js';
 
-const LOOK_MS = 2_000;
+const CHECK_INTERVAL_MS = 2_000;
 const TAKEN_AWAY = 'the data directory of this node was taken away under it';
 
 export class DirectoryWatch {
@@ -26,10 +28,10 @@ export class DirectoryWatch {
   }
 
   #wait(): void {
-    this.#timer = this.env.clock.after(LOOK_MS, () => void this.#look());
+    this.#timer = this.env.clock.after(CHECK_INTERVAL_MS, () => void this.#check());
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const lost = await this.disk.lost();
     if (this.#stopped) return;
     if (lost === undefined) this.#wait();

@@ -1,4 +1,4 @@
-/** A node's directory as lines that a person can read: every key, what it means, and whether it is what was written. */
+/** Dumps a data directory in readable form: each key, its decoded value, and whether its checksum is correct. */
 import type { GroupId } from '../raft/ids.js';
 import { decodeBucketDigest } from './bucket-digest.js';
 import { formatDigest } from './digest.js';
@@ -37,20 +37,20 @@ import { decodeIntent } from './snapshot-install.js';
 export interface DumpedRow {
   readonly database: 'log' | 'state';
   readonly table: 'head' | 'record' | 'entry' | 'meta' | 'digest' | 'row' | 'staged';
-  /** Known for all but rows. */
+  /** Undefined where the key does not name a group, as for rows and digests. */
   readonly group: GroupId | undefined;
   readonly key: string;
   readonly value: string;
-  /** False: not what was written. */
+  /** False if the value is corrupt. */
   readonly whole: boolean;
-  /** The bytes of an entry or row as they were given to the store, for a reader who knows their format. */
+  /** The raw payload of an entry or row, for a caller that can decode it. */
   readonly bytes: Uint8Array;
 }
 
 const CHUNK_BYTES = 1 << 20;
 const SHOWN_BYTES = 48;
 
-/** Printable ASCII as it is, the rest as \xNN. */
+/** Escapes everything except printable ASCII as \xNN. */
 function printable(text: string): string {
   let out = '';
   for (let at = 0; at < text.length; at += 1) {
@@ -135,8 +135,10 @@ function recordText(kind: string, bytes: Uint8Array): string {
   return `replica ${replica} puts its staged snapshot at ${index} in place`;
 }
 
-/** @param group only what this group owns; all when absent
- *  @throws StoreError LOCKED, NOT_FOUND */
+/**
+ * @param group limits the dump to the rows that this group owns
+ * @throws StoreError LOCKED, NOT_FOUND
+ */
 export async function* dumpState(disk: Disk, group?: GroupId): AsyncGenerator<DumpedRow, void> {
   const engine = await disk.openEngine('state', { create: false });
   try {
@@ -207,7 +209,7 @@ function plainRow(key: Uint8Array, bytes: Uint8Array | undefined): DumpedRow {
   };
 }
 
-/** What waits to take the place of the row that it names. */
+/** Describes a row of a snapshot that was received but is not installed yet. */
 function stagedRow(key: Uint8Array, bytes: Uint8Array | undefined): DumpedRow {
   const group = stagedGroup(key);
   const to = unstagedKey(key);

@@ -1,5 +1,8 @@
-/** Reads that the system does not let through (no file handle left, rights taken away, a file gone) say nothing of the bytes: no
- *  replica is called damaged for it. The process ends, and the next start says what is in the way. */
+/**
+ * Wraps an engine so that a read that the operating system refuses (too many open files, permission denied, a missing file) ends
+ * the process. Such an error does not mean that the data is corrupt, so no replica may be marked as damaged for it. The next
+ * start reports the cause.
+ */
 
 import { die, endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';

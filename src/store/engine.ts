@@ -1,12 +1,15 @@
-/** The ordered key-value engine under both of a node's databases. Two implementations pass one conformance suite: LevelDB
- *  (`level/level-engine.ts`) and memory with a disk's crash semantics (`memory-engine.ts`).
- *  A promise a batch, never one an item. Any failure means the process must end: see `Fatal`. */
+/**
+ * The interface of the ordered key-value engine under a node's two databases. Two implementations pass one conformance suite:
+ * LevelDB (`level/level-engine.ts`), and an in-memory engine that simulates crashes (`memory-engine.ts`).
+ *
+ * Asynchronous methods work on batches, to avoid one promise for each row. A failed write must end the process: see `Fatal`.
+ */
 
 export type Op =
   | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: Uint8Array };
 
-/** Half-open, in byte order; an absent bound is open. */
+/** A half-open key range in byte order. A missing bound means that the range is unbounded on that side. */
 export interface Range {
   readonly gte?: Uint8Array;
   readonly lt?: Uint8Array;
@@ -19,37 +22,39 @@ export interface Pair {
   readonly value: Uint8Array;
 }
 
-/** Reads of one moment, unaffected by later writes. */
+/** A point-in-time view that later writes do not affect. */
 export interface EngineSnapshot {
-  /** Up to `limit` pairs and about `bytesMax` bytes from the start of the range; an empty answer means there are none. */
+  /** Returns up to `limit` pairs and about `bytesMax` bytes from the start of the range. An empty result means an empty range. */
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]>;
-  /** As `scan`, without reading the values. */
+  /** Like `scan`, but returns only the keys. */
   keys(range: Range, limit: number): Promise<Uint8Array[]>;
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
   close(): Promise<void>;
 }
 
 export interface Engine {
-  /** All of the operations or none, in order. `sync: true` returns only once they are durable. Spelled out at each call:
-   *  an unsynced write may leave a hole after a power cut. */
+  /**
+   * Applies the operations atomically and in order. With `sync: true` it resolves only once they are durable. The option has no
+   * default, because a power cut can lose an unsynced write while keeping later ones.
+   */
   write(ops: readonly Op[], options: { readonly sync: boolean }): Promise<void>;
   /** Reads one value and blocks the thread meanwhile. State transitions use it, because they cannot wait for a promise. */
   getSync(key: Uint8Array): Uint8Array | undefined;
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]>;
-  /** Deletes a whole range. Not atomic with anything else; safe to repeat. */
+  /** Deletes a whole range. It is idempotent but not atomic. */
   clear(range: Range): Promise<void>;
   snapshot(): EngineSnapshot;
-  /** What the range takes on the disk, about, deleted rows included; not what is still in memory. */
+  /** The approximate bytes that the range takes on disk. Deleted rows count, and rows that are only in the write buffer do not. */
   sizeOf(range: BoundedRange): Promise<number>;
-  /** Gives back what deleted rows of the range take. Writes and reads go on meanwhile. */
+  /** Frees the disk space of deleted rows in the range. Reads and writes continue meanwhile. */
   compact(range: BoundedRange): Promise<void>;
   close(): Promise<void>;
 }
 
-/** A small file outside LevelDB, written whole at an offset and synced: the head slots, the identity, the reserve. */
+/** A small file outside LevelDB whose every write is synced, such as the slot file, the identity file or the reserve file. */
 export interface SyncedFile {
-  /** undefined when the file is shorter. */
+  /** @returns undefined if the file ends before `offset + length` */
   read(offset: number, length: number): Promise<Uint8Array | undefined>;
   /** Returns once the bytes are durable. */
   write(offset: number, bytes: Uint8Array): Promise<void>;
@@ -62,15 +67,19 @@ export interface Disk {
   openEngine(name: 'log' | 'state', options: { readonly create: boolean }): Promise<Engine>;
   openFile(name: string, options: { readonly create: boolean }): Promise<SyncedFile>;
   exists(): Promise<boolean>;
-  /** Whether something that is open is no longer what stands in the directory: deleted, moved, replaced, on a file system that went
-   *  away or became read-only. @returns what, and what to do, or undefined */
+  /**
+   * Checks whether an open file or database was deleted, moved or replaced, or its file system vanished or became read-only.
+   * @returns a message with the fault and the next step, or undefined if all is well
+   */
   lost(): Promise<string | undefined>;
   /** Bytes free for this directory, or undefined when that cannot be known. */
   freeBytes(): Promise<number | undefined>;
-  /** Of the file system that it is on, or undefined when that cannot be known. */
+  /** The size of the directory's file system, or undefined if it is unknown. */
   totalBytes(): Promise<number | undefined>;
   removeFile(name: string): Promise<void>;
-  /** What is not as it was written in a database's own files, a sentence each, found without opening it. For audits: it
-   *  reads everything. Absent where a database has no files. */
+  /**
+   * Verifies a database's files without opening it, and returns one message for each corrupt file. It reads every byte, so only
+   * audits use it. A disk without real files does not implement it.
+   */
   damagedFiles?(name: 'log' | 'state'): Promise<string[]>;
 }

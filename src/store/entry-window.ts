@@ -1,4 +1,4 @@
-/** A contiguous run of entries held in memory, with their chains and their bytes. */
+/** A contiguous range of log entries in memory, with their chain checksums and their total size. */
 
 import { fail } from '../env/invariant.js';
 import type { LogIndex } from '../raft/ids.js';
@@ -16,12 +16,12 @@ export class EntryWindow {
     return this.first;
   }
 
-  /** first - 1 when it is empty. */
+  /** `firstIndex - 1` if the window is empty. */
   get lastIndex(): LogIndex {
     return this.first + this.#entries.length - 1;
   }
 
-  /** @returns its bytes */
+  /** @returns the entry's size on disk */
   append(entry: Entry, chain: number): number {
     if (entry.index !== this.lastIndex + 1) fail(`entry ${entry.index} after ${this.lastIndex}`);
     this.#entries.push(entry);
@@ -35,7 +35,7 @@ export class EntryWindow {
     return this.#chains[index - this.first];
   }
 
-  /** At least one of [low, high), then as many as fit; undefined when `low` is not here. */
+  /** Returns the entries of [low, high) that fit in `bytesMax`, but at least one. Returns undefined if `low` is not in the window. */
   slice(low: LogIndex, high: LogIndex, bytesMax: number): readonly Entry[] | undefined {
     if (low < this.first || low > this.lastIndex) return undefined;
     const from = low - this.first;
@@ -57,7 +57,7 @@ export class EntryWindow {
     if (index < this.first) this.first = index;
   }
 
-  /** Forgets up to `index`, that one included. */
+  /** Drops the entries up to and including `index`. */
   dropTo(index: LogIndex): void {
     const count = Math.min(index - this.first + 1, this.#entries.length);
     if (count > 0) {
@@ -68,7 +68,7 @@ export class EntryWindow {
     if (this.#entries.length === 0 && this.first <= index) this.first = index + 1;
   }
 
-  /** Forgets the older half of the bytes, or all. @returns the bytes gone */
+  /** Drops the oldest entries until at least `bytesMin` are freed or none is left. @returns the bytes freed */
   dropOlder(bytesMin: number): number {
     let dropped = 0;
     let count = 0;

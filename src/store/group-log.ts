@@ -1,5 +1,7 @@
-/** One replica's log as its raft core sees it: what is durable, read from memory. The newest entries stay in memory within
- *  the store's bound; older ones are fetched when wished for. Only the log store changes it, after a batch is durable. */
+/**
+ * One replica's durable log, as the Raft core reads it. All reads are served from memory: the newest entries stay there within
+ * the store's limit, and older ones are fetched on request. Only the log store changes it, and only after a batch is durable.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
@@ -13,7 +15,7 @@ import { SizeMarks } from './size-marks.js';
 import { StoreError } from './store-error.js';
 import { TermRanges } from './term-ranges.js';
 
-/** How many fetched windows a group keeps: one for apply, the others for followers that are behind. */
+/** How many ranges of fetched entries a group keeps: one for applying, and the rest for followers that lag. */
 const WINDOWS_MAX = 4;
 
 export class GroupLog implements RaftStorage {
@@ -25,9 +27,9 @@ export class GroupLog implements RaftStorage {
   #checkpoint: SnapshotMetadata | undefined;
   /** As of the last durable batch. */
   record: GroupRecord;
-  /** Rises when entries are overwritten: what was read before is stale. */
+  /** Incremented when entries are overwritten, so that a fetch in progress can tell that its result is stale. */
   #generation = 0;
-  /** The lowest range that the core asked for and was told 'unavailable': to be fetched. */
+  /** The lowest range for which `entries` returned 'unavailable'. The host should fetch it. */
   wish: { readonly low: LogIndex; readonly high: LogIndex } | undefined;
 
   constructor(
@@ -35,17 +37,17 @@ export class GroupLog implements RaftStorage {
     record: GroupRecord,
     private readonly engine: Engine,
     private readonly fetchedBytesMax: number,
-    /** Resolves once what was submitted to the log store is durable and told. */
+    /** Resolves once all writes submitted to the log store are durable and reflected in memory. */
     private readonly settled: () => Promise<void>,
   ) {
-    // As before the first entry: the recovery appends what it reads.
+    // Start with an empty log. Recovery appends the entries as it reads them.
     this.record = { ...record, last: record.start.index, chain: record.start.chain };
     this.#start = record.start;
     this.#terms = new TermRanges(record.start.index, record.start.term);
     this.#tail = new EntryWindow(record.start.index + 1);
   }
 
-  // --- what the raft core asks ---
+  // --- used by the Raft core ---
 
   initialState(): {
     readonly hardState: HardState;
@@ -55,7 +57,7 @@ export class GroupLog implements RaftStorage {
     const applied = this.#checkpoint?.index ?? this.#start.index;
     const { term, vote, commit } = this.record.hardState;
     return {
-      // What is applied was committed, whether or not the commit index was written since.
+      // An applied entry is committed, even if the stored commit index lags behind.
       hardState: { term, vote, commit: Math.max(commit, applied) },
       configuration: this.#checkpoint?.configuration ?? NO_CONFIGURATION,
       applied,
@@ -84,7 +86,7 @@ export class GroupLog implements RaftStorage {
       const found = window.slice(low, high, bytesMax);
       if (found !== undefined) return found;
     }
-    // The lowest wish first: what apply waits for is below what a follower needs, and the other asks again.
+    // Prefer the lowest range, so that applying is served first. The other reader will ask again.
     if (this.wish === undefined || low < this.wish.low) this.wish = { low, high };
     return 'unavailable';
   }
@@ -93,7 +95,7 @@ export class GroupLog implements RaftStorage {
     return this.#checkpoint ?? 'unavailable';
   }
 
-  // --- what the host asks ---
+  // --- used by the host ---
 
   /** The replica this log belongs to. */
   get replica(): ReplicaId {
@@ -105,18 +107,20 @@ export class GroupLog implements RaftStorage {
     return this.record.hardState;
   }
 
-  /** Approximate bytes of the entries firstIndex..lastIndex on disk: what the host decides compaction by. */
+  /** The approximate size of the log on disk. The host uses it to decide when to compact. */
   get bytes(): number {
     return this.#sizes.bytes;
   }
 
-  /** Brings entries of [low, high), about `bytesMax` of them, into memory: afterwards `entries(low, ...)` answers, unless the
-   *  log was overwritten meanwhile.
-   *  @throws StoreError DAMAGED when the chain breaks: the replica stops. */
+  /**
+   * Reads about `bytesMax` of the entries [low, high) into memory. Afterwards `entries(low, ...)` succeeds, unless the log was
+   * overwritten meanwhile.
+   * @throws StoreError DAMAGED if the checksum chain is broken. The replica then stops.
+   */
   async fetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<void> {
     this.wish = undefined;
     if (await this.#tryFetch(low, high, bytesMax)) return;
-    // An overwrite under way breaks the chain honestly: look again once it has told.
+    // A concurrent overwrite also breaks the chain. Wait for pending writes and retry before reporting corruption.
     await this.settled();
     if (await this.#tryFetch(low, high, bytesMax)) return;
     throw new StoreError('DAMAGED', `entry ${low} of group ${this.group} is missing or not what was written`);
@@ -144,16 +148,16 @@ export class GroupLog implements RaftStorage {
     return true;
   }
 
-  // --- what the log store asks and tells ---
+  // --- used by the log store ---
 
-  /** From memory; undefined when it is not there. */
+  /** The chain checksum at an index, or undefined if that entry is not in memory. */
   chainInMemory(index: LogIndex): number | undefined {
     if (index === this.#start.index) return this.#start.chain;
     if (index === this.record.last) return this.record.chain;
     return this.#tail.chain(index);
   }
 
-  /** Undefined when there is no such entry (any more). */
+  /** The chain checksum at an index, read from disk if necessary. Undefined if there is no such entry. */
   async chainAt(index: LogIndex): Promise<number | undefined> {
     const known = this.chainInMemory(index);
     if (known !== undefined) return known;
@@ -179,7 +183,7 @@ export class GroupLog implements RaftStorage {
     this.record = { ...this.record, start, last: start.index, chain: start.chain };
   }
 
-  /** From entries[0].index on; overwrites. */
+  /** Appends the entries, first dropping any existing ones from `entries[0].index` on. */
   append(entries: readonly Entry[], chains: readonly number[]): void {
     const first = entries[0]!.index;
     if (first <= this.record.last) {
@@ -212,7 +216,7 @@ export class GroupLog implements RaftStorage {
     this.record = record;
   }
 
-  /** The newest state that can be sent as a snapshot, and what a restart begins from. */
+  /** Records the latest checkpoint, which is the state that a snapshot sends and that a restart begins from. */
   setCheckpoint(metadata: SnapshotMetadata): void {
     this.#checkpoint = metadata;
   }

@@ -1,5 +1,7 @@
-/** What a node keeps about one group beside its rows: who the replica is, which keys it owns, and up to where its rows are
- *  applied. Written in the same batch as the rows it describes, so the two never disagree. */
+/**
+ * A group's metadata on this node: its replica id, key range, members and applied index. It is written in the same batch as the
+ * rows that it describes, so the two always agree.
+ */
 
 import type { Epoch } from '../proto/epoch.js';
 import { pb } from '../proto/index.js';
@@ -22,22 +24,22 @@ export interface GroupMeta {
   readonly epoch: Epoch;
   /** Sorted by replica id. */
   readonly members: readonly Member[];
-  /** Highest counter ever given to a replica of this group. */
+  /** The highest counter used so far in a replica id of this group. */
   readonly replicaCounter: number;
   readonly recoveryEpoch: number;
   readonly configuration: Configuration;
   readonly applied: { readonly index: LogIndex; readonly term: Term };
-  /** Of the rows as of `applied`. Kept by the store: what a caller passes is ignored. */
+  /** The digest of the rows as of `applied`. The store computes it and ignores a value that a caller passes. */
   readonly digest: Digest;
-  /** Of the log at `applied`: what binds the two databases together. Kept by the store. */
+  /** The log's chain checksum at `applied`, set by the store. Recovery uses it to check that the log and the rows belong together. */
   readonly chain: number;
-  /** Of the rows. */
+  /** The format version of the rows. */
   readonly format: number;
-  /** The group host's own bytes; opaque here. */
+  /** Data of the group's host, which the store does not interpret. */
   readonly host: Uint8Array;
 }
 
-/** What a group begins with; the store makes the rest. */
+/** The metadata of a new group. The store fills in the digest and the chain checksum. */
 export type GroupSeed = Omit<GroupMeta, 'digest' | 'chain'> & Partial<Pick<GroupMeta, 'digest' | 'chain'>>;
 
 export const NO_CONFIGURATION: Configuration = {
@@ -63,7 +65,7 @@ export function decodeConfiguration(from: pb.Configuration | null | undefined): 
   };
 }
 
-/** protobufjs types its lists as mutable: the value is only read. */
+/** Copies the lists, because protobufjs declares them as mutable. */
 export function encodeConfiguration(from: Configuration): pb.Configuration.$Properties {
   return {
     voters: [...from.voters],
@@ -86,7 +88,7 @@ export const decodeMembers = (members: readonly pb.Replica.$Properties[] | null 
     learner: member.learner ?? false,
   }));
 
-/** Copies: decoded bytes are views of the buffer they came in. */
+/** Copies the bounds, because decoded bytes are views that keep the whole message buffer alive. */
 export const decodeRange = (range: pb.KeyRange.$Properties | null | undefined): KeyRange => ({
   start: Uint8Array.from(range?.start ?? []),
   end: Uint8Array.from(range?.end ?? []),

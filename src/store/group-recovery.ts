@@ -1,7 +1,11 @@
-/** A group whose quorum is lost for good goes on from one survivor: its log is kept whole, and behind it stands the entry
- *  that begins the configuration anew. One batch of `log` says all of it: the entry, the new replica id, that everything up
- *  to the entry counts as committed, the tombstone for older replicas, and which nodes are lost. Then the rows follow; a crash
- *  in between is found at the next start, and the rows follow then. */
+/**
+ * Recovery of a group that has permanently lost its quorum. One surviving replica keeps its whole log and appends an entry that
+ * resets the configuration.
+ *
+ * One batch in the `log` database stores that entry, the new replica id, a commit index that covers the entry, a tombstone for
+ * older replicas, and the list of lost nodes. The metadata in the `state` database is updated afterwards. If the node crashes in
+ * between, the next start finishes that update.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
@@ -12,16 +16,16 @@ import type { StateStore } from './state-store.js';
 
 export interface Takeover {
   readonly epoch: number;
-  /** Of its plan. */
+  /** The id of the recovery plan. */
   readonly id: string;
   readonly lostNodes: readonly string[];
   /** This node's replica from now on. */
   readonly successor: ReplicaId;
-  /** What the entry holds that begins the configuration anew. */
+  /** The payload of the entry that resets the configuration. */
   readonly change: Uint8Array;
 }
 
-/** What survives of a group here: the end of its log. */
+/** The position of the last entry in a surviving replica's log. */
 export interface LogEnd {
   readonly term: Term;
   readonly index: LogIndex;
@@ -35,14 +39,14 @@ export function logEnd(log: LogStore, group: GroupId): LogEnd {
   return { index, term };
 }
 
-/** What the rows say of their replica once it took its group over. */
+/** The metadata of a replica after it has taken over its group. */
 export const metaAfter = (meta: GroupMeta, epoch: number, successor: ReplicaId): GroupMeta => ({
   ...meta,
   replica: successor,
   recoveryEpoch: epoch,
 });
 
-/** Nothing of the replica runs. @returns the index of the entry, once all of it is durable */
+/** The replica must be stopped. @returns the index of the new entry, once everything is durable */
 export async function takeOver(
   log: LogStore,
   state: StateStore,
@@ -80,7 +84,7 @@ export async function takeOver(
   return index;
 }
 
-/** The group goes on elsewhere: its replica here, if there is one, ends and keeps its bytes. */
+/** Abandons the local replica, if there is one, because the group continues on another node. Its data stays on disk. */
 export async function giveUp(
   log: LogStore,
   group: GroupId,

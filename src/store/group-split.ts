@@ -1,5 +1,7 @@
-/** A split in the `state` database: one synced batch with all the parent's dirty rows, its applied index, and the child's
- *  first rows. No other row moves: keys do not know their group. */
+/**
+ * Splits a group in the `state` database. One synced batch writes the parent's dirty rows, its applied index and the child's
+ * first rows. No other row moves, because the database key of a row does not contain its group.
+ */
 
 import { fail } from '../env/invariant.js';
 import type { KeyRange } from '../proto/range-map.js';
@@ -40,9 +42,9 @@ export interface FirstRow {
 
 export interface SplitRequest {
   readonly applied: Position;
-  /** What changes of the parent; its range ends where the child's begins. */
+  /** The changes to the parent's metadata. Its new range ends where the child's begins. */
   readonly parent: Partial<GroupMeta> & Pick<GroupMeta, 'range' | 'epoch'>;
-  /** Begins at `applied`, whatever it says. */
+  /** The child's metadata. Its `applied` is ignored, because the child starts at the position of the split. */
   readonly child: GroupSeed;
   /** The child's own first rows (of its group bucket). */
   readonly rows: readonly FirstRow[];
@@ -50,7 +52,10 @@ export interface SplitRequest {
   readonly keys?: CutDigests | undefined;
 }
 
-/** @param chain of the child's log at its start; undefined: the child may not live here, its keys are cleared */
+/**
+ * @param chain the chain checksum at the start of the child's log. If undefined, the child gets no replica here and its rows are
+ *   deleted.
+ */
 export async function split(
   state: StateStore,
   parent: GroupState,
@@ -62,7 +67,7 @@ export async function split(
   assertCut(old, request.parent.range, child.range);
   const cut = bucketCutAt(child.range.start);
   const elsewhere = await digestsOf(state, parent, child.group, child.range, cut);
-  while (cut !== undefined && request.keys === undefined && !parent.isLoaded(cut)) await parent.load(cut); // from here on nothing leaves memory
+  while (cut !== undefined && request.keys === undefined && !parent.isLoaded(cut)) await parent.load(cut); // nothing is awaited between this check and its use
   const ops: Op[] = [];
   const meta = parent.beginCheckpoint(applied, request.parent, ops);
   let moved = elsewhere;
@@ -85,7 +90,7 @@ export async function split(
     state.adopt(born);
     return;
   }
-  // Its own until they are cleared: others that begin among these keys meanwhile would lose their rows.
+  // Claim the range until it is cleared. Otherwise a replica that is installed there meanwhile would lose its rows.
   state.claim(child.group, [child.range]);
   await state.remove(child.group);
 }
@@ -96,9 +101,12 @@ function assertCut(old: KeyRange, left: KeyRange, right: KeyRange): void {
     fail('a split cuts the range of the parent in two');
 }
 
-/** The sum of the digests of the buckets that move whole. Queries bring rows into memory meanwhile, and clean ones leave it:
- *  each counts once, as it was when this began. Those that stay are added up too: what a read has left out would be missing in
- *  the child's digest for ever. @throws StoreError DAMAGED */
+/**
+ * Sums the digests of the buckets that move to the child as a whole. Each bucket is counted once, although queries may load and
+ * unload buckets meanwhile. The buckets that stay are summed too, as a check against the group's digest, because a digest row
+ * that the scan missed would make the child's digest permanently wrong.
+ * @throws StoreError DAMAGED
+ */
 async function digestsOf(
   state: StateStore,
   parent: GroupState,
@@ -136,7 +144,7 @@ async function digestsOf(
   return moving;
 }
 
-/** The rows of a line's index on both sides of the cut. */
+/** Computes the digests of the two parts of a loaded bucket that the split cuts, such as a line's index. */
 function partOf(parent: GroupState, bucket: BucketId, child: GroupId, range: KeyRange): CutDigests {
   const spans = ownedSpans(child, range);
   const loaded = parent.bucket(bucket);

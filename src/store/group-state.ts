@@ -33,7 +33,7 @@ import { costOf, inSlices, WRITE_SLICE } from './slices.js';
 import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
 import { StoreError } from './store-error.js';
 
-/** What a checkpoint writes beside the rows; the rest of the meta stays as it was. */
+/** The metadata fields that a checkpoint may change. */
 export type MetaChange = Partial<
   Pick<
     GroupMeta,
@@ -50,12 +50,12 @@ export interface GroupStateParts {
   readonly engine: Engine;
   readonly env: Env;
   readonly limits: StoreLimits;
-  /** The chain of the group's log at an index. */
+  /** Returns the chain checksum of the group's log at an index. */
   readonly chainAt: (group: GroupId, index: LogIndex) => Promise<number>;
   readonly onCheckpoint: (meta: GroupMeta) => void;
 }
 
-/** Bookkeeping of a row in the overlay. */
+/** The estimated memory overhead of one row in the overlay. */
 const ROW_BYTES = 64;
 
 export class GroupState implements PagedStore {
@@ -71,8 +71,8 @@ export class GroupState implements PagedStore {
   /** Buckets with changes in the running checkpoint. */
   #begun: LoadedBucket[] = [];
   #closed = false;
-  /** Rises with each split: what was read before is of another range. */
   #scrubbedBytes: number | undefined;
+  /** Incremented by each split, so that a load in progress can tell that it read the old range. */
   #generation = 0;
 
   constructor(
@@ -95,7 +95,7 @@ export class GroupState implements PagedStore {
 
   // --- BucketStore ---
 
-  /** Not of a loaded bucket: it would be older than what the machine holds. */
+  /** A loaded bucket must not be loaded again, because the result would be older than the state machine's decoded data. */
   load(bucket: BucketId, keeps = true): Promise<Rows> {
     assertBucket(bucket);
     if (isUndigested(bucket)) fail('an append-only bucket is never loaded');
@@ -110,7 +110,7 @@ export class GroupState implements PagedStore {
   async #read(bucket: BucketId, keeps: boolean): Promise<Rows> {
     const generation = this.#generation;
     const span = bucketSpan(bucket, this.#owned);
-    // Those rows belong to another group, and their digest says nothing about this one.
+    // After a split, the bucket may belong to another group.
     if (span === undefined)
       throw new StoreError('CLOSED', `group ${this.group} does not hold the bucket, or no longer`);
     const { engine, limits } = this.parts;
@@ -201,16 +201,16 @@ export class GroupState implements PagedStore {
     this.#sum = addDigest(subtractDigest(this.#sum, before.digest), after.digest);
   }
 
-  // --- what the host uses ---
+  // --- used by the host ---
 
-  /** What its rows come to, once after each scrub: it ages. */
+  /** Returns the size of the rows as measured by the last scrub. It does so only once, because the value soon becomes outdated. */
   takeScrubbed(): number | undefined {
     const bytes = this.#scrubbedBytes;
     this.#scrubbedBytes = undefined;
     return bytes;
   }
 
-  /** Of all rows, those no checkpoint holds yet included. Call the machine's `flush()` before. */
+  /** The digest of all rows, pending changes included. Call the state machine's `flush()` first. */
   digest(): Digest {
     return this.#sum;
   }
@@ -220,11 +220,11 @@ export class GroupState implements PagedStore {
     return this.#dirty + this.#writing;
   }
 
-  /** Rows of these buckets as of now, to be read without loading them. Call the machine's `flush()` before, and close it. */
+  /** A point-in-time view of these buckets that does not load them. Call the state machine's `flush()` first, and close the view. */
   view(buckets: readonly BucketId[]): RowsView {
     if (this.#closed) fail(`group ${this.group} is closed`);
     const changes = new Map<BucketId, BucketChanges>();
-    // What a checkpoint writes meanwhile is among the changes at this moment, whether or not the engine has it.
+    // The changes include those of a running checkpoint, so it does not matter whether the engine's snapshot has them yet.
     for (const bucket of buckets) {
       const loaded = this.#loaded.get(bucket);
       if (loaded?.isDirty === true) changes.set(bucket, new Map(loaded.changes()));
@@ -232,27 +232,32 @@ export class GroupState implements PagedStore {
     return new RowsView(this.parts.engine.snapshot(), changes);
   }
 
-  /** Everything changed so far, and that it is applied up to `applied`, in one synced batch. What is put while it runs
-   *  belongs to the next. One at a time; call the machine's `flush()` before. */
+  /**
+   * Writes all changes so far and the applied position in one synced batch. Changes made while it runs belong to the next
+   * checkpoint. Only one may run at a time. Call the state machine's `flush()` first.
+   */
   checkpoint(applied: Position, change: MetaChange): Promise<void> {
     const ops: Op[] = [];
     const meta = this.beginCheckpoint(applied, change, ops);
     return this.finishCheckpoint(meta, ops);
   }
 
-  /** As of the last finished checkpoint, without stopping writes. */
+  /** Pins the state of the last finished checkpoint. Writes continue meanwhile. */
   pinSnapshot(): Promise<PinnedSnapshot> {
     if (this.#closed) fail(`group ${this.group} is closed`);
     return pinSnapshot(this.parts.engine, this.group, this.parts.limits);
   }
 
-  /** Pins, streams and releases. */
+  /** Pins a snapshot, streams it and releases it. */
   exportSnapshot(): AsyncIterable<pb.SnapshotChunk.$Properties> {
     return exportChunks(() => this.pinSnapshot());
   }
 
-  /** Reads the whole group as of its last checkpoint, a chunk a step: each row's seal, each bucket's digest, their sum.
-   *  @throws StoreError DAMAGED at the first thing that is wrong: the replica stops. */
+  /**
+   * Reads the whole group as of its last checkpoint, one chunk for each step, and verifies each row's checksum, each bucket's
+   * digest and the sum of the digests.
+   * @throws StoreError DAMAGED at the first mismatch. The replica then stops.
+   */
   async *scrub(): AsyncGenerator<{ readonly rows: number; readonly bytes: number }, void> {
     let bytes = 0;
     for await (const step of scrubGroup(() => this.pinSnapshot())) {
@@ -262,7 +267,7 @@ export class GroupState implements PagedStore {
     this.#scrubbedBytes = bytes;
   }
 
-  // --- what the state store uses ---
+  // --- used by the state store ---
 
   get spans(): readonly Span[] {
     return this.#owned;
@@ -276,7 +281,7 @@ export class GroupState implements PagedStore {
     return this.#loaded.values();
   }
 
-  /** Synchronous: the state as of `applied`. @returns the meta to write, but for its chain */
+  /** Synchronously captures the state as of `applied`. @returns the metadata to write, still without its chain checksum */
   beginCheckpoint(applied: Position, change: Partial<GroupMeta>, ops: Op[]): GroupMeta {
     if (this.#closed) fail(`group ${this.group} is closed`);
     if (this.#checkpointing) fail('one checkpoint at a time');
@@ -297,11 +302,11 @@ export class GroupState implements PagedStore {
 
   finishCheckpoint(unchained: GroupMeta, ops: Op[]): Promise<void> {
     const writing = this.#writeOut(unchained, ops);
-    this.#written = writing.catch(() => undefined); // whoever asked for it is told
+    this.#written = writing.catch(() => undefined); // the caller gets the error through `writing`
     return writing;
   }
 
-  /** Resolves once nothing is being written, also of what began before it was closed. */
+  /** Resolves once no checkpoint is being written, including one that began before `close`. */
   async quiet(): Promise<void> {
     await this.#written;
   }
@@ -328,7 +333,7 @@ export class GroupState implements PagedStore {
     if (!this.#closed) this.parts.onCheckpoint(meta);
   }
 
-  /** A checkpoint may hold hundreds of thousands of rows: a slice of them a turn, so that heartbeats and sales go on. */
+  /** Encodes the rows in slices, because a checkpoint may hold hundreds of thousands and must not block heartbeats or sales. */
   async #composeRows(ops: Op[]): Promise<void> {
     const begun = this.#begun;
     const steps = function* (): Generator<number, void> {
@@ -341,7 +346,7 @@ export class GroupState implements PagedStore {
     await inSlices(this.parts.env.clock, steps(), WRITE_SLICE);
   }
 
-  /** After a split: another range, and nothing loaded. */
+  /** Switches to the smaller range after a split, and unloads all buckets. */
   narrow(): void {
     if (this.dirtyBytes !== 0) fail('a split leaves nothing dirty');
     this.#loaded.clear();

@@ -1,5 +1,8 @@
-/** Whose directory this is: a small file that only `init` and joins create, and that every start raises the incarnation in.
- *  Peers refuse a node whose incarnation is not above what they have seen: an old copy of a disk never votes. */
+/**
+ * The identity file, which names the cluster and node that own a data directory. Only `init` and joins create it. Every start
+ * increments the incarnation in it, and peers reject a node whose incarnation is not above the last one that they saw. A node
+ * restored from an old disk image therefore never votes.
+ */
 import { die } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
 import { DIRECTORY_FORMAT, FIRST_DIRECTORY_FORMAT } from '../proto/versions.js';
@@ -12,15 +15,15 @@ export const IDENTITY_FILE = 'identity';
 export interface NodeIdentity {
   readonly cluster: string;
   readonly node: string;
-  /** Of the directory's format. */
+  /** The format version of the directory. */
   readonly format: number;
-  /** 0: never opened. */
+  /** The number of starts so far. It is 0 if the directory was never opened. */
   readonly incarnation: number;
-  /** Drawn at random by each start, the newest first: of this incarnation, the one before, and so on as far as is known. */
+  /** The random boot ids of the most recent starts, newest first. */
   readonly lives: readonly number[];
 }
 
-/** How many are kept. */
+/** How many boot ids are kept. */
 const LIVES_MAX = 64;
 
 /** JSON, so that a person and an older binary can read it. */
@@ -32,7 +35,7 @@ function decode(payload: Uint8Array): NodeIdentity {
   const { cluster, node, format, incarnation, lives } = read as Record<string, unknown>;
   if (typeof cluster !== 'string' || typeof node !== 'string') throw unreadable();
   if (typeof format !== 'number' || typeof incarnation !== 'number') throw unreadable();
-  // An older binary writes none: whatever came before its starts is unknown.
+  // An older binary drops this field, so earlier boot ids may be unknown.
   const known: readonly unknown[] = Array.isArray(lives) ? lives : [];
   return { cluster, node, format, incarnation, lives: known.filter((life) => typeof life === 'number') };
 }
@@ -94,7 +97,7 @@ export function checkIdentity(
     );
 }
 
-/** Durable before anything else of this start is. @param life drawn at random, above 0 */
+/** Must be durable before this start writes anything else. @param life the new boot id: a random number above 0 */
 export async function raiseIncarnation(
   file: SlotFile,
   identity: NodeIdentity,
@@ -106,7 +109,7 @@ export async function raiseIncarnation(
   return raised;
 }
 
-/** Of a directory that is open. */
+/** The identity file of an open directory. */
 export class OpenIdentity {
   #raising: Promise<void> = Promise.resolve();
 
@@ -116,8 +119,10 @@ export class OpenIdentity {
     private readonly env: Env,
   ) {}
 
-  /** Durable before anything is written that an older binary would take for damage. A directory where nothing is stays as it
-   *  was, so that an upgrade can be taken back. */
+  /**
+   * Raises the directory's format version. It must be durable before any data is written that an older binary would take for
+   * corruption. The format is raised only when such data first appears, so that an upgrade can be rolled back until then.
+   */
   raiseFormat(format: number): Promise<void> {
     this.#raising = this.#raising.then(() => this.#write(format));
     return this.#raising;

@@ -1,19 +1,19 @@
-/** What bounds the store, in bytes and rows; each says what it buys. */
+/** The size limits of the store. */
 
 export interface StoreLimits {
-  /** Entries of all groups kept in memory for followers and apply; older ones are fetched from disk. */
+  /** The log entries that all groups together keep in memory. Older entries are fetched from disk. */
   readonly logMemoryBytesMax: number;
-  /** Fetched older entries kept for one group. */
+  /** The most bytes of older entries that one fetch reads for a group. */
   readonly fetchedBytesMax: number;
-  /** One batch of the log's writer: what bounds its latency and memory. A larger write goes alone. */
+  /** The size of one log batch, which bounds its latency and memory. A larger write gets a batch of its own. */
   readonly batchBytesMax: number;
   /** Rows written or read at a time by snapshots, clearing and verification. */
   readonly chunkBytes: number;
-  /** Rows of a snapshot written in one synced batch: a sync for each chunk takes minutes a GiB where syncs are slow. */
+  /** The snapshot rows written in one synced batch. Syncing every chunk would take minutes per GiB on a disk with slow syncs. */
   readonly installBytes: number;
-  /** Kept aside so that a node that ran out of space can start again. 0: none. */
+  /** The size of the reserve file, which lets a node start again after its disk filled up. 0 disables it. */
   readonly reserveBytes: number;
-  /** Deleted rows may take so many bytes of a database, and as much again as what is in it, before they are compacted. */
+  /** Deleted rows are compacted once they take this many bytes in total, and more than the live rows of their range. */
   readonly reclaimBytes: number;
 }
 

@@ -31,7 +31,7 @@ export class LoadedBucket {
     return this.#dirty.rows.size > 0;
   }
 
-  /** A row as it was read. */
+  /** Registers a row that was read from disk. */
   adopt(row: RowKey, hash: Digest): void {
     this.#hashes.set(row, hash);
     this.summary = plusRow(this.summary, hash);
@@ -63,7 +63,7 @@ export class LoadedBucket {
     return this.#writing?.rows.has(row) ? this.#writing : undefined;
   }
 
-  /** Changes of a row that no finished checkpoint holds: in order, later ones over earlier ones. */
+  /** Yields the changes that no finished checkpoint contains, oldest first. A row may appear twice, and the later value wins. */
   *changes(): Generator<[RowKey, Uint8Array | undefined]> {
     if (this.#writing !== undefined) yield* this.#writing.rows;
     yield* this.#dirty.rows;
@@ -73,8 +73,10 @@ export class LoadedBucket {
     return this.#hashes;
   }
 
-  /** Hands its changes to a checkpoint: they stay as they are from now on, so that they may be encoded later, a slice at a
-   *  time. @param digestRow where its digest stands */
+  /**
+   * Freezes the current changes for a checkpoint, which can then encode them in slices while new changes collect separately.
+   * @param digestRow the database key of the bucket's digest
+   */
   beginCheckpoint(digestRow: Uint8Array, ops: Op[]): void {
     if (this.#writing !== undefined) fail('one checkpoint at a time');
     this.#writing = this.#dirty;
@@ -82,7 +84,7 @@ export class LoadedBucket {
     if (!this.#isUndigested) ops.push(digestOp(digestRow, this.summary));
   }
 
-  /** The operations of what `beginCheckpoint` handed over. */
+  /** The database operations for the changes that `beginCheckpoint` froze. */
   checkpointOps(): Iterable<Op> {
     return this.#writing?.operations((row) => rowKey(this.id, row)) ?? [];
   }

@@ -1,11 +1,13 @@
-/** What lies where in the `log` database: one head, a few records a group, and the entries.
+/**
+ * The key layout and encoding of the `log` database.
  *
- *      01                        head      {seq, digest over all records}, in every batch
- *      02 kind group             records   group, tombstone, intent, damage, recovery; sealed
+ *      01                        head      {seq, digest of all records}, rewritten by every batch
+ *      02 kind group             records   group, tombstone, intent, damage, recovery; each with a checksum
  *      03 group index            entries   term, type, data, chain
  *
- *  An entry's chain is the CRC32C, begun with the chain of the entry before it, of its key, term, type and data: an entry
- *  that was changed, lost or taken from elsewhere breaks it. */
+ * An entry's "chain" is the CRC32C of its key, term, type and data, seeded with the chain of the previous entry. An entry that is
+ * corrupt, lost or from another log therefore breaks the chain.
+ */
 import { crc32c } from '@node-rs/crc32';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
 import type { Entry, HardState } from '../raft/message.js';
@@ -22,13 +24,13 @@ const TABLE_ENTRIES = 3;
 
 export const HEAD_KEY = Uint8Array.of(TABLE_HEAD);
 
-/** As of one batch. */
+/** The sequence number of a batch, and the digest of all records after it. */
 export interface Head {
   readonly seq: number;
   readonly digest: Digest;
 }
 
-/** The same bytes stand in the head row (sealed) and in the slot file. */
+/** The head row (with a checksum added) and the slot file both use this encoding. */
 export function encodeHead({ seq, digest }: Head): Uint8Array {
   const bytes = smallBytes(16);
   writeU53(bytes, 0, seq);
@@ -71,7 +73,7 @@ export function decodeRecordKey(key: Uint8Array): { kind: RecordKind; group: Gro
   return undefined;
 }
 
-/** Where a log begins: the position before its first entry. Index 0: the replica never had a state. */
+/** The position just before a log's first entry. Index 0 means that the replica has no state yet. */
 export interface LogStart {
   readonly index: LogIndex;
   readonly term: Term;
@@ -84,7 +86,7 @@ export interface GroupRecord {
   readonly hardState: HardState;
   readonly start: LogStart;
   readonly last: LogIndex;
-  /** Of the last entry, or the start's when there is none. */
+  /** The chain checksum of the last entry, or that of `start` if the log is empty. */
   readonly chain: number;
 }
 
@@ -113,7 +115,7 @@ export function decodeGroupRecord(bytes: Uint8Array): GroupRecord | undefined {
 // --- entries ---
 
 const ENTRY_KEY_BYTES = 17;
-/** Term and type before the data, chain after it. */
+/** The term and type precede the data, and the chain checksum follows it. */
 const ENTRY_OVERHEAD_BYTES = 9 + 4;
 
 export const ENTRIES: BoundedRange = {
@@ -138,7 +140,7 @@ export function entryKey(group: GroupId, index: LogIndex): Uint8Array {
 export const decodeEntryKey = (key: Uint8Array): { group: GroupId; index: LogIndex } | undefined =>
   key.length === ENTRY_KEY_BYTES ? { group: readU53(key, 1), index: readU53(key, 9) } : undefined;
 
-/** The chain a log begins with when nobody handed one on. */
+/** The initial chain checksum of a log that does not continue one from a snapshot. */
 export function firstChain(group: GroupId, index: LogIndex, term: Term): number {
   const bytes = new Uint8Array(24);
   writeU53(bytes, 0, group, index, term);
@@ -170,11 +172,11 @@ export function encodeEntry(
   return { key: slab.subarray(at, value), value: slab.subarray(value, end + 4), chain };
 }
 
-/** Without a look at the one before: for a chain's beginning. */
+/** Reads an entry's chain checksum without verifying it, as the seed for verifying the entries after it. */
 export const storedChain = (value: Uint8Array): number | undefined =>
   value.length < ENTRY_OVERHEAD_BYTES ? undefined : readU32(value, value.length - 4);
 
-/** @returns undefined when the value does not follow an entry whose chain was `previous` */
+/** @returns undefined if the entry is corrupt or does not follow an entry with the chain checksum `previous` */
 export function decodeEntry(
   key: Uint8Array,
   value: Uint8Array,

@@ -1,6 +1,12 @@
-/** What a start makes of the `log` database. The head and the records are one: a wrong digest, or a head behind the slot
- *  file, means that LevelDB lost something and nobody can say what, so the store is damaged. Entries are each group's own: a
- *  broken chain damages that replica alone. */
+/**
+ * Reads and verifies the `log` database at start-up.
+ *
+ * LevelDB can silently lose data, and a replica that has forgotten a vote or an acknowledged entry would break Raft's safety.
+ * There are two kinds of check:
+ * - The head holds a digest of all records, and the slot file holds a head that was durable. If the digest is wrong or the
+ *   database's head is older, it is unknown which groups lost data, so the whole store is damaged.
+ * - Each group's entries form a checksum chain. A broken chain damages only that replica.
+ */
 import type { GroupId } from '../raft/ids.js';
 import { formatDigest, sameDigest } from './digest.js';
 import type { Engine, Pair } from './engine.js';
@@ -26,11 +32,11 @@ import { StoreError } from './store-error.js';
 
 export interface RecoveredRecords {
   readonly head: Head;
-  /** Of the newest batch the slot file knows. */
+  /** The sequence number of the batch recorded in the slot file. */
   readonly slotSeq: number;
   readonly table: RecordTable;
   readonly groups: ReadonlyMap<GroupId, GroupRecord>;
-  /** Other records, as they were sealed. */
+  /** All records except the group records, verified but not decoded. */
   readonly others: readonly {
     readonly kind: RecordKind;
     readonly group: GroupId;
@@ -89,16 +95,16 @@ export async function recoverRecords(
   return { head, slotSeq: recorded.seq, table, groups, others };
 }
 
-/** What one pass over the entries found. */
+/** The result of one pass over all entries. */
 export interface RecoveredEntries {
-  /** Group to reason. */
+  /** The reason for each group whose log is corrupt. */
   readonly damaged: ReadonlyMap<GroupId, string>;
-  /** Entries below a log's start, or of groups that are gone: an interrupted clean-up. */
+  /** Entries before the start of their log, or of removed groups. They remain when a clean-up was interrupted. */
   readonly leftovers: readonly { readonly group: GroupId; readonly to: number }[];
 }
 
-/** Follows one group's chain. */
-class Follower {
+/** Verifies the checksum chain of one group, and appends the verified entries to its in-memory log. */
+class ChainVerifier {
   #next: number;
   #chain: number;
   leftover = 0;
@@ -141,7 +147,7 @@ class Follower {
   }
 }
 
-/** @param logOf where a group's entries go, within `bytesPerGroup` of memory each */
+/** @param logOf returns the in-memory log that receives a group's entries. Each keeps at most `bytesPerGroup` of them. */
 export async function recoverEntries(
   engine: Pick<Engine, 'scan'>,
   groups: ReadonlyMap<GroupId, GroupRecord>,
@@ -149,18 +155,18 @@ export async function recoverEntries(
   bytesMax: number,
   bytesPerGroup: number,
 ): Promise<RecoveredEntries> {
-  const followers = new Map<GroupId, Follower>();
-  for (const [group, record] of groups) followers.set(group, new Follower(record, logOf(group)));
+  const verifiers = new Map<GroupId, ChainVerifier>();
+  for (const [group, record] of groups) verifiers.set(group, new ChainVerifier(record, logOf(group)));
   const leftovers = new Map<GroupId, number>();
   for await (const pairs of scanAll(engine, ENTRIES, bytesMax)) {
     for (const pair of pairs) {
       const at = decodeEntryKey(pair.key);
-      if (at === undefined) continue; // no key of ours, and nobody will ask for it
-      const follower = followers.get(at.group);
-      if (follower === undefined) leftovers.set(at.group, at.index);
+      if (at === undefined) continue; // not an entry key, so it is never read
+      const verifier = verifiers.get(at.group);
+      if (verifier === undefined) leftovers.set(at.group, at.index);
       else {
-        follower.take(at.index, pair);
-        if (follower.leftover > 0) leftovers.set(at.group, follower.leftover);
+        verifier.take(at.index, pair);
+        if (verifier.leftover > 0) leftovers.set(at.group, verifier.leftover);
       }
     }
     for (const group of new Set(pairs.map(({ key }) => decodeEntryKey(key)?.group))) {
@@ -170,8 +176,8 @@ export async function recoverEntries(
     }
   }
   const problems = new Map<GroupId, string>();
-  for (const [group, follower] of followers) {
-    const problem = follower.finish();
+  for (const [group, verifier] of verifiers) {
+    const problem = verifier.finish();
     if (problem !== undefined) problems.set(group, problem);
   }
   return { damaged: problems, leftovers: [...leftovers].map(([group, to]) => ({ group, to })) };

@@ -1,4 +1,7 @@
-/** How a group's log begins beside rows that are there already: after a creation or a split, in the same run or the next. */
+/**
+ * Starts the log of a group whose rows already exist: after a creation, split or snapshot install, or during recovery from a
+ * crash in one.
+ */
 import type { GroupId, ReplicaId } from '../raft/ids.js';
 import type { HardState } from '../raft/message.js';
 import type { Position } from './group-state.js';
@@ -6,7 +9,7 @@ import type { GroupRecord } from './log-layout.js';
 import type { LogStore } from './log-store.js';
 import type { StateStore } from './state-store.js';
 
-/** The hard state of a log that begins at a position, keeping any term and vote already given. */
+/** The hard state of a log that starts at `position`. An existing term and vote are kept, so that the replica cannot vote twice. */
 function hardStateAt(position: Position, given: GroupRecord | undefined): HardState {
   const kept = given !== undefined && given.hardState.term >= position.term;
   return {
@@ -16,7 +19,7 @@ function hardStateAt(position: Position, given: GroupRecord | undefined): HardSt
   };
 }
 
-/** Begins a group's log where its rows are, keeping any term and vote already given. Resolves once durable. */
+/** Resets the group's log to the applied position of its rows. Resolves once that is durable. */
 export function startLog(
   log: LogStore,
   state: StateStore,

@@ -1,6 +1,11 @@
-/** The `log` database: one writer for all groups of the node. It gathers what all of them submitted into one synced batch,
- *  and gathers the next while that runs. Beside batch k the slot file learns that k-1 is durable, and k itself at once when
- *  nothing waits: at start, a head behind the slot shows a tail that LevelDB lost without a word. */
+/**
+ * The `log` database, with one writer for all groups of the node (group commit). It combines their writes into one synced batch,
+ * and collects the next batch while that one is being written.
+ *
+ * LevelDB can silently lose the tail of its write-ahead log. To detect that, a separate slot file records the latest durable
+ * batch, and recovery rejects a database that is older. To add no latency, batch k-1 is recorded in parallel with the write of
+ * batch k. Batch k itself is recorded immediately if no more writes are queued.
+ */
 
 import { die } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
@@ -30,29 +35,29 @@ import type { SlotFile } from './slot-file.js';
 export interface GroupWrite {
   readonly group: GroupId;
   readonly replica: ReplicaId;
-  /** Full, as of these entries, changed or not. */
+  /** The complete hard state as of these entries, whether it has changed or not. */
   readonly hardState: HardState;
-  /** What the log held from entries[0].index on is deleted in the same batch. May be empty. */
+  /** May be empty. Existing entries from `entries[0].index` on are deleted in the same batch. */
   readonly entries: readonly Entry[];
-  /** Before `entries`: the log becomes empty, as if a snapshot at this position had been installed; completes an install. */
+  /** Empties the log and restarts it at this position, before `entries` are appended. This is the last step of a snapshot install. */
   readonly reset?: { readonly index: LogIndex; readonly term: Term };
-  /** Entries up to here are forgotten. Not beyond the last checkpoint's applied index. */
+  /** Discards the entries up to this index, which must not exceed the applied index of the last checkpoint. */
   readonly compactTo?: LogIndex;
-  /** The replica goes on under another id from this write on: its group was recovered from lost quorum. */
+  /** The replica's new id from this write on, after a recovery from lost quorum. */
   readonly becomes?: ReplicaId;
-  /** In the same batch. */
+  /** Records to write in the same batch. */
   readonly records?: readonly StoredRecord[];
-  /** Once durable, in the order submitted. */
+  /** Called once the write is durable. Callbacks run in the order of submission. */
   readonly done?: () => void;
 }
 
-/** One of a group's records beside its log; undefined: deleted. */
+/** A record that is stored beside a group's log. An undefined value deletes it. */
 export interface StoredRecord {
   readonly kind: RecordKind;
   readonly value: Uint8Array | undefined;
 }
 
-/** A change of the store's own records; in the same order as the groups' writes. */
+/** An internal operation of the store, which is queued in order with the groups' writes. */
 interface Chore {
   readonly kind: 'record' | 'remove' | 'barrier';
   readonly group: GroupId;
@@ -64,21 +69,21 @@ type Item = GroupWrite | Chore;
 
 const isChore = (item: Item): item is Chore => 'kind' in item;
 
-/** Old entries deleted at a time: what a stop may have to wait for. */
+/** How many old entries are deleted in one step. `close` may have to wait for one step. */
 const CLEAN_ENTRIES = 5000;
 const CLEAN_PIECES_MAX = 1000;
 
-/** Key, value and bookkeeping of a write without entries. */
+/** The estimated size of a write without entries. */
 const WRITE_BYTES = 128;
 
 const bytesOf = (item: Item): number =>
   isChore(item) ? WRITE_BYTES : item.entries.reduce((sum, entry) => sum + entryDiskBytes(entry), WRITE_BYTES);
 
-/** A snapshot whose rows are written. */
+/** A snapshot whose rows are in place, and whose log has yet to be reset. */
 export interface Installed {
   readonly index: LogIndex;
   readonly chain: number;
-  /** The log follows: before the write's own `done`. */
+  /** Called once the log has been reset, before the `done` of that write. */
   readonly complete: () => void;
 }
 
@@ -86,9 +91,9 @@ export interface LogStoreParts {
   readonly engine: Engine;
   readonly slots: SlotFile;
   readonly records: RecordTable;
-  /** Of the newest batch found. */
+  /** The sequence number of the newest batch in the database. */
   readonly seq: number;
-  /** Of the newest batch the slot file knows. */
+  /** The sequence number of the batch recorded in the slot file. */
   readonly slotSeq: number;
   readonly env: Env;
   readonly limits: StoreLimits;
@@ -103,15 +108,15 @@ export class LogStore {
   #seq: number;
   /** The newest durable batch. */
   #durable: Head;
-  /** The newest batch the slot file knows, or is learning now. */
+  /** The sequence number of the newest batch that the slot file has recorded or is recording. */
   #slotSeq: number;
   #slotWrite: Promise<void> = Promise.resolve();
   #memoryBytes = 0;
-  /** Groups whose chain the next reset takes from their snapshot. */
+  /** The snapshots being installed, by group. The group's next reset continues the snapshot's checksum chain. */
   readonly #installed = new Map<GroupId, Installed>();
-  /** Groups in the order in which they give memory back. */
+  /** The round-robin order in which groups drop entries from memory. */
   #evictionOrder: GroupId[] = [];
-  /** Their old entries are being deleted: a new replica would lose its own. */
+  /** Groups whose entries are being deleted. A new replica must not write yet, because its entries would be deleted too. */
   readonly #removing = new Set<GroupId>();
   #cleaning: Promise<void> = Promise.resolve();
 
@@ -121,7 +126,7 @@ export class LogStore {
     this.#durable = { seq: parts.seq, digest: parts.records.digest };
   }
 
-  // --- what hosts use ---
+  // --- used by hosts ---
 
   submit(write: GroupWrite): void {
     this.#enqueue(write);
@@ -138,31 +143,34 @@ export class LogStore {
     return this.#logs.has(group);
   }
 
-  /** Monotonic ms since the running batch began, 0 when none runs: a stalled store sheds its leaders. */
+  /**
+   * How long the current batch has been running, in milliseconds, or 0 if there is none. A stalled node transfers its
+   * leaderships.
+   */
   get stalledMs(): number {
     return this.#batchSince === undefined ? 0 : this.parts.env.clock.monotonicMs() - this.#batchSince;
   }
 
-  /** What the log takes on disk that somebody may ask for, about. */
+  /** The key range of the entries and the approximate size of the live ones, for the `Reclaimer`. */
   holdings(): readonly Holding[] {
     let liveBytes = 0;
     for (const log of this.#logs.values()) liveBytes += log.bytes;
     return [{ owner: 'logs', ranges: [ENTRIES], liveBytes }];
   }
 
-  /** Resolves once everything submitted before is durable and told. */
+  /** Resolves once all writes submitted so far are durable and their callbacks have run. */
   settled(): Promise<void> {
     return new Promise((resolve) => this.afterWrites(resolve));
   }
 
-  /** Calls back in its turn among the writes, and writes nothing. */
+  /** Calls `done` after the callbacks of all writes submitted so far. It writes nothing itself. */
   afterWrites(done: () => void): void {
     this.#enqueue({ kind: 'barrier', group: 0, records: [], done });
   }
 
-  // --- what the node store uses ---
+  // --- used by the node store ---
 
-  /** Makes the log of a record; entries read at start are appended to it. */
+  /** Creates the in-memory log for a record. Recovery then appends the entries that it reads. */
   adopt(group: GroupId, record: GroupRecord): GroupLog {
     const { engine, limits } = this.parts;
     const log = new GroupLog(group, record, engine, limits.fetchedBytesMax, () => this.settled());
@@ -171,7 +179,7 @@ export class LogStore {
     return log;
   }
 
-  /** Keeps a replica's record and bytes, and its log out of everyone's hands. */
+  /** Drops the in-memory log of a group, so that it cannot be used. Its record and entries stay on disk. */
   disown(group: GroupId): void {
     this.#memoryBytes -= this.#logs.get(group)?.memoryBytes ?? 0;
     this.#logs.delete(group);
@@ -182,28 +190,31 @@ export class LogStore {
     return this.setRecords(group, [{ kind, value }]);
   }
 
-  /** All in one batch. */
+  /** Writes the records atomically. */
   setRecords(group: GroupId, records: readonly StoredRecord[]): Promise<void> {
     return this.#chore({ kind: 'record', group, records });
   }
 
-  /** The next reset to its index continues its chain and ends the group's install. */
+  /** Makes the next reset to the snapshot's index continue its checksum chain and delete the install's intent record. */
   setInstalled(group: GroupId, installed: Installed): void {
     this.#installed.set(group, installed);
   }
 
-  /** What a start found below the starts of logs, or of groups that are gone. */
+  /** Deletes entries up to `to` that an interrupted clean-up left behind. */
   cleanLeftover(group: GroupId, to: LogIndex): Promise<void> {
     return this.#clean(group, 0, to);
   }
 
-  /** After a start: the newest batch found is durable, since the database rewrote what it replayed. */
+  /**
+   * Records the recovered head in the slot file. That batch is durable, because LevelDB rewrites the data that it replays on
+   * opening.
+   */
   async confirmHead(): Promise<void> {
     this.#recordSlot();
     await this.#slotWrite;
   }
 
-  /** Forgets a group's log and leaves a tombstone; resolves once its entries are gone too. */
+  /** Deletes a group's log and writes a tombstone. Resolves once the entries are deleted too. */
   async removeGroup(group: GroupId, tombstone: Uint8Array): Promise<void> {
     this.#removing.add(group);
     await this.#chore({
@@ -220,7 +231,7 @@ export class LogStore {
     this.#removing.delete(group);
   }
 
-  /** Everything submitted becomes durable and the slot says so. */
+  /** Waits until all submitted writes are durable and the slot file has recorded the last batch. */
   async close(): Promise<void> {
     await this.settled();
     this.#closed = true; // cleaning stops soon
@@ -245,7 +256,7 @@ export class LogStore {
     });
   }
 
-  /** One batch after the other until nothing waits. */
+  /** Writes one batch after another until the queue is empty. */
   async #run(): Promise<void> {
     while (this.#queue.length > 0) {
       const items = this.#gather();
@@ -295,7 +306,7 @@ export class LogStore {
     this.#recordSlot();
     await Promise.all([engine.write(ops, { sync: true }), this.#slotWrite]);
     this.#durable = head;
-    this.#tell(touched);
+    this.#applyToMemory(touched);
   }
 
   #newPart({ group, replica }: GroupWrite): GroupPart {
@@ -337,8 +348,8 @@ export class LogStore {
     }
   }
 
-  /** The batch is durable: logs in memory follow, and give back what is beyond the bound. */
-  #tell(touched: ReadonlyMap<GroupId, GroupPart>): void {
+  /** Applies a durable batch to the in-memory logs, then evicts entries that exceed the memory limit. */
+  #applyToMemory(touched: ReadonlyMap<GroupId, GroupPart>): void {
     for (const [group, part] of touched) {
       const log = this.#logs.get(group) ?? this.adopt(group, newRecord(part.record.replica));
       const before = log.memoryBytes;
@@ -351,14 +362,14 @@ export class LogStore {
     this.#evict();
   }
 
-  /** Called by the recovery, which fills logs by itself. */
+  /** Recomputes the memory in use. Recovery calls it, because it appends to the logs directly. */
   recount(): void {
     this.#memoryBytes = 0;
     for (const log of this.#logs.values()) this.#memoryBytes += log.memoryBytes;
     this.#evict();
   }
 
-  /** In turn, each group gives back the older half of what it holds. */
+  /** Makes one group after another drop the older half of its in-memory entries, until the total is within the limit. */
   #evict(): void {
     const { logMemoryBytesMax } = this.parts.limits;
     for (let turns = 8 * this.#evictionOrder.length; turns > 0; turns -= 1) {
@@ -371,13 +382,13 @@ export class LogStore {
     }
   }
 
-  /** Deletes entries nobody can ask for any more, one piece after the other; a stop leaves the rest to the next start. */
+  /** Deletes obsolete entries in steps. If the store closes first, the next start deletes the rest. */
   #clean(group: GroupId, from: LogIndex, to: LogIndex): Promise<void> {
     this.#cleaning = this.#cleaning
       .then(async () => {
         const { engine } = this.parts;
         for (let at = from; at <= to && !this.#closed; at += CLEAN_ENTRIES) {
-          // The last piece takes what is left, however sparse: a removed group's range has no known end.
+          // A very large range is cleared in one step, because the range of a removed group has no known end and is mostly empty.
           const end = to - at > CLEAN_ENTRIES * CLEAN_PIECES_MAX ? to : Math.min(to, at + CLEAN_ENTRIES - 1);
           await engine.clear({ gte: entryKey(group, at), lt: entryKey(group, end + 1) });
           if (end === to) return;
@@ -387,7 +398,7 @@ export class LogStore {
     return this.#cleaning;
   }
 
-  /** The slot file learns of the newest durable batch. */
+  /** Records the newest durable batch in the slot file. */
   #recordSlot(): void {
     if (this.#slotSeq === this.#durable.seq) return;
     this.#slotSeq = this.#durable.seq;

@@ -1,4 +1,4 @@
-/** Opens a node's directory: whose it is, both databases, what a start makes of them, and what a crash cut short. */
+/** Opens a data directory: checks its identity, verifies both databases, and finishes operations that a crash interrupted. */
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
@@ -43,7 +43,7 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     };
     const logEngine = await open('log');
     const stateEngine = await open('state');
-    await giveUpReserve(); // no other process has them open
+    await giveUpReserve(); // safe now, because holding the database locks excludes other processes
     const peerLives = await PeerLives.open(disk, options.env);
     files.push(peerLives);
     const life = 1 + Math.floor(options.env.random.next() * 2 ** 32);
@@ -62,7 +62,7 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
       ...recovered,
     };
   } catch (error) {
-    // Refused: leave it as it is, for an audit or a newer binary to open.
+    // Release everything, so that an audit or a newer binary can open the directory.
     for (const engine of engines) await engine.close();
     for (const opened of files) await opened.close();
     throw error;
@@ -71,7 +71,10 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
 
 const isUnusable = (error: unknown): boolean => error instanceof StoreError && error.code === 'UNUSABLE';
 
-/** Of a part of the directory without which nobody can say what this node has promised. */
+/**
+ * The error for a missing file or database. Without it the node cannot know its votes and acknowledged entries, so it must not
+ * start.
+ */
 const missing = (what: string, cause: StoreError): StoreError =>
   new StoreError(
     'NOT_FOUND',
@@ -209,7 +212,7 @@ class Recovery {
     for (const { group, to } of leftovers) await log.cleanLeftover(group, to);
   }
 
-  /** Of snapshots that are installed by now, or never were whole. A damaged replica keeps its bytes. */
+  /** Deletes staged snapshots that are installed or incomplete. That of a damaged replica with an unfinished install is kept. */
   async #dropStaged(): Promise<void> {
     for (const group of await stagedGroups(this.stateEngine)) {
       this.#staging.found(group);
@@ -221,7 +224,7 @@ class Recovery {
     return this.#intents.has(group) ? readStaged(this.stateEngine, group) : Promise.resolve(undefined);
   }
 
-  /** Group by group: what it is, and what is left to do for it. */
+  /** Determines the state of each group, and finishes its interrupted operation if there is one. */
   async #settle(log: LogStore, state: StateStore, { groups }: RecoveredRecords): Promise<RecoveredReplica[]> {
     const all = new Set([
       ...groups.keys(),
@@ -231,7 +234,7 @@ class Recovery {
       ...this.#tombstones.keys(),
     ]);
     const order = [...all].sort((a, b) => a - b);
-    // All claims before the first clearing: what others own is skipped.
+    // Register every group's ranges before clearing any rows, because clearing skips only the ranges that others have claimed.
     for (const group of order) {
       const ranges = [this.#metas.get(group)?.range, this.#intents.get(group)?.range].filter(
         (range) => range !== undefined,

@@ -1,5 +1,8 @@
-/** What a start makes of both databases together: which replicas are live, and what is left to finish of what a crash cut
- *  short. Decides only; the node store acts. */
+/**
+ * Compares the two databases at start-up, and decides for each group whether its replica is live, damaged, or in the middle of an
+ * operation that a crash interrupted. No write spans both databases, so a crash can leave one of them a step ahead. This file
+ * only decides, and `node-opening.ts` acts.
+ */
 import type { GroupId, ReplicaId } from '../raft/ids.js';
 import type { GroupLog } from './group-log.js';
 import type { GroupMeta } from './group-meta.js';
@@ -10,16 +13,16 @@ import { isMeant, type SnapshotIntent } from './snapshot-install.js';
 import type { Staged } from './staging.js';
 
 export type RecoveredReplica =
-  /** Verified: may vote and serve. */
+  /** The replica is verified and may vote and serve. */
   | {
       readonly kind: 'live';
       readonly group: GroupId;
       readonly replica: ReplicaId;
       readonly meta: GroupMeta;
     }
-  /** Has a term and a vote, but never had a state: waits for its first snapshot. */
+  /** The replica has a term and a vote but no state. It waits for its first snapshot. */
   | { readonly kind: 'uninitialised'; readonly group: GroupId; readonly replica: ReplicaId }
-  /** Keeps its bytes; neither votes nor serves. */
+  /** The replica neither votes nor serves. Its data stays on disk. */
   | {
       readonly kind: 'damaged';
       readonly group: GroupId;
@@ -27,34 +30,34 @@ export type RecoveredReplica =
       readonly reason: string;
       readonly meta: GroupMeta | undefined;
     }
-  /** Replicas of the group below `leastReplica` are refused here for good. */
+  /** This node permanently rejects replicas of the group with an id below `leastReplica`. */
   | { readonly kind: 'tombstone'; readonly group: GroupId; readonly leastReplica: ReplicaId };
 
 /** Everything found about one group. */
 export interface GroupFindings {
   readonly group: GroupId;
   readonly record: GroupRecord | undefined;
-  /** Undefined when its chain is broken. */
+  /** Undefined if the log's checksum chain is broken. */
   readonly log: GroupLog | undefined;
   readonly meta: GroupMeta | undefined;
   readonly intent: SnapshotIntent | undefined;
-  /** Looked for where there is an intent; undefined when it is not whole. */
+  /** The staged snapshot, if there is an intent to install one and it is complete. */
   readonly staged: Staged | undefined;
   readonly leastReplica: ReplicaId;
-  /** Why the replica is damaged, as found or as remembered. */
+  /** Why the replica is damaged, as detected now or recorded earlier. */
   readonly problem: string | undefined;
   readonly recovery: RecoveryRecord | undefined;
 }
 
 export type Verdict =
   | Exclude<RecoveredReplica, { kind: 'tombstone' }>
-  /** The removal reached `log` only: the rows go too. */
+  /** The replica was removed from the `log` database, and its rows still have to be deleted. */
   | { readonly kind: 'finishRemoval' }
-  /** The replica took its group over in `log` only: the rows follow. */
+  /** A quorum recovery reached the `log` database, and the metadata in `state` still has to be updated. */
   | { readonly kind: 'finishRecovery'; readonly meta: GroupMeta }
-  /** The group's first row reached `state`, its log not yet begun. */
+  /** The group exists in the `state` database, and its log still has to be started. */
   | { readonly kind: 'startLog'; readonly meta: GroupMeta }
-  /** A snapshot was being put in the place of its rows, and is still here whole. */
+  /** A snapshot install was interrupted, and the staged snapshot is complete. */
   | { readonly kind: 'finishInstall'; readonly staged: Staged }
   | { readonly kind: 'nothing' };
 
@@ -62,7 +65,7 @@ export async function judge(found: GroupFindings): Promise<Verdict> {
   const { group, record, meta, problem, intent } = found;
   const replica = record?.replica ?? intent?.replica ?? meta?.replica ?? 0;
   if (record === undefined) {
-    // A replica that never was here, even if all its rows are: the wish ends with the log's first batch, and not before.
+    // This is the first install of a new replica. Even if all rows are in place, it is finished only by the log's first batch.
     if (intent !== undefined && problem === undefined)
       return intent.replica < found.leastReplica ? { kind: 'finishRemoval' } : install(found, intent);
     if (meta !== undefined && meta.replica < found.leastReplica) return { kind: 'finishRemoval' };
@@ -95,7 +98,7 @@ function install({ group, staged, meta }: GroupFindings, intent: SnapshotIntent)
   return { kind: 'damaged', group, replica: intent.replica, reason, meta };
 }
 
-/** How the two databases contradict each other. */
+/** Describes how the log and the rows contradict each other, or returns undefined if they agree. */
 async function disagreement(
   record: GroupRecord,
   log: GroupLog | undefined,

@@ -1,5 +1,7 @@
-/** A node's data directory, opened: both databases, whose directory it is, and what crosses between the two databases:
- *  creating, splitting, installing and removing replicas, each safe against a crash at any write. */
+/**
+ * An open data directory with its identity and both databases. It implements the operations that span both databases: creating,
+ * splitting, installing and removing replicas. Each of them survives a crash at any write.
+ */
 
 import { die } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
@@ -37,10 +39,10 @@ export type { NodeIdentity } from './identity.js';
 export type { RecoveredReplica } from './node-recovery.js';
 
 export type Refusal =
-  /** Other replicas here own part of the range: wait until the split is applied or the stale replica is gone. */
+  /** Other local replicas own part of the range. Retry once their split is applied or the stale replica is removed. */
   | { readonly kind: 'overlap'; readonly groups: readonly GroupId[] }
   | { readonly kind: 'tombstoned'; readonly leastReplica: ReplicaId }
-  /** A state as new is here already, or a damaged replica keeps its bytes here: remove it first. */
+  /** The group already has state here that is at least as new, or a damaged replica that must be removed first. */
   | { readonly kind: 'exists' };
 
 export type StageResult = { readonly kind: 'staged'; readonly staged: Staged } | Refusal;
@@ -72,8 +74,8 @@ export interface NodeParts {
 }
 
 export class NodeStore {
-  /** Children of splits under way: their rows are there before their logs are. */
-  readonly #births = new Set<GroupId>();
+  /** The children of splits in progress. Their rows exist before their logs do. */
+  readonly #splitChildren = new Set<GroupId>();
 
   readonly #watch: DirectoryWatch;
   readonly #reclaimers: readonly Reclaimer[];
@@ -87,7 +89,7 @@ export class NodeStore {
     );
   }
 
-  /** `init` and joins only. @throws StoreError ALREADY_EXISTS */
+  /** Creates an empty store. Only `init` and joins call it. @throws StoreError ALREADY_EXISTS */
   static async create(
     disk: Disk,
     identity: { readonly cluster: string; readonly node: string },
@@ -107,19 +109,21 @@ export class NodeStore {
     await (await SlotFile.create(disk, SLOTS_FILE, encodeHead(head))).close();
     await PeerLives.create(disk);
     await keepReserve(disk, { ...STORE_LIMITS, ...limits }.reserveBytes);
-    await createIdentity(disk, identity.cluster, identity.node); // last: without it there is no store
+    await createIdentity(disk, identity.cluster, identity.node); // written last, because it marks the store as complete
   }
 
-  /** Whose directory it is, without opening it. @throws StoreError NOT_FOUND, DAMAGED, NEWER_FORMAT */
+  /** Reads the identity file without opening the databases. @throws StoreError NOT_FOUND, DAMAGED, NEWER_FORMAT */
   static async identityOf(disk: Disk): Promise<NodeIdentity> {
     const { identity, file } = await readIdentity(disk);
     await file.close();
     return identity;
   }
 
-  /** Verifies everything that can be verified without reading the rows, finishes what a crash cut short, and raises the
-   *  incarnation durably.
-   *  @throws StoreError NOT_FOUND, LOCKED, WRONG_CLUSTER, WRONG_NODE, NEWER_FORMAT, DAMAGED: each names the remedy */
+  /**
+   * Durably increments the incarnation, verifies everything except the rows themselves, and finishes operations that a crash
+   * interrupted.
+   * @throws StoreError NOT_FOUND, LOCKED, WRONG_CLUSTER, WRONG_NODE, NEWER_FORMAT or DAMAGED, with the next step in the message
+   */
   static async open(disk: Disk, options: OpenOptions): Promise<NodeStore> {
     return new NodeStore(await openParts(disk, options, { ...STORE_LIMITS, ...options.limits }));
   }
@@ -132,7 +136,7 @@ export class NodeStore {
     return this.identity.incarnation;
   }
 
-  /** Of the other nodes. */
+  /** The boot ids of the other nodes. */
   get peerLives(): PeerLives {
     return this.parts.peerLives;
   }
@@ -145,17 +149,17 @@ export class NodeStore {
     return this.parts.state;
   }
 
-  /** What was found at opening, in group order; not kept up to date afterwards. */
+  /** The replicas found when the store was opened, ordered by group. The list is not updated afterwards. */
   replicas(): readonly RecoveredReplica[] {
     return this.parts.replicas;
   }
 
-  /** Least replica id that may live here; 0 when the group was never removed. */
+  /** The lowest replica id of the group that this node accepts. It is 0 if the group was never removed here. */
   leastReplica(group: GroupId): ReplicaId {
     return this.parts.tombstones.get(group) ?? 0;
   }
 
-  /** Live or damaged replicas here, or such that are being installed, that own part of the range. */
+  /** The other groups whose local replicas (live, damaged or being installed) own part of the range. */
   overlapping(group: GroupId, range: KeyRange): readonly GroupId[] {
     return this.state.overlapping(group, range);
   }
@@ -164,12 +168,12 @@ export class NodeStore {
     const leastReplica = this.leastReplica(group);
     if (replica < leastReplica) return { kind: 'tombstoned', leastReplica };
     if (this.parts.damaged.has(group)) return { kind: 'exists' };
-    if (this.#births.has(group)) return { kind: 'overlap', groups: [] };
+    if (this.#splitChildren.has(group)) return { kind: 'overlap', groups: [] };
     const groups = this.overlapping(group, range);
     return groups.length > 0 ? { kind: 'overlap', groups } : undefined;
   }
 
-  /** A group new in the world, as every one of its replicas starts: without rows, its log empty at `seed.applied`. */
+  /** Creates the replica of a brand-new group. It has no rows, and an empty log that starts at `seed.applied`. */
   async createGroup(seed: GroupSeed): Promise<CreateResult> {
     const { group, replica, applied } = seed;
     const refused = this.#refusal(group, replica, seed.range);
@@ -188,10 +192,12 @@ export class NodeStore {
     return startLog(this.parts.log, this.parts.state, group, replica, at);
   }
 
-  /** Receives a snapshot beside what is here, which goes on being used. When 'staged', install it or drop it. Not read any
-   *  further than its header when it could not be installed now.
-   *  @param replaces whether a state that is here may be replaced
-   *  @throws StoreError DAMAGED when the stream is cut or is not what was exported (pull again), NEWER_FORMAT */
+  /**
+   * Receives a snapshot into the staging area, while the group's current rows stay in use. After a 'staged' result, install or
+   * drop it. If the snapshot could not be installed now, only its header is read.
+   * @param replaces whether existing state may be replaced
+   * @throws StoreError DAMAGED if the stream is truncated or corrupt (fetch it again), NEWER_FORMAT
+   */
   async stageSnapshot(
     group: GroupId,
     replica: ReplicaId,
@@ -214,10 +220,12 @@ export class NodeStore {
     }
   }
 
-  /** Puts a staged snapshot in the place of the group's rows, and begins its log there. Nobody uses the group meanwhile; when
-   *  'installed', open its state anew and drop what was staged, else all is as it was. No crash in it needs more than the
-   *  next start.
-   *  @param replaces as above */
+  /**
+   * Replaces the group's rows with a staged snapshot, and restarts its log at the snapshot's position. The group must not be used
+   * meanwhile. After an 'installed' result, reopen its state and drop the staged snapshot. Any other result means that nothing
+   * changed. If the node crashes during the install, the next start finishes it.
+   * @param replaces whether existing state may be replaced
+   */
   async installStaged(staged: Staged, replaces = true): Promise<InstallResult> {
     const { meta } = staged;
     const { group, replica, range } = meta;
@@ -231,25 +239,25 @@ export class NodeStore {
         `a snapshot of group ${group} would take back what is committed`,
         `${meta.applied.index} < ${commit}`,
       );
-    // Synchronous up to the claim, so that no other install takes the range meanwhile.
+    // Nothing is awaited between the check above and this claim, so no other install can take the range.
     state.closeGroup(group);
     state.claim(group, [...state.claimed(group), range]);
     await log.setRecord(group, 'intent', encodeIntent(group, replica, meta));
     try {
       await putInPlace(this.parts, staged);
     } catch (error) {
-      // The next start finds whether it is the disk: then the replica is damaged.
+      // The next start retries the install, and marks the replica as damaged if the staged rows are corrupt.
       return die(env, `the staged snapshot of group ${group} could not be put in place`, error);
     }
     return { kind: 'installed', meta };
   }
 
-  /** What was received of a snapshot, installed or not. */
+  /** Deletes the group's staged snapshot, whether it was installed or not. */
   dropStaged(group: GroupId): Promise<void> {
     return this.parts.staging.drop(group);
   }
 
-  /** All of it at once. @throws StoreError as `stageSnapshot` */
+  /** Stages, installs and drops a snapshot. @throws StoreError like `stageSnapshot` */
   async installSnapshot(
     group: GroupId,
     replica: ReplicaId,
@@ -269,17 +277,19 @@ export class NodeStore {
     return this.state.openGroup(group).meta.applied.index < applied.index ? undefined : { kind: 'exists' };
   }
 
-  /** Applies a split that the parent's log ordered at `applied`. The machine is flushed before, nothing is put or loaded
-   *  meanwhile; afterwards every bucket of the parent is forgotten: make both machines anew.
-   *  @returns the child's rows, or undefined when it has no place here (its replica is 0, tombstoned, or followed by another):
-   *    its keys are cleared */
+  /**
+   * Carries out the split that the parent's log ordered at `applied`. Flush the state machine first, and do not write or load
+   * rows meanwhile. Afterwards all buckets of the parent are unloaded, so both groups need new state machines.
+   * @returns the child's state. It is undefined, and the child's rows are deleted, if the child gets no replica here: its replica
+   *   id is 0, tombstoned, or superseded by a newer one.
+   */
   async splitGroup(parent: GroupState, request: SplitRequest): Promise<GroupState | undefined> {
     const { group } = request.child;
-    this.#births.add(group);
+    this.#splitChildren.add(group);
     try {
       return await this.#cut(parent, request);
     } finally {
-      this.#births.delete(group);
+      this.#splitChildren.delete(group);
     }
   }
 
@@ -301,13 +311,15 @@ export class NodeStore {
     return state.openGroup(child.group);
   }
 
-  /** Whether a split here is about to make it: nobody removes it before it is there. */
+  /** Whether a split in progress is creating this group. It must not be removed until the split is done. */
   isBeingBorn(group: GroupId): boolean {
-    return this.#births.has(group);
+    return this.#splitChildren.has(group);
   }
 
-  /** Forgets the group's replica and its rows; replicas below `leastReplica` are refused from now on. Also of damaged ones,
-   *  once their group has committed a replacement, and of groups never seen here. Submit nothing for it meanwhile. */
+  /**
+   * Deletes the group's replica and rows, and rejects replica ids below `leastReplica` from now on. It also works for a damaged
+   * replica (once the group has committed a replacement) and for an unknown group. Submit no writes for the group meanwhile.
+   */
   async removeGroup(group: GroupId, leastReplica: ReplicaId): Promise<void> {
     const least = Math.max(leastReplica, this.leastReplica(group));
     this.parts.tombstones.set(group, least);
@@ -318,7 +330,7 @@ export class NodeStore {
     this.parts.damaged.delete(group);
   }
 
-  /** Remembers durably that the replica is kept for its bytes only. Submit nothing for it from now on. */
+  /** Durably marks the replica as damaged. Its data stays on disk. Submit no more writes for it. */
   async markDamaged(group: GroupId, replica: ReplicaId, reason: string): Promise<void> {
     this.parts.damaged.add(group);
     this.state.closeGroup(group);
@@ -328,18 +340,20 @@ export class NodeStore {
 
   // --- recovery from lost quorum ---
 
-  /** By group: what this node took part in. */
+  /** The quorum recoveries that this node took part in, by group. */
   get recoveries(): ReadonlyMap<GroupId, RecoveryRecord> {
     return this.parts.recoveries;
   }
 
-  /** Of a live replica that has come to rest. */
+  /** The last log position of a live replica that has been stopped. */
   logEnd(group: GroupId): LogEnd {
     return logEnd(this.log, group);
   }
 
-  /** The replica here, which has come to rest, becomes the only voter of its group under another id. Open its state anew
-   *  afterwards. @returns where the entry stands that says so: committed, and still to be applied */
+  /**
+   * Makes the stopped local replica the only voter of its group, under a new id. Reopen its state afterwards.
+   * @returns the index of the configuration entry, which is committed but not yet applied
+   */
   async takeOver(group: GroupId, takeover: Takeover): Promise<LogIndex> {
     const { epoch, id, lostNodes, successor: to } = takeover;
     const from = this.log.group(group).replica;
@@ -350,11 +364,11 @@ export class NodeStore {
     return index;
   }
 
-  /** The group goes on from a replica of another node: what is here ends for good and keeps its bytes. */
+  /** Permanently abandons the local replica, because the group continues from another node's replica. Its data stays on disk. */
   async giveUp(group: GroupId, recovery: Omit<Takeover, 'change'>): Promise<void> {
     const { epoch, id, lostNodes, successor } = recovery;
     const replica = this.log.has(group) ? this.log.group(group).replica : undefined;
-    // Before anything is waited for: no copy of before begins here from now on.
+    // Set the tombstone before the first await, so that no replica from before the recovery can be created meanwhile.
     this.parts.tombstones.set(group, successor);
     if (replica !== undefined) {
       this.parts.damaged.add(group);
@@ -366,12 +380,12 @@ export class NodeStore {
     this.parts.recoveries.set(group, { epoch, id, lostNodes, takeover: undefined });
   }
 
-  /** Called at a steady pace: gives the disk space of deleted rows back. */
+  /** Frees the disk space of deleted rows. Call it periodically. */
   reclaim(nowMs: number): void {
     for (const reclaimer of this.#reclaimers) reclaimer.sweep(nowMs);
   }
 
-  /** As of the last look. */
+  /** The disk usage as of the reclaimers' last check. */
   get diskUse(): { readonly logBytes: number; readonly stateBytes: number; readonly reclaimedBytes: number } {
     const [log, state] = this.#reclaimers;
     return {
@@ -389,7 +403,7 @@ export class NodeStore {
     return this.parts.disk.totalBytes();
   }
 
-  /** Everything submitted becomes durable and the slots say so. Checkpoints have to be finished before. */
+  /** Makes all submitted writes durable and closes the directory. All checkpoints must have finished. */
   async close(): Promise<void> {
     this.#watch.stop();
     for (const reclaimer of this.#reclaimers) await reclaimer.stop();

@@ -1,6 +1,10 @@
-/** Which life of each other node this one has heard last, durable before anything is believed of that life: who comes back with
- *  a directory that has not lived it presents an old copy, and is refused also after everybody else was restarted.
- *  A life is one process: its incarnation, and a number drawn at random when the incarnation was raised. */
+/**
+ * Persists the last incarnation and boot id (`life`) seen from each peer. A boot id is a random number drawn at each process
+ * start.
+ *
+ * A boot id is made durable before any frame from that process is accepted. A peer whose directory does not list that boot id was
+ * restored from an old disk image, and is rejected even if all other nodes have restarted since.
+ */
 
 import { die } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
@@ -10,16 +14,16 @@ import { StoreError } from './store-error.js';
 
 export interface PeerLife {
   readonly incarnation: number;
-  /** 0: not said. */
+  /** The boot id, or 0 if the peer sent none. */
   readonly life: number;
 }
 
 export const PEERS_FILE = 'peers';
 
-/** Of each of the two slots: room for hundreds of nodes. */
+/** The size of each of the file's two slots, which is enough for hundreds of nodes. */
 const SLOT_BYTES = 64 * 1024;
 
-/** Who was greeted longest ago first. JSON, so that a person can read it. */
+/** Ordered by last handshake, oldest first. It is stored as JSON so that a person can read it. */
 type Table = Map<string, PeerLife>;
 
 const encode = (table: Table): Uint8Array =>
@@ -60,23 +64,25 @@ export class PeerLives {
     this.#durable = new Map(this.#heard);
   }
 
-  /** Makes the file where there is none: the directory is new, or of an older version.
-   *  @throws StoreError DAMAGED */
+  /**
+   * Creates the file if it is missing, as in a directory written by an older version.
+   * @throws StoreError DAMAGED
+   */
   static async open(disk: Disk, env: Env): Promise<PeerLives> {
     return new PeerLives(env, await openFile(disk));
   }
 
-  /** What a new directory begins with. */
+  /** Creates the empty file of a new directory. */
   static async create(disk: Disk): Promise<void> {
     await (await createFile(disk)).close();
   }
 
-  /** The newest that was heard, durable or not. */
+  /** The latest incarnation and boot id seen from the node, which may not be durable yet. */
   of(node: string): PeerLife | undefined {
     return this.#heard.get(node);
   }
 
-  /** Was greeted; a new life becomes durable soon. */
+  /** Records a handshake. A new boot id is persisted in the background. */
   note(node: string, heard: PeerLife): void {
     const known = this.#heard.get(node);
     const same = known?.incarnation === heard.incarnation && known.life === heard.life;
@@ -85,7 +91,10 @@ export class PeerLives {
     if (!same && !this.#writing) void this.#write();
   }
 
-  /** Whether frames of this life may be believed: what they promise would be forgotten with it otherwise. */
+  /**
+   * Whether frames from this incarnation may be accepted. Before it is durable, a restart of this node could forget having seen
+   * it.
+   */
   isDurable(node: string, incarnation: number): boolean {
     return (this.#durable.get(node)?.incarnation ?? 0) >= incarnation;
   }
@@ -112,14 +121,14 @@ export class PeerLives {
     return false;
   }
 
-  /** There are more than a cluster can have: it was removed long ago. */
+  /** Drops the oldest peer. The file holds more nodes than a cluster can have, so that peer was removed long ago. */
   #forgetOldest(): Uint8Array {
     const [oldest] = this.#heard.keys();
     if (oldest !== undefined) this.#heard.delete(oldest);
     return encode(this.#heard);
   }
 
-  /** Nothing is noted any more. */
+  /** Do not call `note` afterwards. */
   close(): Promise<void> {
     return this.file.close();
   }
@@ -139,7 +148,7 @@ async function openFile(disk: Disk): Promise<SlotFile> {
   }
 }
 
-/** A crash cut its making short: it never held anything. */
+/** Whether a crash interrupted the creation of the file, in which case it never held any data. */
 async function isShort(disk: Disk): Promise<boolean> {
   const file = await disk.openFile(PEERS_FILE, { create: false });
   const last = await file.read(2 * SLOT_BYTES - 1, 1);

@@ -1,13 +1,16 @@
-/** Where rows stand in the `state` database, and which of them a group owns. Never by group, so that a split moves no data:
+/**
+ * The key layout of the `state` database, and which keys a group owns. The keys of tickets and plain keys do not contain their
+ * group, so a split moves no data.
  *
- *      01 group              meta      one a group
- *      02 bucket             digests   of a bucket's rows
+ *      01 group              meta      one row for each group
+ *      02 bucket             digests   the digest of a bucket's rows
  *      03 bucket row         rows
- *      04 group key          staged   what a snapshot will put at `key`: a copy of one of the above
- *      05 bucket page        indexes  of runs: local to this node, outside digests and snapshots, and rebuilt when missing
+ *      04 group key          staged    a row of a received snapshot, which will be installed at `key`
+ *      05 bucket page        indexes   of runs: local to this node, outside digests and snapshots, and rebuilt when missing
  *
- *  A bucket's first byte is its space. Rows of a line's index stand under their train (the row's kind, its first byte, goes to
- *  the end), so that a split between two trains of a line cuts them where it cuts the runs. */
+ * The first byte of a bucket is its key space. In a line's index, the first byte of a row key (its kind) is moved to the end.
+ * Those rows then sort by train, so a split between two trains cuts the index at the same place as the runs.
+ */
 
 import { fail } from '../env/invariant.js';
 import { prefixEnd, SPACE_LINES, SPACE_PLAIN } from '../proto/keys.js';
@@ -25,7 +28,7 @@ export const TABLE_ROWS = 3;
 const TABLE_STAGED = 4;
 export const TABLE_INDEXES = 5;
 
-/** Spaces of buckets. Those of a group rather than a key are listed here and nowhere else. */
+/** The key spaces of buckets. Those that are keyed by group instead of by routed key are listed only here. */
 const SPACE_GROUP = 0x01;
 const SPACE_PLACEMENT = 0x02;
 const SPACE_RUNS = SPACE_LINES;
@@ -37,10 +40,10 @@ const SPACE_EVENTS = 0x31;
 const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const byteOf = String.fromCharCode;
 
-/** The placement driver's group: its rows are its own, whatever its range says. */
+/** The placement driver's group, which owns the placement rows regardless of its range. */
 const PLACEMENT_GROUP: GroupId = 0;
 
-/** Events: written without ever being loaded, deleted from the front, and outside the digest. */
+/** Whether the bucket holds events. They are written without loading the bucket, deleted oldest first, and not part of the digest. */
 export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_EVENTS;
 
 /** The one bucket of a group's key tree. Its rows are stored under the plain keys that they cover, so a split cuts it in two. */
@@ -58,7 +61,7 @@ export const isUndigested = (bucket: BucketId): boolean => isAppendOnly(bucket) 
 export const isPaged = (bucket: BucketId): boolean =>
   bucket.charCodeAt(0) === SPACE_RUNS || bucket === KEY_TREE_BUCKET;
 
-/** End of the tuple component that begins at `at`. */
+/** The end of the tuple component that begins at `at`, or -1 if it is not terminated. */
 export function componentEnd(key: string, at: number): number {
   for (let end = key.indexOf('\0', at); end >= 0; end = key.indexOf('\0', end + 2))
     if (key[end + 1] === '\0') return end + 2;
@@ -71,7 +74,7 @@ function componentsEnd(key: string, count: number): number {
   return at;
 }
 
-/** @returns how much of a key is its bucket; -1 when it is no key of ours */
+/** @returns the length of the key's bucket prefix, or -1 if the key is invalid */
 function bucketLength(key: string): number {
   switch (key.charCodeAt(0)) {
     case SPACE_GROUP:
@@ -124,7 +127,7 @@ function stagedPrefix(group: GroupId): Uint8Array {
   return prefix;
 }
 
-/** Where what a snapshot will put at `key` waits. */
+/** The staging key of a snapshot row that will be installed at `key`. */
 export function stagedKey(group: GroupId, key: Uint8Array): Uint8Array {
   const staged = new Uint8Array(STAGED_BYTES + key.length);
   staged.set(stagedPrefix(group));
@@ -132,7 +135,7 @@ export function stagedKey(group: GroupId, key: Uint8Array): Uint8Array {
   return staged;
 }
 
-/** Of a staged key. */
+/** The inverse of `stagedKey`. */
 export const unstagedKey = (staged: Uint8Array): Uint8Array => staged.subarray(STAGED_BYTES);
 
 export const stagedGroup = (staged: Uint8Array): GroupId | undefined =>
@@ -145,23 +148,23 @@ export const stagedRange = (group: GroupId): Range => ({
   lt: stagedPrefix(group + 1),
 });
 
-/** Digests and rows, in the order in which they were sent. */
+/** The range of a group's staged digests and rows. Their key order is the order in which a snapshot sends them. */
 export const stagedRows = (group: GroupId): Range => ({
   gte: stagedKey(group, Uint8Array.of(TABLE_DIGESTS)),
   lt: stagedKey(group, Uint8Array.of(TABLE_ROWS + 1)),
 });
 
-/** Where a row of a bucket stands, after the bucket. */
+/** The part of a row's database key that follows the bucket. */
 const placeOf = (bucket: BucketId, row: RowKey): string =>
   isLineIndex(bucket) ? row.slice(1) + row.slice(0, 1) : row;
 
-/** Not to be kept for long: see `smallBytes`. */
+/** Do not keep the result for long, because it is allocated by `smallBytes`. */
 export function rowKey(bucket: BucketId, row: RowKey): Uint8Array {
   const key = isIndex(bucket) ? bucket + row : byteOf(TABLE_ROWS) + bucket + placeOf(bucket, row);
   return fromLatin1(key, smallBytes(key.length));
 }
 
-/** @returns undefined when it is no key of ours */
+/** @returns undefined if the key is invalid */
 export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey } | undefined {
   const text = toLatin1(key.subarray(1));
   const length = bucketLength(text);
@@ -171,17 +174,17 @@ export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey }
   return { bucket, row: isLineIndex(bucket) ? place.slice(-1) + place.slice(0, -1) : place };
 }
 
-/** First byte of the rows of a run that have several orders each. */
+/** The first byte of the row keys that hold several orders of a run each. */
 const ROW_ORDERS = 0x6f;
 
-/** Whether such a row stands there, or waits there to be put in place. */
+/** Whether the key is that of a row with several orders, in place or staged. */
 export function isOrdersRow(key: Uint8Array): boolean {
   const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
   if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_RUNS) return false;
   let components = 0;
   for (let at = table + 2; at < key.length; at += 1) {
     if (key[at] !== 0) continue;
-    at += 1; // of a zero in a name, or of the end of a component
+    at += 1; // the next byte distinguishes an escaped zero from the end of a component
     if (key[at] === 0) components += 1;
     if (components === 3) return key[at + 1] === ROW_ORDERS;
   }
@@ -217,16 +220,16 @@ export function decodeDigestKey(key: Uint8Array): BucketId | undefined {
   return length < 0 ? undefined : text.slice(0, length);
 }
 
-// --- what a group owns ---
+// --- ownership ---
 
-/** Keys of buckets and places, without the table byte; latin1. */
+/** A range of database keys without their table byte, as latin1 strings. */
 export interface Span {
   readonly from: string;
   /** Exclusive. */
   readonly to: string;
 }
 
-/** Where a range that begins at this routed key begins among the rows of line indexes, or of key trees. */
+/** Maps the routed key at which a range starts to the matching position in the line indexes or key trees. */
 function cutAt(start: Uint8Array): string {
   const rest = toLatin1(start).slice(1);
   if (start[0] === SPACE_LINES) return byteOf(SPACE_LINE_INDEX) + rest;
@@ -252,7 +255,7 @@ const prefixSpan = (prefix: string): Span => ({
   to: toLatin1(prefixEnd(fromLatin1(prefix))),
 });
 
-/** The part of the range that lies within one space of routed keys, as rows of `space`. */
+/** Clips the range to the routed key space `routedSpace`, and maps the result into the bucket key space `space`. */
 function spanOf(range: KeyRange, routedSpace: number, space: number): Span | undefined {
   const low = byteOf(routedSpace);
   const high = byteOf(routedSpace + 1);
@@ -290,7 +293,7 @@ export const tableRange = (table: number, span: Span): BoundedRange => ({
   lt: fromLatin1(byteOf(table) + span.to),
 });
 
-/** The rows of a bucket that a group owns: all of them, but for a line's index that is cut by a split. */
+/** The part of a bucket that lies in the spans. That is the whole bucket or nothing, unless a split has cut the bucket. */
 export function bucketSpan(bucket: BucketId, spans: readonly Span[]): Span | undefined {
   const whole = prefixSpan(bucket);
   const part = intersect([whole], spans);
@@ -298,7 +301,7 @@ export function bucketSpan(bucket: BucketId, spans: readonly Span[]): Span | und
   return part[0];
 }
 
-/** Whether a row lies in what a group owns. */
+/** Whether the row lies in one of the spans. */
 export function owns(spans: readonly Span[], bucket: BucketId, row: RowKey): boolean {
   const key = bucket + placeOf(bucket, row);
   return spans.some(({ from, to }) => from <= key && key < to);
@@ -316,7 +319,7 @@ export function intersect(a: readonly Span[], b: readonly Span[]): Span[] {
   return spans;
 }
 
-/** Whether any of the one lies in the other: compared for every group of a node at each install, hence without making spans. */
+/** Whether the two sets of spans overlap. It allocates nothing, because each install calls it for every group of the node. */
 export function meet(a: readonly Span[], b: readonly Span[]): boolean {
   for (const x of a)
     for (const y of b) if (x.from < y.to && y.from < x.to && x.from < x.to && y.from < y.to) return true;
@@ -335,7 +338,7 @@ export function gapsBetween(spans: readonly Span[]): Span[] {
   return [...gaps, { from: end, to: byteOf(0xff) }];
 }
 
-/** `spans` without what any of `others` holds. */
+/** The parts of `spans` that lie in none of `others`. */
 export function subtract(spans: readonly Span[], others: readonly Span[]): Span[] {
   let left = [...spans];
   for (const other of others) {

@@ -1,5 +1,8 @@
-/** The `state` database of a directory that gets its newer format before the first row that needs it. An older program does not see
- *  orders that stand together, and would call their run damaged for good; and it would write an order again without its money. */
+/**
+ * Wraps the `state` database so that the directory's format version is raised before the first row that needs the newer format is
+ * written. An older binary then refuses the directory instead of misreading it. For example, it would miss rows that hold several
+ * orders and mark their run as damaged, or rewrite an order without its payment data.
+ */
 import {
   KEY_TREE_DIRECTORY_FORMAT,
   LEDGER_DIRECTORY_FORMAT,
@@ -9,7 +12,7 @@ import type { Engine } from './engine.js';
 import type { OpenIdentity } from './identity.js';
 import { isKeysRow, isLedgerRow, isOrdersRow } from './physical-key.js';
 
-/** Newest first: each has all that those behind it have. */
+/** Newest format first. Each format includes all older ones. */
 const NEEDS = [
   { format: KEY_TREE_DIRECTORY_FORMAT, isRow: isKeysRow },
   { format: LEDGER_DIRECTORY_FORMAT, isRow: isLedgerRow },

@@ -1,7 +1,7 @@
 /** Cuts a range of keys into pieces of about the same size on disk, without reading it. */
 import type { BoundedRange, Engine } from './engine.js';
 
-/** In key order; of the last one at most twice `bytes`. Nothing for an empty range. */
+/** Yields pieces of about `bytes` in key order. The last has at most twice that size, and an empty range yields none. */
 export async function* piecesOf(
   engine: Pick<Engine, 'sizeOf'>,
   range: BoundedRange,
@@ -20,10 +20,10 @@ export async function* piecesOf(
   }
 }
 
-/** Bounds are prefixes: keys go on behind them, and differ within so many bytes. */
+/** Range bounds are only prefixes of keys. The search assumes that keys differ within this many further bytes. */
 const KEY_BYTES = 32;
 
-/** By halves: keys are numbers of many digits. */
+/** Finds the end of the first piece by binary search, treating keys as big integers. */
 async function cut(
   engine: Pick<Engine, 'sizeOf'>,
   { gte, lt }: BoundedRange,

@@ -1,12 +1,16 @@
-/** Gives disk space back. LevelDB compacts by what is written, not by what is deleted: rows of a copy that moved away, orders that
- *  were swept and entries that nobody needs stay on the disk for as long as little else is written beside them. So it is
- *  compared now and then what a database takes on the disk with what is in it, and ranges that are mostly deleted are
- *  compacted: a piece after the other, with long rests between them, since sales share the disk. */
+/**
+ * Frees the disk space of deleted rows.
+ *
+ * LevelDB's compaction is driven by writes and not by deletions. The rows of a replica that moved away, removed orders and old
+ * log entries therefore stay on disk while little is written near them. The reclaimer periodically compares each range's size on
+ * disk with its live data, and compacts ranges that are mostly deleted. It works in pieces with long pauses, because sales use
+ * the same disk.
+ */
 import type { Env } from '../env/env.js';
 import type { BoundedRange, Engine } from './engine.js';
 import { piecesOf } from './range-pieces.js';
 
-/** Ranges of one owner, and what it has in them. */
+/** The key ranges of one owner, and the size of the live data in them. */
 export interface Holding {
   readonly owner: string;
   readonly ranges: readonly BoundedRange[];
@@ -16,58 +20,61 @@ export interface Holding {
 export interface ReclaimerParts {
   readonly env: Env;
   readonly engine: Engine;
-  /** Those of which it is known now what is live. */
+  /** Returns the holdings whose live size is currently known. */
   readonly holdings: () => readonly Holding[];
-  /** Less is not worth the work. */
+  /** Nothing is compacted until at least this many bytes can be freed. */
   readonly worthBytes: number;
 }
 
 const ALL: BoundedRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
-const LOOK_MS = 60_000;
-/** Compacted at a time. */
+const CHECK_INTERVAL_MS = 60_000;
+/** How much is compacted in one step. */
 const PIECE_BYTES = 16 << 20;
 const AGAIN_MS = 15 * 60_000;
-/** After each piece, as many times as long as it took. */
+/** The pause after each step, as a multiple of the time that the step took. */
 const REST = 4;
 
 export class Reclaimer {
-  /** Since the start. */
+  /** The bytes freed since the process started. */
   reclaimedBytes = 0;
-  /** All that the database takes, as of the last look. */
+  /** The size of the database on disk as of the last check. */
   diskBytes = 0;
-  #nextLookMs = 0;
+  #nextCheckMs = 0;
   #running: Promise<void> | undefined;
   #stopped = false;
   #endRest: (() => void) | undefined;
-  /** By owner, as of the last time it was known what is live: many small ones are worth it together. */
+  /** The deleted bytes of each owner as last measured. They are kept because many small amounts together can justify a compaction. */
   readonly #deleted = new Map<string, { readonly ranges: readonly BoundedRange[]; readonly bytes: number }>();
-  /** What a compaction left of a holding, and when, is taken for live for a while: of damaged replicas, or shown by a snapshot. */
+  /**
+   * The size of each holding after its last compaction. It counts as live for `AGAIN_MS`, because it may belong to a damaged
+   * replica or be pinned by a snapshot, and compacting it again would be futile.
+   */
   readonly #left = new Map<string, { readonly bytes: number; readonly atMs: number }>();
 
   constructor(private readonly parts: ReclaimerParts) {}
 
-  /** Called at a steady pace. */
+  /** Starts a check if one is due. Call it periodically. */
   sweep(nowMs: number): void {
-    if (this.#running !== undefined || this.#stopped || nowMs < this.#nextLookMs) return;
-    this.#running = this.#look().finally(() => {
+    if (this.#running !== undefined || this.#stopped || nowMs < this.#nextCheckMs) return;
+    this.#running = this.#check().finally(() => {
       this.#running = undefined;
-      this.#nextLookMs = this.parts.env.clock.monotonicMs() + LOOK_MS;
+      this.#nextCheckMs = this.parts.env.clock.monotonicMs() + CHECK_INTERVAL_MS;
     });
   }
 
-  /** Resolves once the look that is under way has come to its end. */
+  /** Resolves once the check in progress, if any, has finished. */
   async settled(): Promise<void> {
     await this.#running;
   }
 
-  /** Resolves once nothing is compacted any more. */
+  /** Resolves once no compaction is running. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#endRest?.();
     await this.#running;
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     this.diskBytes = await this.parts.engine.sizeOf(ALL);
     for (const { owner, ranges, liveBytes } of this.parts.holdings()) {
       const size = await this.#sizeOf(ranges);
@@ -89,7 +96,7 @@ export class Reclaimer {
       this.#left.set(owner, { bytes: await this.#sizeOf(ranges), atMs });
     const before = this.diskBytes;
     this.diskBytes = await this.parts.engine.sizeOf(ALL);
-    // Of the whole: a piece takes neighbours along that lie in the same files.
+    // Measure the whole database, because compacting a piece also compacts neighbouring keys in the same files.
     const freedBytes = Math.max(0, before - this.diskBytes);
     this.reclaimedBytes += freedBytes;
     this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows was given back');
@@ -125,7 +132,7 @@ export class Reclaimer {
   }
 }
 
-/** Neighbours as one range: each compaction writes out what LevelDB has in memory. */
+/** Merges adjacent ranges, because every compaction call flushes LevelDB's write buffer. */
 function joined(ranges: readonly BoundedRange[]): BoundedRange[] {
   const sorted = [...ranges].sort((a, b) => Buffer.compare(a.gte, b.gte));
   const whole: BoundedRange[] = [];

@@ -1,5 +1,7 @@
-/** The records of the `log` database as of the last composed batch: their digest, kept as they change. A digest over all of
- *  them in every head is what shows, at start, that LevelDB lost one. */
+/**
+ * Tracks the hashes and the digest of all records in the `log` database, as of the last composed batch. Every batch stores the
+ * digest in the head, which lets recovery detect that LevelDB lost a record.
+ */
 import type { GroupId } from '../raft/ids.js';
 import { addDigest, type Digest, rowHash, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
@@ -21,7 +23,7 @@ export class RecordTable {
   };
   digest: Digest = ZERO_DIGEST;
 
-  /** Sets or (undefined) deletes a record. @returns what to write, or undefined when nothing changes */
+  /** Sets a record, or deletes it if `value` is undefined. @returns the operation to write, or undefined if nothing changes */
   put(kind: RecordKind, group: GroupId, value: Uint8Array | undefined): Op | undefined {
     const table = this.#rows[kind];
     const old = table.get(group);

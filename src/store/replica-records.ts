@@ -1,4 +1,4 @@
-/** Records about replicas beside their logs: tombstones, damage, and recoveries from lost quorum. */
+/** Encodes the records stored beside a replica's log: tombstones, damage marks and recoveries from lost quorum. */
 import { pb } from '../proto/index.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
 import { readU53, writeU53 } from './sealed.js';
@@ -16,14 +16,14 @@ export const encodeDamage = (group: GroupId, replica: ReplicaId, reason: string)
 
 export const decodeDamage = (bytes: Uint8Array): string => pb.DamageRow.decode(bytes).reason;
 
-/** A recovery that this node took part in. Stays for good. */
+/** A quorum recovery that this node took part in. The record is never deleted. */
 export interface RecoveryRecord {
   readonly epoch: number;
-  /** Of its plan: tells it from another recovery of the same epoch; '' for one of an older version. */
+  /** The id of the recovery plan, which distinguishes two recoveries with the same epoch. It is '' if an older version wrote it. */
   readonly id: string;
-  /** Nodes declared lost: refused from then on. */
+  /** The nodes declared lost. They are rejected from then on. */
   readonly lostNodes: readonly string[];
-  /** Which replica here took the group over, and as which; undefined when another node's did. */
+  /** The old and new id of the local replica that took over the group. Undefined if another node's replica did. */
   readonly takeover: { readonly from: ReplicaId; readonly to: ReplicaId } | undefined;
 }
 

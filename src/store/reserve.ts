@@ -1,4 +1,4 @@
-/** Space kept aside: a node that died for want of it gives the file up, so that its restart can write what it must. */
+/** The reserve file. A node that starts on a full disk deletes it, which frees enough space for the writes of recovery. */
 import type { Logger } from '../env/env.js';
 import type { Disk } from './engine.js';
 import { StoreError } from './store-error.js';
@@ -18,7 +18,7 @@ async function isWhole(disk: Disk, bytes: number): Promise<boolean> {
   }
 }
 
-/** Zeros, written: a hole would reserve nothing. */
+/** Writes real zeros, because a sparse file would reserve no space. */
 async function fill(disk: Disk, bytes: number): Promise<void> {
   const file = await disk.openFile(RESERVE_FILE, { create: true });
   for (let at = 0; at < bytes; at += PIECE_BYTES)
@@ -26,7 +26,7 @@ async function fill(disk: Disk, bytes: number): Promise<void> {
   await file.close();
 }
 
-/** For a start on a full disk. @returns whether there was one to give up */
+/** Deletes the reserve file if the disk is nearly full. @returns whether it did */
 export async function giveUpReserveWhenFull(disk: Disk, bytes: number, log: Logger): Promise<boolean> {
   if (bytes === 0) return false;
   const free = await disk.freeBytes();
@@ -36,7 +36,7 @@ export async function giveUpReserveWhenFull(disk: Disk, bytes: number, log: Logg
   return true;
 }
 
-/** Once the node runs: there is space again. */
+/** Creates the reserve file if it is missing and there is enough free space. */
 export async function keepReserve(disk: Disk, bytes: number): Promise<void> {
   if (bytes === 0 || (await isWhole(disk, bytes))) return;
   const free = await disk.freeBytes();

@@ -1,5 +1,8 @@
-/** Rows of one moment, read in key order without loading their buckets: an engine's snapshot under the changes that no finished
- *  checkpoint holds. Each value's seal is checked; a bucket's digest is not, since that would take reading all of it. */
+/**
+ * A point-in-time view of rows that does not load their buckets: an engine snapshot, overlaid with the changes that no finished
+ * checkpoint contains. Each value's checksum is verified. The bucket's digest is not, because that would require reading all
+ * rows.
+ */
 import type { BucketId, RowKey } from './bucket.js';
 import type { EngineSnapshot } from './engine.js';
 import { decodeRowKey, rowKey } from './physical-key.js';
@@ -9,7 +12,7 @@ import { StoreError } from './store-error.js';
 export type BucketChanges = ReadonlyMap<RowKey, Uint8Array | undefined>;
 
 export class RowsView {
-  /** @param changes of the buckets that have any */
+  /** @param changes the pending changes of each bucket that has any */
   constructor(
     private readonly snapshot: EngineSnapshot,
     private readonly changes: ReadonlyMap<BucketId, BucketChanges>,
@@ -30,7 +33,7 @@ export class RowsView {
     return [...rows].sort((a, b) => (a < b ? -1 : 1)).slice(0, limit);
   }
 
-  /** Of rows that `keys` named. @throws StoreError DAMAGED: the replica stops */
+  /** Reads rows that `keys` returned. @throws StoreError DAMAGED, after which the replica stops */
   async values(rows: readonly { readonly bucket: BucketId; readonly row: RowKey }[]): Promise<Uint8Array[]> {
     const changed = rows.map(({ bucket, row }) => this.changes.get(bucket)?.get(row));
     const keys = rows

@@ -3,7 +3,7 @@ import type { Engine, EngineSnapshot, Pair, Range } from './engine.js';
 
 const SCAN_PAIRS = 1000;
 
-/** In key order, a chunk at a time. */
+/** Yields the pairs in key order, in chunks of about `bytesMax`. */
 export async function* scanAll(
   source: Pick<Engine | EngineSnapshot, 'scan'>,
   range: Range,

@@ -1,5 +1,7 @@
-/** A value with a CRC32C bound to its key at its end: a value that was changed, or that stands under another key, is
- *  recognised at each read. */
+/**
+ * Checksums for stored values. A "sealed" value ends with the CRC32C of its key and content, so every read detects a value that
+ * is corrupt or stored under the wrong key.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { smallBytes } from './small-bytes.js';
 
@@ -11,7 +13,7 @@ export function seal(key: Uint8Array, value: Uint8Array): Uint8Array {
   return withSeal(sealed, key, value);
 }
 
-/** @param value whose buffer has room for the seal behind it */
+/** @param value must be followed by `SEAL_BYTES` of free space in its buffer */
 export const sealInPlace = (key: Uint8Array, value: Uint8Array): Uint8Array =>
   withSeal(new Uint8Array(value.buffer, value.byteOffset, value.length + SEAL_BYTES), key, value);
 
@@ -20,7 +22,7 @@ function withSeal(sealed: Uint8Array, key: Uint8Array, value: Uint8Array): Uint8
   return sealed;
 }
 
-/** @returns a view of the value, or undefined when it is not what was sealed under this key */
+/** @returns a view of the value without its checksum, or undefined if the checksum does not match */
 export function unseal(key: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
   const length = sealed.length - SEAL_BYTES;
   if (length < 0) return undefined;
@@ -41,7 +43,7 @@ export function readU32(bytes: Uint8Array, at: number): number {
 
 const SPAN = 2 ** 32;
 
-/** Eight bytes each, big-endian: byte order is number order. @param values below 2^53 */
+/** Writes each value as eight big-endian bytes, so that byte order equals numeric order. @param values integers below 2^53 */
 export function writeU53(bytes: Uint8Array, at: number, ...values: readonly number[]): void {
   for (let i = 0; i < values.length; i += 1) {
     const value = values[i] as number;

@@ -1,10 +1,10 @@
-/** About how many bytes a log has between two indexes, from a mark every so many bytes. */
+/** Estimates the size of a log without storing each entry's size, by recording a running total about every `MARK_BYTES`. */
 import type { LogIndex } from '../raft/ids.js';
 
 const MARK_BYTES = 64 << 10;
 
 export class SizeMarks {
-  /** Bytes ever appended up to and including an index. */
+  /** Each mark holds the total bytes appended up to and including its index. */
   #marks: { readonly index: LogIndex; readonly total: number }[] = [];
   #total = 0;
   #forgotten = 0;
@@ -25,7 +25,7 @@ export class SizeMarks {
       this.#marks.pop();
       popped = true;
     }
-    // Without a mark in between, what was cut is less than a mark's bytes: left counted.
+    // If no mark was dropped, less than `MARK_BYTES` was truncated, and the estimate ignores it.
     if (popped) this.#total = this.#marks.at(-1)?.total ?? this.#forgotten;
   }
 

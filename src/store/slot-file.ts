@@ -1,4 +1,7 @@
-/** One small record in a file of its own, kept in two slots written in turn: whatever a crash tears, the other slot holds. */
+/**
+ * A file that holds one small record in two slots, which are written alternately. If a crash tears one write, the other slot is
+ * intact.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { fail } from '../env/invariant.js';
 import type { Disk, SyncedFile } from './engine.js';
@@ -6,17 +9,17 @@ import { readU32, readU53, writeU32, writeU53 } from './sealed.js';
 import { smallBytes } from './small-bytes.js';
 import { StoreError } from './store-error.js';
 
-/** Where the log's writer says which batch is durable. */
+/** The file in which the log store records its latest durable batch. */
 export const SLOTS_FILE = 'slots';
 
-/** A slot never shares a disk sector or page with the other: whole pages. */
+/** Slots are whole pages, so that the two never share a disk sector or page. */
 const SLOT_BYTES = 4096;
 const MAGIC = 0x72_6b_73_31; // "rks1"
 const HEADER_BYTES = 4 + 8 + 4;
 const PAYLOAD_BESIDE = HEADER_BYTES + 4;
 
 interface Slot {
-  /** Rises with each write: the higher one is the newer. */
+  /** Incremented by each write, so the slot with the higher count is the newer one. */
   readonly count: number;
   readonly payload: Uint8Array;
 }
@@ -45,7 +48,7 @@ function decodeSlot(bytes: Uint8Array | undefined): Slot | undefined {
 export class SlotFile {
   private constructor(
     private readonly file: SyncedFile,
-    /** Where the newest one is; the next goes to the other. */
+    /** The slot with the newest record. The next write goes to the other one. */
     private place: 0 | 1,
     private newest: Slot,
     /** Whether each slot could be read when the file was opened. */
@@ -92,7 +95,7 @@ export class SlotFile {
     return this.slotBytes - PAYLOAD_BESIDE;
   }
 
-  /** One at a time. Resolves once it is durable. */
+  /** Resolves once the payload is durable. Calls must not overlap. */
   async write(payload: Uint8Array): Promise<void> {
     const slot = { count: this.newest.count + 1, payload };
     const place = this.place === 0 ? 1 : 0;

@@ -1,5 +1,7 @@
-/** Zeroed bytes for what is handed to the disk and then forgotten, cut from a larger array: one of their own costs an allocation outside
- *  the heap as soon as native code looks at it. Whoever keeps them keeps that whole array. */
+/**
+ * Allocates short-lived zeroed buffers from a shared pool. A separate buffer would cost an off-heap allocation as soon as native
+ * code reads it. Do not keep the result for long, because it keeps the whole pool alive.
+ */
 const POOL_BYTES = 64 * 1_024;
 
 let pool = new ArrayBuffer(POOL_BYTES);

@@ -1,4 +1,4 @@
-/** A group's rows as of one checkpoint, from an engine's snapshot: streamed to a receiver, or only read and verified. */
+/** Reads and verifies a group's rows as of one checkpoint, either to send them as a snapshot or to scrub them. */
 import { crc32c } from '@node-rs/crc32';
 import type { pb } from '../proto/index.js';
 import type { GroupId } from '../raft/ids.js';
@@ -12,11 +12,11 @@ import { unseal } from './sealed.js';
 import { StateVerifier } from './state-verifier.js';
 import { StoreError } from './store-error.js';
 
-/** A state that can be exported while the group goes on. Hold it as long as a receiver may pull, then release it. */
+/** A checkpoint that can be exported while the group keeps running. Release it once no receiver can ask for it any more. */
 export interface PinnedSnapshot {
   readonly metadata: SnapshotMetadata;
   readonly meta: GroupMeta;
-  /** May be called several times. @throws StoreError DAMAGED when a row is wrong: the replica stops. */
+  /** May be called several times. @throws StoreError DAMAGED if a row is corrupt. The replica then stops. */
   chunks(): AsyncGenerator<pb.SnapshotChunk.$Properties, void>;
   release(): Promise<void>;
 }
@@ -32,7 +32,10 @@ export const metadataOf = (meta: GroupMeta): SnapshotMetadata => ({
   configuration: meta.configuration,
 });
 
-/** Digest rows first, then rows, in key order; everything verified, the sum at the end. */
+/**
+ * Yields the digest rows and then the other rows, in key order. It verifies each bucket as it goes and the group's digest at the
+ * end.
+ */
 export async function* verifiedRows(
   source: Pick<EngineSnapshot, 'scan'>,
   meta: GroupMeta,
@@ -70,7 +73,7 @@ export async function pinSnapshot(
   group: GroupId,
   limits: StoreLimits,
 ): Promise<PinnedSnapshot> {
-  const snapshot = engine.snapshot(); // now: what follows may wait
+  const snapshot = engine.snapshot(); // taken before the first await, so that it is the state at the time of the call
   try {
     const meta = await readMeta(snapshot, group);
     return {

@@ -1,5 +1,8 @@
-/** A group's snapshot as the bytes of a file: a mark, then frames of (length, CRC32C, SnapshotChunk), header first, footer
- *  last, and nothing behind it. Reading names the first byte that is wrong, and checks every row as an install does. */
+/**
+ * The format of a snapshot file: a magic string, followed by frames of (length, CRC32C, SnapshotChunk). The first frame is the
+ * header and the last is the footer. The reader reports the offset of the first corruption, and verifies every row as an install
+ * does.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { pb } from '../proto/index.js';
 import type { GroupMeta } from './group-meta.js';
@@ -10,7 +13,7 @@ import { StoreError } from './store-error.js';
 
 export const SNAPSHOT_FILE_MARK = Buffer.from('RAILKVS1', 'latin1');
 const FRAME_HEAD_BYTES = 8;
-/** A chunk is a few hundred KiB; more is no length of ours. */
+/** A chunk has a few hundred KiB, so a length above this limit means that the frame is corrupt. */
 const FRAME_BYTES_MAX = 256 << 20;
 
 export function encodeFrame(chunk: pb.SnapshotChunk.$Properties): Uint8Array {
@@ -22,8 +25,10 @@ export function encodeFrame(chunk: pb.SnapshotChunk.$Properties): Uint8Array {
   return frame;
 }
 
-/** @param name for messages
- *  @throws StoreError DAMAGED with the byte from which on it is wrong, NEWER_FORMAT */
+/**
+ * @param name the name of the file, for error messages
+ * @throws StoreError DAMAGED with the byte offset of the corruption, NEWER_FORMAT
+ */
 export async function* decodeFrames(
   name: string,
   bytes: AsyncIterable<Uint8Array>,
@@ -91,16 +96,18 @@ class Reader {
   }
 }
 
-/** What a snapshot says of its group, once every row of it is verified. */
+/** The description of a snapshot whose rows have all been verified. */
 export interface CheckedSnapshot {
-  /** Its replica id is 0: whoever installs it has its own. */
+  /** The replica id in it is 0, because each node that installs the snapshot uses its own. */
   readonly meta: GroupMeta;
   readonly header: pb.SnapshotHeader.$Properties;
   readonly rows: number;
 }
 
-/** Passes chunks on, and checks them: every bucket's digest, their sum, the checksum.
- *  @throws StoreError DAMAGED, NEWER_FORMAT */
+/**
+ * Passes the chunks through while verifying each bucket's digest, the sum of the digests and the overall checksum.
+ * @throws StoreError DAMAGED, NEWER_FORMAT
+ */
 export async function* checkedChunks(
   group: number,
   chunks: AsyncIterable<pb.SnapshotChunk.$Properties>,

@@ -1,6 +1,10 @@
-/** Puts a snapshot that is staged, whole and verified, in the place of a group's rows. From the synced intent in `log` until its
- *  completion the group has no state: a crash in between finds the intent, and the next start puts the staged rows in place
- *  from the beginning. Nobody else is needed for that. */
+/**
+ * Replaces a group's rows with a complete, verified, staged snapshot.
+ *
+ * The replacement is too large for one atomic batch, so an intent record is first synced to the `log` database. While the intent
+ * exists, the group has no usable state. After a crash, the next start finds the intent and repeats the install from the staged
+ * rows, without needing any other node.
+ */
 import { pb } from '../proto/index.js';
 import type { KeyRange } from '../proto/range-map.js';
 import { STATE_FORMAT } from '../proto/versions.js';
@@ -12,7 +16,7 @@ import type { Staged, Staging } from './staging.js';
 import type { StateStore } from './state-store.js';
 import { StoreError } from './store-error.js';
 
-/** Stands in `log` while the group has no state. */
+/** The record that marks an install in progress. */
 export interface SnapshotIntent {
   readonly replica: ReplicaId;
   readonly range: KeyRange;
@@ -36,7 +40,7 @@ export function decodeIntent(bytes: Uint8Array): SnapshotIntent {
   };
 }
 
-/** Whether this is the snapshot that was being put in place. */
+/** Whether the staged snapshot is the one that the intent refers to. */
 export const isMeant = (intent: SnapshotIntent, staged: Staged | undefined): staged is Staged =>
   staged?.meta.replica === intent.replica && staged.meta.applied.index === intent.index;
 
@@ -46,7 +50,7 @@ const broken = (group: GroupId, what: string): StoreError =>
     `the snapshot of group ${group} is not what was exported: ${what}; pull it again`,
   );
 
-/** The meta that the snapshot brings, but for the footer's digest. */
+/** The metadata in a snapshot's header. The digest is left zero, because it arrives in the footer. */
 export function metaOfHeader(
   group: GroupId,
   replica: ReplicaId,
@@ -81,9 +85,11 @@ export interface InstallParts {
   readonly staging: Staging;
 }
 
-/** The intent is durable, and the old range and the new one are the group's. Safe to repeat, after a crash anywhere in it.
- *  What was staged is still there afterwards.
- *  @throws StoreError DAMAGED when the staged rows are not what was staged */
+/**
+ * Installs the staged rows and restarts the log. The intent must be durable, and the group must have claimed its old and new
+ * ranges. It is idempotent, so it can be repeated after a crash at any point. The staged rows are not deleted.
+ * @throws StoreError DAMAGED if the staged rows are corrupt
+ */
 export async function putInPlace({ log, state, staging }: InstallParts, staged: Staged): Promise<void> {
   const { meta } = staged;
   const { group, replica, applied, chain } = meta;

@@ -1,6 +1,8 @@
-/** Where a snapshot waits until all of it is here: beside the rows of its group, which go on being used. Rows are written as they
- *  come; the row that says what they are comes last, and its being there says that they are whole. Nothing else in the store
- *  looks here, and what is here without a wish to install it is dropped by the next start. */
+/**
+ * The staging area for incoming snapshots. A snapshot is received beside the group's current rows, which stay in use, so a failed
+ * transfer loses nothing. Rows are written as they arrive. The metadata row is written last and marks the snapshot as complete.
+ * At start-up, staged data without an intent to install it is deleted.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { die } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
@@ -28,14 +30,14 @@ import { readU53, seal, unseal, writeU53 } from './sealed.js';
 import { StateVerifier } from './state-verifier.js';
 import { StoreError } from './store-error.js';
 
-/** A snapshot that is here whole. */
+/** A snapshot that is completely staged. */
 export interface Staged {
   readonly meta: GroupMeta;
-  /** Digests and rows. */
+  /** The number of rows, digest rows included. */
   readonly rows: number;
 }
 
-/** Of one synced batch: what is sealed in one turn of the event loop. */
+/** The most rows in one synced batch. Their checksums are computed in one turn of the event loop. */
 const BATCH_ROWS = 4_000;
 
 const COUNT_BYTES = 8;
@@ -50,7 +52,7 @@ function encodeStaged({ meta, rows }: Staged): Uint8Array {
 
 const wholeKey = (group: GroupId): Uint8Array => stagedKey(group, metaKey(group));
 
-/** @returns undefined when it is not whole */
+/** @returns undefined unless the group has a completely staged snapshot */
 export async function readStaged(
   engine: Pick<Engine, 'getMany'>,
   group: GroupId,
@@ -62,7 +64,7 @@ export async function readStaged(
   return { meta: decodeGroupMeta(bytes.subarray(COUNT_BYTES)), rows: readU53(bytes, 0) };
 }
 
-/** Of which something is staged, whole or not, in order. */
+/** The groups that have staged data, complete or not, in ascending order. */
 export async function stagedGroups(engine: Pick<Engine, 'scan'>): Promise<GroupId[]> {
   const groups: GroupId[] = [];
   let range = STAGED;
@@ -75,8 +77,10 @@ export async function stagedGroups(engine: Pick<Engine, 'scan'>): Promise<GroupI
   }
 }
 
-/** What is to stand in the group's place: keys and values of there, without seals; each verified, the sum at the end.
- *  @throws StoreError DAMAGED when it is not what was staged */
+/**
+ * Yields the staged rows with their final keys and without checksums. It verifies each row, and the group's digest at the end.
+ * @throws StoreError DAMAGED if they are corrupt or incomplete
+ */
 export async function* readRows(
   engine: Pick<Engine, 'scan'>,
   { meta, rows: expected }: Staged,
@@ -121,14 +125,16 @@ export interface StagingParts {
 }
 
 export class Staging {
-  /** Of which something may be here. */
+  /** The groups that may have staged data. */
   readonly #used = new Set<GroupId>();
   readonly #receiving = new Set<GroupId>();
 
   constructor(private readonly parts: StagingParts) {}
 
-  /** Writes what the chunks after the header hold, and last that it is whole.
-   *  @throws StoreError DAMAGED when the stream is cut, is not what was exported, or cannot be read back: nothing of it is left */
+  /**
+   * Stages the chunks that follow the header, and then marks the snapshot as complete.
+   * @throws StoreError DAMAGED if the stream is truncated or corrupt, or cannot be read back. The staged data is then deleted.
+   */
   async receive(announced: GroupMeta, chunks: AsyncIterable<pb.SnapshotChunk.$Properties>): Promise<Staged> {
     const { group } = announced;
     if (this.#receiving.has(group)) fail(`a snapshot of group ${group} is being received already`);
@@ -136,7 +142,7 @@ export class Staging {
     try {
       await this.#clear(group);
       const staged = await this.#write(announced, chunks);
-      for await (const _ of this.rows(staged)); // while the old rows are still there
+      for await (const _ of this.rows(staged)); // read it back now, while the old rows still exist
       return staged;
     } catch (error) {
       await this.#clear(group);
@@ -198,7 +204,7 @@ export class Staging {
     return rows >= BATCH_ROWS || bytes >= this.parts.limits.installBytes;
   }
 
-  /** As `rows`, so many at a time as are to be written at once. */
+  /** Like `rows`, but in batches of the size for one synced write. */
   async *batches(staged: Staged): AsyncGenerator<readonly Pair[], void> {
     let batch: Pair[] = [];
     let bytes = 0;
@@ -215,7 +221,7 @@ export class Staging {
     if (batch.length > 0) yield batch;
   }
 
-  /** What was dropped of its table; nothing while something is there. */
+  /** Offers the staging table to the `Reclaimer`, but only while no snapshot is staged. */
   holdings(): readonly Holding[] {
     return this.#used.size > 0 ? [] : [{ owner: 'staging', ranges: [STAGED], liveBytes: 0 }];
   }
@@ -226,12 +232,12 @@ export class Staging {
     return readRows(this.parts.engine, staged, this.parts.limits.chunkBytes);
   }
 
-  /** After a start: what is left of one that was cut short. */
+  /** Registers staged data that recovery found, so that `drop` deletes it. */
   found(group: GroupId): void {
     this.#used.add(group);
   }
 
-  /** Nothing of the group's is here any more; of one that is being received, once that ends. Not while it is put in place. */
+  /** Deletes the group's staged data, unless it is still being received. Do not call it during an install. */
   async drop(group: GroupId): Promise<void> {
     if (!this.#receiving.has(group)) await this.#clear(group);
   }
@@ -239,7 +245,7 @@ export class Staging {
   async #clear(group: GroupId): Promise<void> {
     if (!this.#used.has(group)) return;
     try {
-      // First: a part of the rows never says that it is whole.
+      // Delete the completion marker first, so that a crash cannot leave a partial snapshot that looks complete.
       await this.parts.engine.write([{ type: 'del', key: wholeKey(group) }], { sync: true });
       await this.parts.engine.clear(stagedRange(group));
     } catch (error) {

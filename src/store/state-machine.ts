@@ -1,5 +1,7 @@
-/** What a group host needs of a replicated state machine. Deterministic and total: the same entries give the same rows on
- *  every replica, and no entry can make `apply` throw; if it does throw, the host halts that replica. */
+/**
+ * The interface between a group's host and its replicated state machine. A state machine is deterministic: the same entries
+ * produce the same rows on every replica. No entry may make `apply` throw. If it throws anyway, the host halts that replica.
+ */
 import type { pb } from '../proto/index.js';
 import type { GroupId, LogIndex, Term } from '../raft/ids.js';
 import type { BucketId, BucketStore, Rows } from './bucket.js';
@@ -10,7 +12,7 @@ export interface ApplyContext {
   readonly term: Term;
   /** Whether somebody here waits for the answers, else only their number counts; absent: yes. It changes no row. */
   readonly tells?: boolean;
-  /** `meanwhile` follows soon: what the answers do not need may be left to it. */
+  /** True if `meanwhile` will be called soon, so that `apply` may defer work that the answers do not depend on. */
   readonly hurries?: boolean;
 }
 
@@ -24,9 +26,11 @@ export interface GroupRange {
 }
 
 export interface StateMachine<Answer> {
-  /** Decodes what `apply` and the reads need from a bucket just loaded, a row a step. Others have their turn between steps: the
-   *  machine knows nothing of the bucket before the last one. Called once a load, before use.
-   *  @returns the steps, each the bytes that it decoded */
+  /**
+   * Decodes a bucket that was just loaded, one row for each step. Other work may run between steps, so the bucket becomes visible
+   * only with the last one. It is called once for each load.
+   * @returns the steps, each of which yields the number of bytes that it decoded
+   */
   adopt(bucket: BucketId, rows: Rows): Iterable<number>;
 
   /** Buckets that have to be adopted before this entry can be applied; empty when it can. Asked again after loading.
@@ -37,29 +41,35 @@ export interface StateMachine<Answer> {
    *  Returns one answer for each command of the entry, in order. */
   apply(context: ApplyContext, data: Uint8Array): readonly Answer[];
 
-  /** Does what no answer has to wait for, while one is on its way or an entry on the disks. Whenever it is called, answers are the
-   *  same, and so are rows after `flush`. @param next is likely to be applied next */
+  /**
+   * Does deferred or preparatory work while the node waits for the network or the disk. Whether and when it is called affects
+   * neither the answers nor the rows after `flush`.
+   * @param next the entry that will probably be applied next
+   */
   meanwhile?(next: Uint8Array | undefined): void;
 
-  /** Whether the entry applied last names a digest: the host takes it at once, before the next entry. */
+  /** Whether the last applied entry asks for a digest. The host must then take it before applying the next entry. */
   readonly digestNamed: boolean;
 
-  /** The split that the entry applied last orders: the host carries it out before the next entry, and makes a new machine. */
+  /** The split that the last applied entry orders. The host carries it out before the next entry and creates a new state machine. */
   readonly splitOrdered: pb.SplitOrder.$Properties | undefined;
 
   /** Encodes everything changed since the last flush into rows (`BucketStore.put`). Called before a checkpoint and before a
    *  digest is taken, so that a hot row is encoded once a checkpoint and not once an entry. */
   flush(): void;
 
-  /** Takes what the machine has decoded out of the node's cache. The machine is not used afterwards. */
+  /** Removes the machine's decoded data from the node's cache. The machine is not used afterwards. */
   close?(): void;
 
-  /** When the leader should propose an entry even without commands (a hold falls due), in entry time; undefined: never. */
+  /**
+   * The entry time at which the leader should propose an entry even without commands, such as when a hold expires. Undefined if
+   * never.
+   */
   nextDeadlineMs(): number | undefined;
-  /** What deadlines are compared with, as of the last entry; 0: none, or not looked at yet. */
+  /** The group's time as of the last entry, which deadlines are compared with. It is 0 if there is none or it is not loaded yet. */
   readonly timeMs: number;
 
-  /** An entry that only expires what is due, ready to propose; it may name a digest. */
+  /** Encodes an entry without commands that expires whatever is due. With `nameDigest`, it also asks the replicas for a digest. */
   expireEntry(timeMs: number, nameDigest?: boolean): Uint8Array;
 }
 

@@ -1,5 +1,7 @@
-/** What a start makes of the `state` database: each group's meta row, and whether its digest rows give the digest that row
- *  says. Rows themselves are verified when they are loaded, and by the scrubber. */
+/**
+ * Reads each group's metadata from the `state` database at start-up, and checks that its bucket digests add up to the group's
+ * digest. The rows themselves are verified later, when they are read and by the scrubber.
+ */
 import type { GroupId } from '../raft/ids.js';
 import { decodeBucketDigest } from './bucket-digest.js';
 import { addDigest, formatDigest, sameDigest, ZERO_DIGEST } from './digest.js';
@@ -16,7 +18,7 @@ export interface RecoveredMeta {
   readonly problem: string | undefined;
 }
 
-/** @param unfinished groups whose rows an interrupted install left in pieces: not to be verified */
+/** @param unfinished selects groups with an interrupted snapshot install. Their rows are incomplete and are not verified. */
 export async function recoverMetas(
   engine: Pick<Engine, 'scan'>,
   unfinished: (group: GroupId) => boolean,
@@ -26,7 +28,7 @@ export async function recoverMetas(
   for await (const pairs of scanAll(engine, METAS, bytesMax)) {
     for (const { key, value } of pairs) {
       const group = decodeMetaKey(key);
-      if (group === undefined) continue; // no key of ours
+      if (group === undefined) continue; // not a metadata key
       const bytes = unseal(key, value);
       if (bytes === undefined)
         found.push({ group, meta: undefined, problem: 'its meta row is not what was written' });

@@ -1,5 +1,7 @@
-/** The `state` database: the rows of all groups of the node, and who owns which. No two groups here ever own the same key,
- *  and clearing a range skips what others own. */
+/**
+ * The `state` database, which holds the rows of all groups of the node and tracks which group owns which keys. No two local
+ * groups own the same key, and clearing a range skips the keys that other groups own.
+ */
 
 import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
@@ -28,15 +30,21 @@ import { seal } from './sealed.js';
 export class StateStore {
   readonly #live = new Map<GroupId, GroupMeta>();
   readonly #opened = new Map<GroupId, GroupState>();
-  /** Their last checkpoints may still be under way. */
+  /** Closed groups whose last checkpoint may still be running. */
   readonly #closing = new Map<GroupId, GroupState>();
-  /** What each replica here owns: live, damaged, or being installed (its old range and its new one). */
+  /**
+   * The ranges of each local replica, whether live or damaged. During an install, a replica claims both its old and its new
+   * range.
+   */
   readonly #claims = new Map<GroupId, readonly KeyRange[]>();
   readonly #spans = new WeakMap<readonly KeyRange[], readonly Span[]>();
 
   constructor(private readonly parts: GroupStateParts) {}
 
-  /** The rows of a live group; the same object until it is released, removed or installed anew. @throws InvariantError */
+  /**
+   * Returns the state of a live group. It is the same object until the group is released, removed or reinstalled. @throws
+   * InvariantError
+   */
   openGroup(group: GroupId): GroupState {
     let state = this.#opened.get(group);
     if (state === undefined) {
@@ -48,7 +56,10 @@ export class StateStore {
     return state;
   }
 
-  /** Its replica has stopped, and no checkpoint runs: whoever opens the group next begins at the last one, as after a start. */
+  /**
+   * Discards the in-memory state of a stopped replica, so that `openGroup` starts from the last checkpoint. No checkpoint may be
+   * running.
+   */
   release(state: GroupState): void {
     const { group, meta } = state;
     if (this.#opened.get(group) !== state) return;
@@ -60,9 +71,9 @@ export class StateStore {
     return this.#live.has(group);
   }
 
-  // --- what the node store uses ---
+  // --- used by the node store ---
 
-  /** Rows of those who were scrubbed since the last call, and what nobody here owns. */
+  /** For the `Reclaimer`: the ranges of the groups scrubbed since the last call, and the ranges that no local group owns. */
   holdings(): readonly Holding[] {
     const holdings: Holding[] = [];
     const rowsIn = (spans: readonly Span[]) => spans.map((span) => tableRange(TABLE_ROWS, span));
@@ -77,25 +88,25 @@ export class StateStore {
     return [...holdings, { owner: 'nobody', ranges: rowsIn(gapsBetween(owned)), liveBytes: 0 }];
   }
 
-  /** A group whose rows are whole. */
+  /** Registers a group with complete rows as live. */
   adopt(meta: GroupMeta): void {
     this.#live.set(meta.group, meta);
     this.#claims.set(meta.group, [meta.range]);
     this.parts.onCheckpoint(meta);
   }
 
-  /** The log of a group begins: it learns what it restarts from. */
+  /** Passes the group's latest checkpoint to its newly started log. */
   announce(group: GroupId): void {
     const meta = this.#live.get(group);
     if (meta !== undefined) this.parts.onCheckpoint(meta);
   }
 
-  /** Keeps ranges for a replica that is not live. */
+  /** Reserves ranges for a replica that is not live. */
   claim(group: GroupId, ranges: readonly KeyRange[]): void {
     this.#claims.set(group, ranges);
   }
 
-  /** Nobody reads or writes the group's rows from now on; its keys stay its own. */
+  /** Stops all reads and writes of the group's rows. The group keeps its claim on their keys. */
   closeGroup(group: GroupId): void {
     const state = this.#opened.get(group);
     if (state !== undefined) {
@@ -110,7 +121,7 @@ export class StateStore {
     return this.#claims.get(group) ?? [];
   }
 
-  /** Remembered for each claim: many groups are created one after another, each compared with all. */
+  /** The result is cached for each claim, because every new group is compared with all existing ones. */
   #spansOf(group: GroupId, ranges: readonly KeyRange[]): readonly Span[] {
     let spans = this.#spans.get(ranges);
     if (spans === undefined) {
@@ -129,8 +140,10 @@ export class StateStore {
     return found.sort((a, b) => a - b);
   }
 
-  /** Deletes the rows of ranges, but for what other groups own; a checkpoint of the group that is under way ends first. Synced;
-   *  safe to repeat. */
+  /**
+   * Durably deletes the rows in the ranges, except those that other groups own. It first waits for a running checkpoint of the
+   * group. It is idempotent.
+   */
   async clear(group: GroupId, ranges: readonly KeyRange[]): Promise<void> {
     await this.#closing.get(group)?.quiet();
     this.#closing.delete(group);
@@ -166,7 +179,7 @@ export class StateStore {
     }
   }
 
-  /** Rows of a snapshot that takes the group's place. */
+  /** Writes rows of a snapshot that is being installed. */
   async writeRows(group: GroupId, rows: readonly Pair[]): Promise<void> {
     const ops = rows.map(({ key, value }): Op => ({ type: 'put', key, value: seal(key, value) }));
     await this.write(ops, `the snapshot of group ${group}`);
@@ -177,7 +190,7 @@ export class StateStore {
     await this.write([metaOp(meta)], `the meta row of group ${meta.group}`);
   }
 
-  /** A group without rows. */
+  /** Creates a group without rows. */
   async createEmpty(meta: GroupMeta): Promise<void> {
     if (this.#claims.has(meta.group)) fail(`group ${meta.group} is here already`);
     this.#claims.set(meta.group, [meta.range]);
@@ -186,7 +199,7 @@ export class StateStore {
     this.adopt({ ...meta, digest: ZERO_DIGEST });
   }
 
-  /** Forgets a replica's rows, then that it ever was. */
+  /** Deletes a replica's rows and then its metadata, so that a crash in between leaves the removal to be finished. */
   async remove(group: GroupId): Promise<void> {
     this.closeGroup(group);
     await this.clear(group, [...this.claimed(group), NO_RANGE]);
@@ -195,7 +208,7 @@ export class StateStore {
   }
 }
 
-/** No key of anybody: what is left are the rows that are the group's own. */
+/** An empty range. A group with this range owns only the rows that are keyed by its group id. */
 const NO_RANGE: KeyRange = { start: Uint8Array.of(0xff), end: Uint8Array.of(0xff) };
 
 export function metaOp(meta: GroupMeta): Op {

@@ -1,5 +1,7 @@
-/** Checks a group's rows against what they should be: each row's seal, each bucket's digest, their sum. Fed all digest rows,
- *  then all rows; used by the scrubber, the audit, and both ends of a snapshot. */
+/**
+ * Verifies a group's rows: each row's checksum, each bucket's digest, and the sum of the digests. Pass it all digest rows first
+ * and then all other rows, in key order. The scrubber, the audit and both ends of a snapshot transfer use it.
+ */
 import type { BucketId } from './bucket.js';
 import {
   type BucketDigest,
@@ -31,7 +33,7 @@ export class StateVerifier {
     throw new StoreError('DAMAGED', `${this.where}: ${what}`);
   }
 
-  /** @returns the value without its seal */
+  /** @returns the value without its checksum */
   unseal(key: Uint8Array, sealed: Uint8Array): Uint8Array {
     return unseal(key, sealed) ?? this.#fail(`the value at ${hex(key)} is not what was written`);
   }
@@ -72,7 +74,7 @@ export class StateVerifier {
     this.#expected.delete(bucket);
   }
 
-  /** @param digest what the group's should be */
+  /** @param digest the expected digest of the group */
   finish(digest: Digest): void {
     this.#endBucket();
     const [missing] = this.#expected.keys();

@@ -1,14 +1,16 @@
-/** Errors of the store. DAMAGED, UNUSABLE and the identity errors are refusals with a remedy in the message; a failed write is not
- *  here, since it ends the process (`Fatal`). */
+/**
+ * The errors of the store. The messages of DAMAGED, UNUSABLE and the identity errors include the next step. There is no code for
+ * a failed write, because that ends the process (see `Fatal`).
+ */
 
 export type StoreErrorCode =
   | 'NOT_FOUND' // no such database or directory
-  | 'DAMAGED' // bytes that are not what was written
-  | 'UNUSABLE' // the system does not let us read or write a file or folder: nothing is known of its bytes
+  | 'DAMAGED' // the data is corrupt
+  | 'UNUSABLE' // the operating system refuses access to a file or directory, whose data may be intact
   | 'WRONG_CLUSTER'
   | 'WRONG_NODE'
   | 'NEWER_FORMAT'
-  | 'OLD_COPY' // an incarnation not above what peers have seen
+  | 'OLD_COPY' // the directory was restored from an old image: peers have seen a later incarnation
   | 'ALREADY_EXISTS'
   | 'LOCKED' // another process has it open
   | 'CLOSED'; // the replica was removed, split or replaced meanwhile

@@ -1,17 +1,17 @@
-/** Which term each index of a log has: terms only rise, so a few (first index, term) pairs say it for any length. */
+/** Maps log indexes to terms. Terms never decrease, so one (first index, term) pair for each term is enough. */
 
 import { fail } from '../env/invariant.js';
 import type { LogIndex, Term } from '../raft/ids.js';
 
 export class TermRanges {
-  /** Rising in both. The first is the position before the log's first entry. */
+  /** Ascending by index and by term. The first range begins at the position before the log's first entry. */
   #ranges: { from: LogIndex; readonly term: Term }[];
 
   constructor(index: LogIndex, term: Term) {
     this.#ranges = [{ from: index, term }];
   }
 
-  /** Of any index from the first on; the caller knows the last. */
+  /** The caller must check that `index` is not beyond the end of the log. */
   at(index: LogIndex): Term | undefined {
     for (let i = this.#ranges.length - 1; i >= 0; i -= 1) {
       const range = this.#ranges[i]!;
@@ -27,12 +27,12 @@ export class TermRanges {
     if (term > last.term) this.#ranges.push({ from: index, term });
   }
 
-  /** Forgets indexes from `index` on; never the first. */
+  /** Drops the indexes from `index` on, but always keeps the first range. */
   truncate(index: LogIndex): void {
     while (this.#ranges.length > 1 && this.#ranges.at(-1)!.from >= index) this.#ranges.pop();
   }
 
-  /** Forgets what lies before `index`. */
+  /** Drops the indexes before `index`. */
   compact(index: LogIndex): void {
     while (this.#ranges.length > 1 && this.#ranges[1]!.from <= index) this.#ranges.shift();
     const first = this.#ranges[0]!;

@@ -1,23 +1,27 @@
-/** Whether LevelDB will be able to read all of a database, found out before it is asked to open it: a log of its own that it cannot
- *  read it takes for an empty one, and deletes. */
+/**
+ * Checks that all files of a database are readable before LevelDB opens it, because LevelDB treats a write-ahead log that it
+ * cannot read as empty and deletes it.
+ */
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StoreError } from '../store-error.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
 const PIECE_BYTES = 1 << 20;
-/** Tables are opened so many at a time. */
-const AT_ONCE = 32;
+/** How many tables are checked concurrently. */
+const CONCURRENCY = 32;
 
-/** Its lock is left to LevelDB: whoever closes that file gives up the lock that this process may have on it.
- *  @throws StoreError NOT_FOUND when there is no such folder, UNUSABLE; nothing is changed */
+/**
+ * Changes nothing. It does not open the LOCK file, because closing any descriptor of that file would release this process's lock.
+ * @throws StoreError NOT_FOUND if the directory does not exist, UNUSABLE if a file is missing or unreadable
+ */
 export async function requireReadable(directory: string): Promise<void> {
   const names = await readdir(directory).catch((error: unknown) => {
     if (isCausedBy(error, 'ENOENT'))
       throw new StoreError('NOT_FOUND', `there is no database at ${directory}`, { cause: error });
     throw unusable(directory, error);
   });
-  // The log that it writes to is always there, and the name of the manifest too: without them, parts were taken away.
+  // A complete database always has a CURRENT file, the manifest that it names, and a write-ahead log.
   const manifest = (await contents(join(directory, 'CURRENT'))).toString('latin1').trim();
   await contents(join(directory, manifest));
   const logs = names.filter((name) => /^\d+\.log$/.test(name));
@@ -30,18 +34,18 @@ export async function requireReadable(directory: string): Promise<void> {
     );
   for (const log of logs) await contents(join(directory, log)).catch(unlessGone);
   const tables = names.filter((name) => /^\d+\.(ldb|sst)$/.test(name));
-  for (let at = 0; at < tables.length; at += AT_ONCE)
+  for (let at = 0; at < tables.length; at += CONCURRENCY)
     await Promise.all(
-      tables.slice(at, at + AT_ONCE).map((name) => readable(join(directory, name)).catch(unlessGone)),
+      tables.slice(at, at + CONCURRENCY).map((name) => readable(join(directory, name)).catch(unlessGone)),
     );
 }
 
-/** A node that runs there deletes files meanwhile; LevelDB says so, and also which of its tables it misses. */
+/** Ignores a missing file, because a running node may delete it meanwhile. LevelDB itself reports a held lock and missing tables. */
 function unlessGone(error: unknown): void {
   if (!isCausedBy(error, 'ENOENT')) throw error;
 }
 
-/** Reads all of it: a disk error in its middle would be skipped, too. @returns its first piece */
+/** Reads the whole file, because LevelDB would also skip a disk error in the middle. @returns the first block read */
 async function contents(path: string): Promise<Buffer> {
   return await using(path, async (file) => {
     const piece = Buffer.allocUnsafe(PIECE_BYTES);

@@ -7,7 +7,7 @@ import { type LocalFile, openLocalFile } from './local-file.js';
 import { damagedTables } from './table-check.js';
 
 export class LevelDisk implements Disk {
-  /** Few, and those that were closed have nothing to lose. */
+  /** Closed entries are not removed, because there are few and they never report a loss. */
   readonly #opened: (LevelEngine | LocalFile)[] = [];
 
   constructor(readonly directory: string) {}
@@ -40,12 +40,12 @@ export class LevelDisk implements Disk {
     }
   }
 
-  /** Looks twice: files come and go in a database that is being written. */
+  /** Checks twice, because LevelDB creates and deletes files while it runs. */
   async lost(): Promise<string | undefined> {
-    return (await this.#look()) && (await this.#look());
+    return (await this.#check()) && (await this.#check());
   }
 
-  async #look(): Promise<string | undefined> {
+  async #check(): Promise<string | undefined> {
     for (const opened of this.#opened) {
       const lost = await opened.lost();
       if (lost !== undefined) return lost;
@@ -62,7 +62,7 @@ export class LevelDisk implements Disk {
       const { bavail, bsize } = await statfs(this.directory);
       return bavail * bsize;
     } catch {
-      return undefined; // not every file system can say
+      return undefined; // not every file system supports statfs
     }
   }
 
@@ -81,17 +81,17 @@ export class LevelDisk implements Disk {
   }
 }
 
-/** Orders and passengers are in it. LevelDB makes files that everybody may read. */
+/** The mode of a data directory. It holds orders and passenger data, and LevelDB creates world-readable files. */
 export const OWNER_ONLY = 0o700;
 
-/** Durable with everything above it, whoever made that: a directory that a power cut takes away takes its files along. */
+/** Creates the directory and syncs all its ancestors, because a power cut that loses any of them loses the files inside too. */
 async function makeDirectory(directory: string): Promise<void> {
   await mkdir(directory, { recursive: true, mode: OWNER_ONLY });
   for (let path = resolve(directory); dirname(path) !== path; path = dirname(path)) {
     try {
       await syncDirectory(dirname(path));
     } catch (error) {
-      // One that may not be read was not made here, nor were those above it.
+      // An ancestor that this user cannot read was not created by this process, and neither were those above it.
       if (error instanceof Error && 'code' in error && (error.code === 'EACCES' || error.code === 'EPERM'))
         return;
       throw error;
@@ -99,7 +99,7 @@ async function makeDirectory(directory: string): Promise<void> {
   }
 }
 
-/** A new name is durable only once its directory is. */
+/** Syncs a directory. A new file is durable only once its directory entry is. */
 export async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r');
   try {

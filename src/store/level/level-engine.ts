@@ -1,6 +1,9 @@
-/** The engine over LevelDB (classic-level 3, LevelDB 1.20). Chained batches: five times an array batch's speed. It verifies no
- *  checksum of its own and skips what it cannot read, so everything above it carries CRCs; what it does notice, such as a
- *  table without its footer, is DAMAGED like anything else that is not what was written. */
+/**
+ * The engine on LevelDB (classic-level 3, LevelDB 1.20). It uses chained batches, which are five times as fast as array batches.
+ *
+ * In this binding LevelDB verifies no checksums and skips data that it cannot read, so the layers above add their own CRCs.
+ * Corruption that it does detect, such as a table without a footer, is reported as DAMAGED.
+ */
 import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
 import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
@@ -11,7 +14,7 @@ import { requireReadable } from './database-files.js';
 import { lostFrom } from './opened-path.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
-/** Fewer, larger level-0 files: a write stops altogether at twelve of them. */
+/** A large write buffer gives fewer level-0 files. LevelDB stalls all writes when there are twelve. */
 const WRITE_BUFFER_BYTES = 32 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
@@ -20,7 +23,7 @@ const NEXT_PAIRS = 1000;
 const TABLE = /\.(ldb|sst)$/;
 const LEVELS = 7;
 
-/** What `level` is on Node; its own types leave compaction and sizes out. */
+/** The class that `level` uses on Node.js. The types of `level` omit compaction and size estimates. */
 type Database = ClassicLevel<Uint8Array, Uint8Array>;
 type Snapshot = ReturnType<Database['snapshot']>;
 
@@ -29,7 +32,7 @@ export async function openLevelEngine(
   options: { readonly create: boolean; readonly compress: boolean },
 ): Promise<LevelEngine> {
   if (!options.create) await requireReadable(location);
-  // Opens by itself at the next tick.
+  // The constructor schedules the opening by itself.
   const database = new Level<Uint8Array, Uint8Array>(location, {
     keyEncoding: 'view',
     valueEncoding: 'view',
@@ -49,7 +52,7 @@ export async function openLevelEngine(
 const BACK =
   'bring them back. If they are lost for good, remove the node from the cluster and let it join as a new one with an empty directory';
 
-/** LevelDB says why in the cause's code or only in its words. */
+/** Classifies an error from opening. LevelDB gives the reason in the code of the error's cause, or only in its message. */
 function asStoreError(location: string, error: unknown): unknown {
   const cause = error instanceof Error ? error.cause : undefined;
   const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
@@ -95,7 +98,7 @@ export class LevelEngine implements Engine {
     private readonly folder: FileHandle,
   ) {}
 
-  /** @returns why its files are no longer what it opened, or undefined */
+  /** @returns a message if the database's files were deleted or replaced, otherwise undefined */
   async lost(): Promise<string | undefined> {
     const { location } = this.database;
     return (await lostFrom(location, this.folder)) ?? (await this.#missing(location));
@@ -103,7 +106,7 @@ export class LevelEngine implements Engine {
 
   async #missing(location: string): Promise<string | undefined> {
     const before = this.#tables();
-    const names = await readdir(location).catch(() => undefined); // what that means, the folder says
+    const names = await readdir(location).catch(() => undefined); // `lostFrom` reports a missing directory
     if (names === undefined || this.database.status !== 'open') return undefined;
     const least = Math.min(before, this.#tables());
     const has = (name: RegExp) => names.some((each) => name.test(each));
@@ -112,7 +115,7 @@ export class LevelEngine implements Engine {
     return `files of ${location} are gone: bring them back, and start again`;
   }
 
-  /** How many it has. */
+  /** The number of table files that LevelDB believes it has. */
   #tables(): number {
     if (this.database.status !== 'open') return 0;
     let count = 0;

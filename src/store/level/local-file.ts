@@ -1,4 +1,4 @@
-/** A small file whose every write is synced before it counts. */
+/** A small file on the local file system. A write resolves only once it is synced. */
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import type { SyncedFile } from '../engine.js';
@@ -6,8 +6,10 @@ import { StoreError } from '../store-error.js';
 import { lostFrom } from './opened-path.js';
 import { unusable } from './unusable.js';
 
-/** Whether a write with O_DSYNC is as durable as a sync behind the write, which costs a thread twice as much. Not on macOS, where only
- *  a sync empties the cache of the drive, nor on Windows, where Node does not know the flag. */
+/**
+ * Whether O_DSYNC can replace a separate sync call, which costs twice the thread time. It cannot on macOS, where only a sync
+ * flushes the drive's cache, or on Windows, where Node.js lacks the flag.
+ */
 const syncsByWriting = (platform: NodeJS.Platform): boolean => platform === 'linux';
 
 /** @throws StoreError NOT_FOUND when it is missing and not to be created */
@@ -34,7 +36,7 @@ export class LocalFile implements SyncedFile {
     private readonly syncsAfterwards: boolean,
   ) {}
 
-  /** @returns why it is no longer what stands there, or undefined */
+  /** @returns a message if the file was deleted or replaced, otherwise undefined */
   lost(): Promise<string | undefined> {
     return lostFrom(this.path, this.handle);
   }

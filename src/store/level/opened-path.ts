@@ -1,11 +1,11 @@
-/** What was opened under a path, and whether it still stands there: a name can be taken from a file that is in use. */
+/** Detects that an open file or directory was deleted, moved or replaced. */
 import { access, constants, type FileHandle, stat } from 'node:fs/promises';
 import { isCausedBy, unusable } from './unusable.js';
 
-/** Whatever else the system says may pass, and the next write tells. */
+/** Other errors may be transient. If they are not, the next write fails. */
 const GONE = ['ENOENT', 'ENOTDIR', 'EROFS', 'ESTALE'];
 
-/** @returns why what is open is not what stands at the path, or undefined */
+/** @returns a message if `path` no longer refers to the opened file or is not writable, otherwise undefined */
 export async function lostFrom(path: string, opened: FileHandle): Promise<string | undefined> {
   try {
     const [own, there] = await Promise.all([opened.stat({ bigint: true }), stat(path, { bigint: true })]);

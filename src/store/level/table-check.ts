@@ -1,13 +1,15 @@
-/** Whether LevelDB's tables are what was written, block by block, by the CRC32C that each block carries. LevelDB is not asked:
- *  through classic-level it verifies none of them, and at some flipped bytes an assertion of its own ends the process. Reads
- *  every table whole, so it is for audits, not for starts. Format: LevelDB's doc/table_format.md. */
+/**
+ * Verifies the CRC32C of every block in LevelDB's table files. It parses the files itself, because classic-level verifies no
+ * checksums and some corrupt bytes trigger an assertion in LevelDB that aborts the process. It reads every table in full, so it
+ * is used by audits and not at start-up. The format is described in LevelDB's doc/table_format.md.
+ */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32c } from '@node-rs/crc32';
 
 const FOOTER_BYTES = 48;
 const MAGIC = 0xdb4775248b80fb57n;
-/** After each block: how it is compressed, and the checksum. */
+/** Each block is followed by its compression type and its checksum. */
 const TRAILER_BYTES = 5;
 const SNAPPY = 1;
 const MASK_DELTA = 0xa282ead8;
@@ -17,7 +19,10 @@ interface Handle {
   readonly size: number;
 }
 
-/** @param directory of one database @returns a sentence for each table that is not what was written */
+/**
+ * @param directory the directory of one database
+ * @returns one message for each corrupt table
+ */
 export async function damagedTables(directory: string): Promise<string[]> {
   const names = (await readdir(directory).catch(() => [])).filter((name) => /\.(ldb|sst)$/.test(name)).sort();
   const problems: string[] = [];
@@ -29,7 +34,7 @@ export async function damagedTables(directory: string): Promise<string[]> {
   return problems;
 }
 
-/** @returns what is wrong first, or undefined */
+/** @returns the first fault found, or undefined */
 export function tableProblem(table: Buffer): string | undefined {
   const footer = table.subarray(-FOOTER_BYTES);
   if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(FOOTER_BYTES - 8) !== MAGIC)
@@ -61,13 +66,13 @@ function verifiedBlock(table: Buffer, { offset, size }: Handle): Buffer {
   return table[end] === SNAPPY ? uncompressed(block) : block;
 }
 
-/** The values of an index or metaindex block: where other blocks are. */
+/** Yields the values of an index or metaindex block, which are the locations of other blocks. */
 function* handlesIn(block: Buffer): Generator<Handle> {
   const restarts = block.readUInt32LE(block.length - 4);
   const end = block.length - 4 * (restarts + 1);
   const reader = new Reader(block);
   while (reader.at < end) {
-    reader.varint(); // shared with the key before
+    reader.varint(); // the length of the prefix shared with the previous key
     const keyBytes = reader.varint();
     const valueBytes = reader.varint();
     reader.at += keyBytes;
@@ -97,7 +102,7 @@ class Reader {
   }
 }
 
-/** Snappy's format_description.txt. Only for blocks whose checksum was right. */
+/** Decompresses a block whose checksum has been verified. See Snappy's format_description.txt. */
 function uncompressed(block: Buffer): Buffer {
   const reader = new Reader(block);
   const out = Buffer.alloc(reader.varint());

@@ -1,5 +1,7 @@
-/** What the system says of a file or folder that it does not let us use, in words: which one, why, and the next step. Nothing is
- *  known of the bytes then, so none of this is damage. */
+/**
+ * Turns an operating system error into a message with the path, the cause and the next step. These errors are UNUSABLE and not
+ * DAMAGED, because they do not show that any data is corrupt.
+ */
 
 import { statSync } from 'node:fs';
 import { describe } from '../../env/describe.js';
@@ -7,7 +9,7 @@ import { StoreError } from '../store-error.js';
 
 interface Cause {
   readonly codes: readonly string[];
-  /** Of LevelDB, which tells no code. */
+  /** A pattern for LevelDB's error messages, which carry no error code. */
   readonly words: string;
   readonly why: string;
   readonly next: string;
@@ -82,7 +84,7 @@ const CAUSES: readonly Cause[] = [
   },
 ];
 
-/** A refusal to use a file or folder. @param error of a system call, or LevelDB's, which may name a file in it */
+/** @param error the error of a system call, or a LevelDB error, whose message may name a more exact path than `place` */
 export function unusable(place: string, error: unknown): StoreError {
   const path =
     /^IO error: (?:lock )?(\/.*?): [^:]*$/.exec(error instanceof Error ? error.message : '')?.[1] ?? place;
@@ -92,7 +94,7 @@ export function unusable(place: string, error: unknown): StoreError {
   return refusal(path, `${cause.why}${rights}`, error, cause.next);
 }
 
-/** @param code of the system, such as EIO */
+/** @param code a system error code, such as EIO */
 export const isCausedBy = (error: unknown, code: string): boolean =>
   causeOf(error)?.codes.includes(code) === true;
 
@@ -114,6 +116,6 @@ function ownership(path: string): string {
     const own = process.geteuid?.() ?? '?';
     return ` (it belongs to user ${uid} and has mode ${(mode & 0o7777).toString(8).padStart(3, '0')}; the node runs as user ${own})`;
   } catch {
-    return ''; // a folder above it
+    return ''; // a parent directory is the inaccessible one
   }
 }
