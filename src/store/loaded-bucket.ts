@@ -18,7 +18,10 @@ export class LoadedBucket {
   readonly #isUndigested: boolean;
 
   /** @param isWhole all its rows were loaded. Otherwise it only collects changes, and is dropped when a checkpoint has them. */
-  constructor(readonly id: BucketId, readonly isWhole = true) {
+  constructor(
+    readonly id: BucketId,
+    readonly isWhole = true,
+  ) {
     this.#isUndigested = isUndigested(id);
   }
 

@@ -1,4 +1,4 @@
-/** What a simulator may decide about the memory disk: when work completes, what fails, and what a crash leaves. */
+/** The hooks with which a simulator controls the memory disk: when operations complete, which fail, and what survives a crash. */
 
 export interface DiskOperation {
   readonly kind: 'read' | 'write' | 'clear' | 'fileRead' | 'fileWrite' | 'open' | 'close' | 'remove';
@@ -9,19 +9,19 @@ export interface DiskOperation {
 }
 
 export interface MemoryDiskHooks {
-  /** Called when an operation starts; call `complete` once, later: only then it takes effect and answers. */
+  /** Called when an operation starts. Call `complete` once, later. Only then does the operation take effect and resolve. */
   schedule(operation: DiskOperation, complete: () => void): void;
-  /** An error fails the operation, at its completion: a failed write has no effect. */
+  /** Returns an error to fail the operation when it completes. A failed write has no effect. */
   fail?(operation: DiskOperation): Error | undefined;
-  /** There was no room for the operation: it fails with ENOSPC. */
+  /** Called when an operation fails with ENOSPC because the disk is full. */
   full?(operation: DiskOperation): void;
-  /** Of a database's writes that were started or complete but never synced, in order: how many of `count` survive. */
+  /** Decides how many of a database's `count` unsynced writes survive a crash, oldest first. */
   survivingWrites?(target: string, count: number): number;
-  /** Of a file write under way at the crash: how many of its bytes survive, from the front. */
+  /** Decides how many leading bytes of a file write in progress survive a crash. */
   survivingBytes?(target: string, bytes: number): number;
 }
 
-/** Everything completes by itself, after what runs now; nothing fails; a crash leaves exactly what was synced. */
+/** The default hooks: operations complete promptly, nothing fails, and a crash keeps exactly the synced writes. */
 export const PROMPT_HOOKS: MemoryDiskHooks = {
   schedule(_operation, complete) {
     void Promise.resolve().then(complete);
@@ -33,7 +33,7 @@ export class DiskError extends Error {
   constructor(
     readonly code: 'ENOSPC' | 'EIO' | 'EMFILE',
     message: string,
-    /** The operation took effect all the same, and nobody knows: a sync that failed may have written everything. */
+    /** Whether the operation took effect despite the error, as a failed sync may have. */
     readonly kept = false,
   ) {
     super(`${code}: ${message}`);

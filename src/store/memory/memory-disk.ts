@@ -1,5 +1,7 @@
-/** A node's data directory in memory, for tests and the simulator. `crash()` cuts the power: everything open is dead and never
- *  answers again, what was not synced is lost, and the directory can be opened anew. */
+/**
+ * An in-memory data directory for tests and the simulator. `crash()` simulates a power cut: open handles never respond again,
+ * unsynced writes are lost, and the directory can be reopened.
+ */
 
 import { fail } from '../../env/invariant.js';
 import type { Disk, Engine, SyncedFile } from '../engine.js';
@@ -15,7 +17,7 @@ interface FileData {
 
 export interface MemoryDiskOptions {
   readonly hooks?: MemoryDiskHooks;
-  /** Writes beyond it fail with ENOSPC. Default: no end. */
+  /** Writes beyond this size fail with ENOSPC. By default there is no limit. */
   readonly capacityBytes?: number;
 }
 
@@ -23,7 +25,7 @@ export class MemoryDisk implements Disk {
   readonly #engines = new Map<string, EngineData>();
   readonly #files = new Map<string, FileData>();
   readonly #open = new Set<string>();
-  /** Which life of the process this is: completions of an earlier one are dropped. */
+  /** Counts the simulated processes. Completions from an earlier process are dropped. */
   #life = 0;
   #taken: 'moved' | 'deleted' | undefined;
   hooks: MemoryDiskHooks;
@@ -41,7 +43,7 @@ export class MemoryDisk implements Disk {
     return used;
   }
 
-  /** For one life: what is asked after its end, or completes after it, never happens. */
+  /** Performs operations for the current process. Those that start or complete after its crash never take effect. */
   #performer(): Perform {
     const life = this.#life;
     const isAlive = () => life === this.#life;
@@ -139,13 +141,13 @@ export class MemoryDisk implements Disk {
     return this.#taken && `the directory was ${this.#taken}`;
   }
 
-  /** Somebody moves the directory away, or deletes it: who has it open goes on in it, and does not notice by reading or writing. */
+  /** Simulates moving or deleting the directory. Open handles keep working, and their reads and writes do not reveal it. */
   takeAway(how: 'moved' | 'deleted'): void {
     this.#taken = how;
     if (how === 'deleted' && this.#open.size === 0) this.wipe();
   }
 
-  /** Where it was moved from. */
+  /** Moves the directory back after `takeAway`. */
   bringBack(): void {
     this.#taken = undefined;
   }
@@ -164,7 +166,7 @@ export class MemoryDisk implements Disk {
     });
   }
 
-  /** The power goes. Nothing that was open answers again. */
+  /** Simulates a power cut. No open handle responds again. */
   crash(): void {
     this.#life += 1;
     this.#open.clear();
@@ -180,43 +182,43 @@ export class MemoryDisk implements Disk {
     if (this.#taken === 'deleted') this.wipe();
   }
 
-  /** The disk lied about the last `count` synced writes of a database. Between two lives. */
+  /** Loses the last `count` synced writes of a database. Call it between a crash and the next start. */
   loseTail(name: 'log' | 'state', count: number): void {
     this.#engines.get(name)?.loseTail(count);
   }
 
-  /** A block in the middle of a database's log is gone. Between two lives. @returns how many writes were in it */
+  /** Loses a block in the middle of a database's write-ahead log. Call it while no node runs. @returns the number of writes lost */
   loseBlock(name: 'log' | 'state', later: number, count: number): number {
     return this.#engines.get(name)?.loseBlock(later, count) ?? 0;
   }
 
-  /** The next read of a database that can be shows one key as it was before a later write, once. */
+  /** Makes the next suitable read of a database return an outdated value for one key. */
   readStaleOnce(name: 'log' | 'state', tell: ((key: Uint8Array) => void) | undefined): void {
     const data = this.#engines.get(name);
     if (data !== undefined) data.staleOnce = tell && ((key) => tell(fromLatin1(key)));
   }
 
-  /** The next write of a database that `choose` likes puts a value under another key. */
+  /** Makes the next write that `choose` accepts store a value under the wrong key. */
   misdirectOnce(name: 'log' | 'state', choose: EngineData['misdirectOnce']): void {
     const data = this.#engines.get(name);
     if (data !== undefined) data.misdirectOnce = choose;
   }
 
-  /** The directory is gone. Between two lives. */
+  /** Deletes everything. Call it while no node runs. */
   wipe(): void {
     this.#taken = undefined;
     this.#engines.clear();
     this.#files.clear();
   }
 
-  /** Every key of a database, in order: to choose what to damage. */
+  /** All keys of a database in order, so that a test can choose one to corrupt. */
   keys(name: 'log' | 'state'): Uint8Array[] {
     const data = this.#engines.get(name);
     if (data === undefined) return [];
     return [...data.table.entriesFrom('')].map(([key]) => fromLatin1(key));
   }
 
-  /** How many bits the value has that stands there. */
+  /** The length in bits of the value stored under a key. */
   bitsOf(name: 'log' | 'state', key: Uint8Array): number {
     return 8 * (this.#engines.get(name)?.table.get(toLatin1(key))?.length ?? 0);
   }
@@ -234,7 +236,7 @@ export class MemoryDisk implements Disk {
     return true;
   }
 
-  /** A key that LevelDB lost without a word. */
+  /** Simulates LevelDB silently losing a key. */
   dropKey(name: 'log' | 'state', key: Uint8Array): void {
     this.#engines.get(name)?.table.delete(toLatin1(key));
   }
@@ -246,7 +248,7 @@ export class MemoryDisk implements Disk {
     return true;
   }
 
-  /** The directory as it is now, as an old copy to put back later. Between two lives. */
+  /** Takes a disk image that can be restored later. Call it while no node runs. */
   image(): MemoryDiskImage {
     const engines = [...this.#engines].map(([name, data]) => [name, data.table.copy()] as const);
     const files = [...this.#files].map(([name, data]) => [name, data.bytes.slice()] as const);

@@ -1,5 +1,7 @@
-/** The engine in memory, with a disk's crash semantics: a write counts as durable only once synced, writes survive in order,
- *  and a crash takes back the others. `EngineData` is what outlives the process; `MemoryEngine` is one opening of it. */
+/**
+ * An in-memory engine with the crash behaviour of a disk: synced writes are durable, and a crash keeps only a prefix of the
+ * others. `EngineData` outlives the simulated process, and a `MemoryEngine` is one open handle on it.
+ */
 
 import { fail } from '../../env/invariant.js';
 import type { Engine, EngineSnapshot, Op, Pair, Range } from '../engine.js';
@@ -9,7 +11,7 @@ import { SortedTable } from './sorted-table.js';
 
 type Undo = readonly (readonly [key: string, before: Uint8Array | undefined])[];
 
-/** How many synced writes can still be taken back, to play a disk that lies about its tail. */
+/** How many synced writes can be undone, to simulate a disk that acknowledges a sync without performing it. */
 const SYNCED_UNDO_MAX = 64;
 
 export class EngineData {
@@ -17,7 +19,7 @@ export class EngineData {
   bytes = 0;
   #synced: Undo[] = [];
   #unsynced: Undo[] = [];
-  /** Started, not complete: a crash may leave any number of them, in order. */
+  /** Writes that have started but not completed. A crash may keep any prefix of them. */
   readonly underWay: (readonly Op[])[] = [];
 
   apply(ops: readonly Op[], sync: boolean): void {
@@ -52,7 +54,7 @@ export class EngineData {
     }
   }
 
-  /** The power goes: of the writes never synced, the first `survive` stay. */
+  /** Simulates a power cut. `survive` decides how many of the unsynced writes are kept. */
   crash(survive: (count: number) => number): void {
     const count = this.#unsynced.length + this.underWay.length;
     const kept = count === 0 ? 0 : survive(count);
@@ -66,8 +68,10 @@ export class EngineData {
     this.#unsynced = [];
   }
 
-  /** A block in the middle of its log is gone: `count` synced writes, or as many as there are, before the last `later`.
-   *  @returns how many are gone */
+  /**
+   * Loses up to `count` synced writes that precede the last `later` ones, like a lost block in a write-ahead log.
+   * @returns the number of writes lost
+   */
   loseBlock(later: number, count: number): number {
     const end = Math.max(0, this.#synced.length - later);
     const lost = this.#synced.splice(Math.max(0, end - count), Math.min(end, count));
@@ -88,10 +92,10 @@ export class EngineData {
     return undefined;
   }
 
-  /** The next read that can be shows one key as it was. */
+  /** If set, the next suitable read returns an outdated value for one key and reports that key here. */
   staleOnce: ((key: string) => void) | undefined;
 
-  /** @returns what the read shows of the key, when it is that one */
+  /** @returns the outdated value, if this read is the one chosen to be stale */
   stale(key: string): { readonly value: Uint8Array | undefined } | undefined {
     const tell = this.staleOnce;
     const older = tell && this.#older(key);
@@ -101,7 +105,7 @@ export class EngineData {
     return older;
   }
 
-  /** The next write puts one of its values under another key that is there: which, says `choose`. */
+  /** If set, the next write stores one of its values under another existing key, which this function chooses. */
   misdirectOnce:
     | ((puts: readonly string[], present: readonly string[]) => Misdirection | undefined)
     | undefined;
@@ -121,7 +125,7 @@ export class EngineData {
     );
   }
 
-  /** The disk lied: the last `count` synced writes are gone. */
+  /** Loses the last `count` synced writes. */
   loseTail(count: number): void {
     for (const undo of this.#synced.splice(Math.max(0, this.#synced.length - count)).reverse())
       this.#takeBack(undo);
@@ -136,7 +140,7 @@ export interface Misdirection {
 const equal = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
 export interface Perform {
-  /** Starts an operation: `effect` runs at its completion and gives the answer. Never settles once the process is gone. */
+  /** Starts an operation. `effect` runs when it completes and provides the result. It never settles after a crash. */
   readonly perform: <T>(operation: DiskOperation, effect: () => T) => Promise<T>;
   /** Throws the error, if any, with which a blocking operation fails. */
   readonly check: (operation: DiskOperation) => void;
@@ -160,7 +164,7 @@ export class MemoryEngine implements Engine {
   }
 
   write(ops: readonly Op[], options: { readonly sync: boolean }): Promise<void> {
-    // Copied: a caller may use its buffers again at once.
+    // Copy the operations, because the caller may reuse its buffers immediately.
     const copied = ops.map(
       (op): Op =>
         op.type === 'put'
@@ -236,7 +240,7 @@ export class MemoryEngine implements Engine {
     };
   }
 
-  /** Deleted rows take no room here. */
+  /** Deleted rows take no space in this engine. */
   async sizeOf(): Promise<number> {
     return 0;
   }

@@ -1,12 +1,14 @@
-/** A sorted map of latin1 strings to values, in leaves of bounded size; a copy shares leaves until either side writes one.
- *  What the memory engine keeps its rows in. */
+/**
+ * A sorted map with latin1 keys, in which the memory engine stores its rows. Copies share their leaves until one side writes to
+ * them.
+ */
 
 import { partitionPoint } from '../../env/sorted.js';
 
 const LEAF_MAX = 256;
 
 interface Leaf<V> {
-  /** Whose it is to change: another's leaf is copied first. */
+  /** The table that may change this leaf in place. Any other table copies it first. */
   owner: object;
   keys: string[];
   values: V[];
@@ -20,7 +22,7 @@ export class SortedTable<V> {
     this.#leaves = leaves;
   }
 
-  /** As of now; costs a reference a leaf. */
+  /** A copy-on-write snapshot, which costs one reference for each leaf. */
   copy(): SortedTable<V> {
     this.#owner = {}; // the leaves are shared from here on
     return new SortedTable([...this.#leaves]);
@@ -61,7 +63,7 @@ export class SortedTable<V> {
     leaf.keys.splice(at, 0, key);
     leaf.values.splice(at, 0, value);
     if (leaf.keys.length <= LEAF_MAX) return;
-    // Rising keys fill leaves: only the last one is split unevenly.
+    // An append splits the leaf unevenly, so that ascending inserts leave full leaves.
     const cut = at === leaf.keys.length - 1 ? LEAF_MAX : LEAF_MAX >>> 1;
     const upper = { owner: this.#owner, keys: leaf.keys.splice(cut), values: leaf.values.splice(cut) };
     this.#leaves.splice(position + 1, 0, upper);

@@ -29,7 +29,7 @@ export class PowerCut {
     };
   }
 
-  /** Runs until it is through, or the power went. */
+  /** Runs the work until it finishes or the power is cut. */
   async during(work: () => Promise<void>): Promise<void> {
     let through = false;
     const working = work().then(() => (through = true));

@@ -1,4 +1,4 @@
-/** What the tests of splits, snapshots and crashes do with a line's rows. */
+/** Helpers that write and read a line's rows, for the tests of splits, snapshots and crashes. */
 import type { pb } from '../../proto/index.js';
 import { lineKey } from '../../proto/keys.js';
 import type { GroupState } from '../group-state.js';

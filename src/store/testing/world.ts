@@ -35,13 +35,13 @@ export function testEnv(): TestEnv {
   };
 }
 
-/** Small, so that every bound is met. */
+/** Small limits, so that tests reach each of them. */
 export const TEST_LIMITS: StoreLimits = {
   logMemoryBytesMax: 4096,
   fetchedBytesMax: 2048,
   batchBytesMax: 64 << 10,
   chunkBytes: 512,
-  installBytes: 1, // each chunk is a write, to be cut at
+  installBytes: 1, // each chunk is a separate write, at which a test can cut the power
   reserveBytes: 0,
   reclaimBytes: 32 << 20,
 };

@@ -1,4 +1,10 @@
-/** One command of an entry: checked against the range, its request id and its time, then done, then recorded. */
+/**
+ * Applies one command of an entry: checks its key range, request id and expiry time, executes it, and records the answer.
+ *
+ * A command runs at most once, because its answer is stored under its request id and a retry gets the stored answer. Records
+ * cannot be kept for ever, so each command has an expiry time (`notAfterMs`). After that time the command is rejected, which
+ * makes it safe to delete ("sweep") its record.
+ */
 
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
@@ -18,7 +24,7 @@ import { type Result, refuse, refuseForgotten, refuseUnrecorded } from './refusa
 import { keepUntil, type RequestRecord } from './request-record.js';
 import type { Run } from './run.js';
 
-/** Where a command's request id is recorded, and its row key there for any id. */
+/** The run or key store that records a command's request id, and a function that gives the row key for a request id. */
 type Home =
   | { readonly kind: 'run'; readonly run: Run; readonly row: (id: string) => string }
   | { readonly kind: 'plain'; readonly keys: KeyStore; readonly row: (id: string) => string };
@@ -51,7 +57,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     return { ...recordedAnswer(known, home.kind === 'run' ? home.run : undefined), repeated: true };
   }
   if (at.nowMs > notAfterMs) {
-    at.state.forget(notAfterMs); // what is told stays so, also where the time is set back
+    at.state.forget(notAfterMs); // keep rejecting this request even if the group's time is set back
     return { requestId, position, ...refuse('REQUEST_EXPIRED') };
   }
   if (tooFar) return { requestId, position, ...refuseUnrecorded('NOT_AFTER_TOO_FAR') };
@@ -60,7 +66,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
 
   const { caller } = decoded;
   const { state, nowMs, group, index, events, keepsOutcomes, sharesRows, tells } = at;
-  // Field by field: a spread here was a quarter of what applying a purchase cost.
+  // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
     state,
     nowMs,
@@ -77,12 +83,12 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     rowKey,
   };
   const answer = { requestId, position, ...execute(applying, home, command) };
-  const isOrder = command.purchase && !answer.refusal; // its record is the order
+  const isOrder = command.purchase && !answer.refusal; // the order itself is the record
   if (!command.getOutcome && !isOrder) recordAnswer(applying, table, answer);
   return answer;
 }
 
-/** Undefined: this group does not have the key, or was asked by a route from before it changed. */
+/** Returns undefined if this group does not own the key, or if the command was routed with an outdated range version. */
 function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Properties): Home | undefined {
   const { state } = at;
   const { caller } = decoded;
@@ -101,9 +107,14 @@ function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Pr
   return { kind: 'run', run: state.runs.get(bucket), row: (id) => requestRow(caller, id) };
 }
 
-/** Whether the command may have been done, and its answer swept while the group's time was ahead: it is a copy, or was sent
- *  before with another notAfter. The latter is no matter for what happens once however often it is asked for: a run is
- *  published, a hold ends, a ticket is refunded. */
+/**
+ * Whether the command may already have run and had its record swept, which is possible only after the group's time was set back
+ * (see `TicketState.forgottenMs`).
+ *
+ * Normally the command's own `notAfterMs` decides. If it was sent before (`maybeDone`), the earlier attempt may have had another
+ * `notAfterMs`, so it is rejected until the group's time has passed `forgottenMs`. That extra caution is not needed for commands
+ * that take effect once however often they run: publishing a run, ending a hold and refunding a ticket.
+ */
 function mayBeForgotten(
   { state, nowMs }: Applying,
   { maybeDone }: DecodedCommand,
@@ -114,7 +125,7 @@ function mayBeForgotten(
   return (maybeDone && !happensOnce ? nowMs : (command.notAfterMs ?? 0)) <= state.forgottenMs;
 }
 
-/** What GetOutcome wrote is the answer whatever the id comes with. */
+/** Whether a retry matches the recorded command. A record that GetOutcome wrote has a zero hash and matches every command. */
 function isSame(known: RequestRecord, hash: { low: number; high: number }): boolean {
   if (known.hash.low === 0 && known.hash.high === 0) return true;
   return known.hash.low === hash.low && known.hash.high === hash.high;

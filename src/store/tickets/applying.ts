@@ -1,9 +1,9 @@
-/** What a command is applied with: who sent it, at what effective time and log position, and where its changes are told. */
+/** The context in which a command is applied: its sender, the effective time and the log position. */
 import type { CommandHash } from './command-hash.js';
 import type { EntryEvents } from './entry-events.js';
 import type { TicketState } from './ticket-state.js';
 
-/** Of the entry. */
+/** The context that all commands of an entry share. */
 export interface Applying {
   readonly state: TicketState;
   readonly nowMs: number;
@@ -11,20 +11,20 @@ export interface Applying {
   readonly index: number;
   /** Undefined from format 10 on. */
   readonly events: EntryEvents | undefined;
-  /** Whether GetOutcome keeps the row that it tells of: entries of the formats before do not. */
+  /** Whether GetOutcome extends the lifetime of the record that it returns. In entries of older formats it does not. */
   readonly keepsOutcomes: boolean;
-  /** Whether new orders of a run share rows: those of the formats before have one each. */
+  /** Whether new orders of a run share rows. In entries of older formats each order gets its own row. */
   readonly sharesRows: boolean;
-  /** Whether somebody waits for the answers. */
+  /** Whether a caller on this node waits for the answers. */
   readonly tells: boolean;
 }
 
-/** Of one command of it, already checked against its bounds, the range and its request id. */
+/** The context of one command whose fields, key range and request id have been checked. */
 export interface ApplyingCommand extends Applying {
   readonly caller: string;
   readonly requestId: string;
   readonly notAfterMs: number;
   readonly hash: CommandHash;
-  /** Row of its request id. */
+  /** The row key of its request id. */
   readonly rowKey: string;
 }

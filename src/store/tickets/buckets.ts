@@ -1,18 +1,20 @@
-/** Names of a ticket group's buckets, and of the rows in them: bytes as latin1 strings, whose order is byte order.
- *  Within a bucket the first byte of a row key is its kind; the rest is a tuple, escaped as in `keys.ts`. */
+/**
+ * The ids of a ticket group's buckets and the keys of their rows, as latin1 strings that sort in byte order. The first byte of a
+ * row key is its kind. The rest is a tuple, escaped as in `keys.ts`.
+ */
 
 import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
 import { ofLastRun } from '../../proto/last-run.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { BucketId, RowKey } from '../bucket.js';
 
-/** Rows that belong to a group and not to a key: they travel in its snapshot, and a split copies or divides them. */
+/** Rows that belong to the group itself, such as its clock. They are part of its snapshots, and a split copies or divides them. */
 export const BUCKET_GROUP = 0x01;
-/** The index of a line, resident once loaded. */
+/** The index of a line. It stays in memory once it is loaded. */
 export const BUCKET_LINE = 0x11;
 /** A hash bucket of plain keys. */
 export const BUCKET_PLAIN = 0x21;
-/** Events of a group. Append-only: written without ever being loaded, and outside the digest. */
+/** The events of a group. The bucket is append-only, never loaded, and not part of the digest. */
 export const BUCKET_EVENTS = 0x31;
 
 /** Number of hash buckets of plain keys. Part of the format. */
@@ -30,7 +32,7 @@ function isPlain(text: string): boolean {
   return true;
 }
 
-/** One component of a tuple. Short ASCII, the usual case, needs no encoder; the others are remembered. */
+/** Encodes one component of a tuple. ASCII, the usual case, needs no encoder. Other results are cached. */
 function component(text: string): string {
   if (isPlain(text)) return `${text}\0\0`;
   let bytes = components.get(text);
@@ -49,7 +51,7 @@ export function rowComponents(key: RowKey): string[] {
 
 const byteOf = String.fromCharCode;
 
-/** Big-endian, so that byte order is number order. */
+/** Big-endian, so that byte order equals numeric order. */
 const fourBytes = (number: number): string =>
   byteOf(number >>> 24, (number >>> 16) & 0xff, (number >>> 8) & 0xff, number & 0xff);
 const eightBytes = (number: number): string => fourBytes(Math.floor(number / 2 ** 32)) + fourBytes(number);
@@ -58,11 +60,11 @@ const groupBytes = (kind: number, group: GroupId): BucketId => byteOf(kind) + ei
 export const groupBucket = (group: GroupId): BucketId => groupBytes(BUCKET_GROUP, group);
 export const eventsBucket = (group: GroupId): BucketId => groupBytes(BUCKET_EVENTS, group);
 export const lineBucket = (line: string): BucketId => byteOf(BUCKET_LINE) + component(line);
-/** The routed key of a run is its bucket. */
+/** A run's bucket id equals its routed key. */
 export const runBucket = ofLastRun(
   (line, train, date): BucketId => byteOf(SPACE_LINES) + component(line) + component(train) + component(date),
 );
-/** Of many runs of one line, by train and date. */
+/** The buckets of many runs of one line, each given as [train, date]. */
 export function runBuckets(line: string, runs: readonly (readonly [string, string])[]): BucketId[] {
   const prefix = byteOf(SPACE_LINES) + component(line);
   return runs.map(([train, date]) => prefix + component(train) + component(date));
@@ -97,19 +99,22 @@ export const ROW_LEDGER: RowKey = 'm';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 
-/** @param from as the rest of a key: empty, or where the range begins among the train's dates when it also ends there */
+/**
+ * @param from empty, unless the group's range ends among the train's dates. Then it is the key suffix at which the group's dates
+ *   begin.
+ */
 export const trainRow = (train: string, from = ''): RowKey => `t${component(train)}${from}`;
-/** The date from which on a range holds a train that it does not begin with: before any other. */
+/** A key suffix that sorts before every date. It is used when a range includes the first dates of a train. */
 export const FIRST_DATE = component('');
 export const dueRow = (train: string, date: string): RowKey => `d${component(train)}${component(date)}`;
 
 export const ROW_RUN: RowKey = 'p';
 export const inventoryRow = (className: string): RowKey => `i${component(className)}`;
-/** In a run's bucket. */
+/** The row of a request id in a run's bucket. */
 export const requestRow = (caller: string, requestId: string): RowKey =>
   `r${component(caller)}${component(requestId)}`;
 
-/** In a run's bucket: rows of orders, by number. */
+/** The n-th shared row of orders in a run's bucket. */
 export const ordersRow = (number: number): RowKey => `o${fourBytes(number)}`;
 export const ordersRowNumber = (key: RowKey): number => Buffer.from(key, 'latin1').readUInt32BE(1);
 export const isOrdersRow = (key: RowKey): boolean => key.startsWith('o');
@@ -124,7 +129,7 @@ export const plainRow = (key: string): RowKey => `k${component(key)}`;
 /** The inverse of `plainRow`. Unlike `rowComponents` it keeps a leading byte order mark, which is part of the key. */
 export const plainKeyOfRow = (row: RowKey): string =>
   Buffer.from(row.slice(1, -2).replaceAll('\0\xff', '\0'), 'latin1').toString('utf8');
-/** In a hash bucket: of a command on this key. */
+/** The row of a request id of a command on this key, in a hash bucket. */
 export const plainRequestRow = (key: string, caller: string, requestId: string): RowKey =>
   `r${component(key)}${component(caller)}${component(requestId)}`;
 

@@ -1,4 +1,7 @@
-/** An entry of commands: written by the leader of a ticket group, read by each of its replicas. */
+/**
+ * Encodes and decodes a log entry that holds a batch of commands. The leader of a ticket group writes it, and every replica reads
+ * it.
+ */
 import { pb } from '../../proto/index.js';
 import {
   COLUMNS_ENTRY_FORMAT,
@@ -18,14 +21,14 @@ import { PurchaseColumns, readPurchases } from './purchase-columns.js';
 
 export interface Sender {
   readonly caller: string;
-  /** Who acts for the caller; empty: the caller itself. */
+  /** The seller who acts on behalf of the caller. It is empty if the caller acts directly. */
   readonly seller: string;
 }
 
 export class CommandEntry {
   readonly #commands: pb.EnvelopedCommand.$Properties[] = [];
   readonly #purchases = new PurchaseColumns();
-  /** The last one: purchases of a caller come together. */
+  /** The last caller that passed validation. It is cached because a caller's purchases usually arrive together. */
   #validCaller = '';
 
   constructor(
@@ -33,7 +36,10 @@ export class CommandEntry {
     private readonly rangeVersion: number,
   ) {}
 
-  /** @param bytes as they came  @param purchase the same, decoded and valid, when it is one */
+  /**
+   * @param bytes the encoded command as it was received
+   * @param purchase the decoded and validated command if it is a purchase, otherwise undefined
+   */
   add(
     { caller, seller }: Sender,
     bytes: Uint8Array,
@@ -47,7 +53,7 @@ export class CommandEntry {
       return;
     }
     const command: pb.EnvelopedCommand.$Properties = { caller, epoch: { rangeVersion }, command: bytes };
-    // What nobody sold for another is, byte for byte, what it was before sellers had customers.
+    // The field is omitted when it is empty, so that such commands are encoded exactly as older versions encode them.
     if (seller !== '') command.seller = seller;
     if (maybeDone && format >= TIME_ENTRY_FORMAT) command.maybeDone = true;
     if (purchases.count > 0) command.place = purchases.count;
@@ -63,7 +69,7 @@ export class CommandEntry {
     readonly timeMs: number;
     readonly latestMs: number;
     readonly nameDigest: boolean;
-    /** Orders note what happens to them until their buyer was told. Of no meaning below its format. */
+    /** Whether orders record their changes so that buyers can be notified. Entries of older formats ignore it. */
     readonly notes?: boolean;
   }): Uint8Array {
     const { format, rangeVersion } = this;
@@ -89,16 +95,16 @@ export interface DecodedEntry {
 export interface DecodedCommand {
   readonly caller: string;
   readonly rangeVersion: number;
-  /** Its id was sent before, with the same notAfter or another. */
+  /** Whether this request id was sent before, with the same or another `notAfterMs`. */
   readonly maybeDone: boolean;
   readonly hash: CommandHash;
-  /** undefined: not a valid command. */
+  /** Undefined if the command is invalid. */
   readonly command: pb.Command.$Properties | undefined;
-  /** Of the run that it is about; undefined: it is about a plain key. */
+  /** The bucket of the command's run. Undefined for a command on a plain key. */
   readonly bucket: BucketId | undefined;
 }
 
-/** @returns undefined when it is not a CommandEntry: the same on every replica */
+/** @returns undefined if the data is not a valid CommandEntry. Every replica reaches the same result. */
 export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
   try {
     const entry = pb.CommandEntry.decode(data);
@@ -120,7 +126,10 @@ export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
   }
 }
 
-/** Purchases and other commands of an entry as they came. @param places of the others */
+/**
+ * Merges an entry's purchases and other commands back into their order of arrival.
+ * @param places for each of `others`, how many purchases precede it
+ */
 export function inOrder<T>(
   purchases: readonly T[],
   others: readonly T[],

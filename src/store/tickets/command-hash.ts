@@ -1,7 +1,10 @@
-/** 64 bits of a command's bytes, by which a repeated request id is told from one used again for something else. The id is
- *  scoped by its caller, so a collision can only be made against oneself. Part of the row format.
+/**
+ * A 64-bit hash of a command's bytes, which distinguishes a retry from the reuse of a request id for another command. It is part
+ * of the row format. It need not be cryptographic, because request ids are scoped by caller and a collision harms only that
+ * caller.
  *
- *  not_after_ms is left out: who repeats a command after a crash, by hand or from a program, has a later one. */
+ * `not_after_ms` is excluded, because a caller that retries after a crash sends a later one.
+ */
 export interface CommandHash {
   readonly low: number;
   readonly high: number;
@@ -9,7 +12,7 @@ export interface CommandHash {
 
 export function commandHash(bytes: Uint8Array): CommandHash {
   const { from, to } = notAfterField(bytes);
-  let low = 0x811c9dc5 | 0; // as every later one: a compiled loop would be thrown away over it, again and again
+  let low = 0x811c9dc5 | 0; // an int32 from the start, or V8 would repeatedly deoptimise the loop
   let high = 0x9e3779b9 ^ (bytes.length - (to - from));
   for (let at = 0; at < bytes.length; at += 1) {
     if (at === from) at = to;
@@ -26,8 +29,10 @@ const TAG_REQUEST_ID = 0x0a; // field 1, bytes with a length
 const TAG_NOT_AFTER = 0x10; // field 2, varint
 const MORE = 0x80;
 
-/** [from, to) of not_after_ms behind request_id, where every encoder writes it; empty when it is not there. A request id is
- *  at most 64 bytes long, so its length is one byte. */
+/**
+ * The byte range [from, to) of `not_after_ms`, which every encoder writes directly after `request_id`. The range is empty if the
+ * field is not there. A request id has at most 64 bytes, so its length prefix is one byte.
+ */
 function notAfterField(bytes: Uint8Array): { readonly from: number; readonly to: number } {
   const from = bytes[0] === TAG_REQUEST_ID ? 2 + (bytes[1] ?? 0) : 0;
   if (bytes[from] !== TAG_NOT_AFTER) return { from, to: from };

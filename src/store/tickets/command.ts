@@ -1,5 +1,7 @@
-/** The bounds of a command, checked by the leader before it proposes and again when applied: one function for both, so
- *  that what the leader lets pass, apply does not refuse. */
+/**
+ * Validates the fields of a command. The leader does so before proposing it, and each replica again when applying it. Both use
+ * the same function, so a command that the leader accepts is never invalid at apply time.
+ */
 
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
@@ -80,7 +82,7 @@ const purchaseProblem = (purchase: pb.Purchase.$Properties): Problem | undefined
 const termsProblem = (purchase: pb.Purchase.$Properties): Problem | undefined =>
   countProblem('hold_ms', purchase.holdMs, 0, HOLD_MS_MAX) ?? priceProblem(purchase);
 
-/** Of a purchase whose journey and names are known to be valid: what is left to check of it. */
+/** The remaining checks for a purchase whose journey and names are known to be valid. */
 export function partyProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
   const { passengers, holdMs, currency } = purchase;
   if (holdMs || currency) {
@@ -110,7 +112,7 @@ function outcomeProblem(asked: pb.GetOutcome.$Properties): Problem | undefined {
   return asked.run ? runProblem('run', asked.run) : keyProblem(asked.key);
 }
 
-/** Sizes and forms only; what needs state is a refusal. The first problem in field order, or undefined. */
+/** Returns the first problem in field order, or undefined. It checks only sizes and formats, and nothing that depends on state. */
 export function commandProblem(command: pb.Command.$Properties): Problem | undefined {
   const report = command.purchase ? undefined : reportOf(command);
   const problem =
@@ -144,7 +146,7 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
 const invalid = ({ field, message }: Problem): RailkvError =>
   new RailkvError('INVALID_REQUEST', `${field} ${message}`, { metadata: { field } });
 
-/** Bytes of a command as they came from a client. @throws RailkvError INVALID_REQUEST, the field in its metadata */
+/** Decodes and validates a command from a client. @throws RailkvError INVALID_REQUEST, with the field in its metadata */
 export function decodeCommand(bytes: Uint8Array): pb.Command.$Properties {
   let command: pb.Command.$Properties;
   try {
@@ -165,8 +167,12 @@ export function validateCommand(command: pb.Command.$Properties): void {
   if (problem !== undefined) throw invalid(problem);
 }
 
-/** What a leader refuses before it proposes, since it depends on the time: a row would be kept as long as somebody wishes.
- *  @param nowMs no earlier than the group's effective time  @throws RailkvError INVALID_REQUEST, the field in its metadata */
+/**
+ * Rejects a GetOutcome whose `asked_not_after_ms` is too far ahead, because it would keep a record for arbitrarily long. Only the
+ * leader checks this, before proposing, because the result depends on the time.
+ * @param nowMs must not be earlier than the group's effective time
+ * @throws RailkvError INVALID_REQUEST, with the field in its metadata
+ */
 export function checkAskedNotAfter({ getOutcome }: pb.Command.$Properties, nowMs: number): void {
   if ((getOutcome?.askedNotAfterMs ?? 0) <= nowMs + NOT_AFTER_AHEAD_MS_MAX) return;
   throw invalid({
@@ -175,12 +181,12 @@ export function checkAskedNotAfter({ getOutcome }: pb.Command.$Properties, nowMs
   });
 }
 
-/** @throws RailkvError INVALID_REQUEST when `problem` is one */
+/** @throws RailkvError INVALID_REQUEST if `problem` is defined */
 export function refuseProblem(problem: Problem | undefined): void {
   if (problem !== undefined) throw invalid(problem);
 }
 
-/** The run a command is about; undefined: it is about a plain key. */
+/** The run that a command addresses, or undefined for a command on a plain key. */
 export function commandRun(command: pb.Command.$Properties): pb.RunKey.$Properties | undefined {
   if (command.purchase) return command.purchase.run ?? undefined;
   const { order } = command.confirm ?? command.cancel ?? command.refund ?? reportOf(command) ?? {};
@@ -201,7 +207,7 @@ export function commandPlainKey(command: pb.Command.$Properties): string | undef
 
 const sharedRunKey = ofLastRun(runKey);
 
-/** The routed key of a valid command: what decides which group it belongs to. */
+/** The routed key of a valid command, which determines its group. */
 export function commandKey(command: pb.Command.$Properties): Uint8Array {
   const run = commandRun(command);
   if (run !== undefined) return sharedRunKey(run.line ?? '', run.train ?? '', run.date ?? '');

@@ -1,11 +1,11 @@
-/** Rows that contradict each other or cannot be read: the replica stops and keeps its bytes. */
+/** Errors for rows that cannot be decoded or that contradict each other. The replica then stops, and its data stays on disk. */
 import { StoreError } from '../store-error.js';
 
 export function damage(message: string, cause?: unknown): StoreError {
   return new StoreError('DAMAGED', message, cause === undefined ? undefined : { cause });
 }
 
-/** Decodes, a row a step; whatever goes wrong is damage. */
+/** Runs decoding steps, and converts any error other than a StoreError to DAMAGED. */
 export function* undamaged(what: string, steps: Iterable<number>): Generator<number, void> {
   try {
     yield* steps;

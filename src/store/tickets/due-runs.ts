@@ -1,5 +1,7 @@
-/** Which runs of the group have holds, by their first deadline: what tells the leader when to wake, and an entry what to
- *  expire, whether the runs are loaded or not. Ties by the run's key. */
+/**
+ * The group's runs that have holds, ordered by their earliest deadline and then by key, whether they are in memory or not. The
+ * leader uses it to know when to propose an entry, and an entry uses it to find the holds to expire.
+ */
 import type { BucketId } from '../bucket.js';
 import { type Due, dueHeap } from './heap.js';
 
@@ -7,7 +9,7 @@ export class DueRuns {
   readonly #deadlines = new Map<BucketId, number>();
   readonly #heap = dueHeap();
 
-  /** @param deadlineMs of the run's first hold; undefined: it has none */
+  /** @param deadlineMs the earliest deadline of the run's holds, or undefined if it has none */
   set(run: BucketId, deadlineMs: number | undefined): void {
     if (this.#deadlines.get(run) === deadlineMs) return;
     if (deadlineMs === undefined) {
@@ -18,13 +20,13 @@ export class DueRuns {
     }
   }
 
-  readonly #isTrue = (due: Due): boolean => this.#deadlines.get(due.key) === due.atMs;
+  readonly #isCurrent = (due: Due): boolean => this.#deadlines.get(due.key) === due.atMs;
 
   first(): Due | undefined {
-    return this.#heap.firstTrue(this.#isTrue);
+    return this.#heap.firstTrue(this.#isCurrent);
   }
 
-  /** Up to `max` runs whose first deadline has come, in order. */
+  /** The first `max` runs whose earliest deadline is at or before `nowMs`. */
   dueBy(nowMs: number, max: number): BucketId[] {
     const found: Due[] = [];
     for (

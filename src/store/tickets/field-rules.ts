@@ -1,9 +1,9 @@
-/** What a field may hold: names that people give (lines, trains, stations, classes, passengers), dates, counts. */
+/** Validation of single fields: names (of lines, trains, stations, classes and passengers), dates and counts. */
 import type { pb } from '../../proto/index.js';
 import { ofLastRun } from '../../proto/last-run.js';
 import { NAME_LENGTH_MAX } from './limits.js';
 
-/** What is wrong with a request, and in which field: becomes INVALID_REQUEST, thrown before proposing or answered at apply. */
+/** An invalid field of a request. It becomes an INVALID_REQUEST error before proposing, or a refusal at apply time. */
 export interface Problem {
   readonly field: string;
   readonly message: string;
@@ -20,8 +20,11 @@ export function countProblem(
   return { field, message: `must be ${min} to ${max}` };
 }
 
-/** 1 to 64 characters (at most 256 bytes of UTF-8, what a key component may have). No control characters; no half of a
- *  surrogate pair, which would make two names of one key. Both categories are fixed for ever in Unicode. */
+/**
+ * 1 to 64 characters, which is at most the 256 bytes of UTF-8 that a key component may have. Control characters are excluded, and
+ * so are lone surrogates, because two names with them could encode to the same key. Unicode never changes these two categories,
+ * so all Node.js versions agree.
+ */
 const NAME = /^[^\p{Cc}\p{Cs}]{1,64}$/u;
 const DATE = /^\d{4}-\d{2}-\d{2}$/;
 const ZERO = 0x30;

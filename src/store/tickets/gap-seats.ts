@@ -1,21 +1,23 @@
-/** Which seats of a class have each free gap, a bit a seat, so that the tightest is found without a look at those that are
- *  taken. A gap [start, end) is a longest stretch of free segments of one seat. */
+/**
+ * An index from free gaps to the seats of a class that have them, with one bit for each seat. It finds the best-fitting seat
+ * without visiting occupied ones. A gap [start, end) is a maximal sequence of free segments of one seat.
+ */
 import { fail } from '../../env/invariant.js';
 
 export class GapSeats {
   readonly #width: number;
-  /** Where the seats of a gap begin in `sets`, by start * width + end; 0: no seat has it. */
+  /** The offset in `#sets` of each gap's seat set, indexed by `start * width + end`. It is 0 if no seat has that gap. */
   readonly #places: Int32Array;
-  /** One set after the other: how many seats, then a bit each. What begins at 0 belongs to no gap and stays empty. */
+  /** The seat sets, back to back. Each is a count followed by one bit for each seat. The set at offset 0 is always empty. */
   #sets: Int32Array;
   readonly #size: number;
   #end: number;
-  /** Places of sets that no gap has. */
+  /** The offsets of sets that can be reused. */
   readonly #unused: number[] = [];
-  /** What `around` found. */
+  /** The result buffer of `around`. */
   readonly #found: Int32Array;
 
-  /** No seat has a gap yet. */
+  /** Creates an empty index. */
   constructor(
     readonly segments: number,
     seats: number,
@@ -37,7 +39,7 @@ export class GapSeats {
     return this.#sets[this.#places[start * this.#width + end]!]!;
   }
 
-  /** An empty gap is none. */
+  /** An empty gap is ignored. */
   add(seat: number, start: number, end: number): void {
     if (start === end) return;
     const gap = start * this.#width + end;
@@ -76,8 +78,10 @@ export class GapSeats {
     return at;
   }
 
-  /** The least slack such that `seats` seats have at most this slack around [from, to), and how many have less. There must be
-   *  so many. Slack is what a gap is longer than the journey. */
+  /**
+   * Finds the smallest slack such that `seats` seats fit the journey [from, to) with at most that slack, and counts the seats
+   * with less. Slack is the length of the gap minus the length of the journey. At least `seats` seats must be free.
+   */
   fit(from: number, to: number, seats: number): { readonly slack: number; readonly tighter: number } {
     const { segments } = this;
     const places = this.#places;
@@ -94,7 +98,7 @@ export class GapSeats {
     fail('the gaps and the counts of free seats do not agree');
   }
 
-  /** The first of some seats that has just this slack around [from, to); -1: none has. */
+  /** The first seat in the bit set `among` that fits [from, to) with exactly this slack, or -1. */
   first(from: number, to: number, slack: number, among: Int32Array): number {
     const sets = this.#sets;
     let word = among.length - 1;
@@ -111,7 +115,7 @@ export class GapSeats {
     return bits === 0 ? -1 : 32 * word + 31 - Math.clz32(bits & -bits);
   }
 
-  /** The seats that have a slack of least..most around [from, to), a bit each. Good until the next call. */
+  /** The bit set of seats that fit [from, to) with a slack from `least` to `most`. The next call overwrites it. */
   around(from: number, to: number, least: number, most: number): Int32Array {
     const { segments } = this;
     const places = this.#places;

@@ -1,5 +1,7 @@
-/** A binary heap with a total order, so that what comes out depends only on what went in. Entries that have become untrue
- *  are not removed but skipped by whoever takes them: `firstTrue`. */
+/**
+ * A binary heap. With a total order, its output does not depend on the order of insertion, so replicas agree. Outdated entries
+ * are not removed but skipped when they reach the top: see `firstTrue`.
+ */
 export class Heap<T> {
   readonly #items: T[] = [];
 
@@ -46,7 +48,7 @@ export class Heap<T> {
     return top;
   }
 
-  /** The first entry that is true, left in place; those before it are dropped. */
+  /** Pops entries until the top one passes the test, and returns it without removing it. */
   firstTrue(isTrue: (item: T) => boolean): T | undefined {
     for (let top = this.peek(); top !== undefined; top = this.peek()) {
       if (isTrue(top)) return top;
@@ -56,7 +58,7 @@ export class Heap<T> {
   }
 }
 
-/** When something falls due, and its row key; ties by key. */
+/** A deadline and the key that it belongs to. Equal deadlines are ordered by key. */
 export interface Due {
   readonly atMs: number;
   readonly key: string;

@@ -1,4 +1,4 @@
-/** The end of holds at their deadline: by the time of an entry, never by a clock, and never early. */
+/** Expires holds. Expiry uses the time in the log entry and never a local clock, so all replicas agree, and no hold expires early. */
 
 import { fail } from '../../env/invariant.js';
 import type { Applying } from './applying.js';
@@ -9,8 +9,11 @@ import { take } from './order-steps.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
 
-/** Ends a hold whose time is over, or lets it wait for its payment to be closed; every command that names a hold asks here first.
- *  @returns whether it ended */
+/**
+ * Expires a hold whose deadline has passed. If its payment is still open, the hold instead waits for the payment to be closed.
+ * Every command on a hold calls this first.
+ * @returns whether the hold has ended
+ */
 export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean {
   const { order } = record.outcome;
   if (order.states[0] !== HELD || heldUntilMs(order) > at.nowMs) return false;
@@ -20,8 +23,10 @@ export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean
   return order.states[0] !== HELD;
 }
 
-/** Expires what is due before an entry's commands: by (deadline, run, id), of a bounded number of runs and holds. What is
- *  left over waits for the next entry, and `nextDeadlineMs` stays in the past until then. */
+/**
+ * Expires the holds that are due, before the entry's commands run, in the order of (deadline, run, id). The number of runs and
+ * holds is bounded. The rest waits for the next entry, which the leader proposes because `nextDeadlineMs` stays in the past.
+ */
 export function expireDue(at: Applying): void {
   const { state } = at;
   const visited = new Set<string>();

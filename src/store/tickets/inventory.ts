@@ -1,5 +1,7 @@
-/** The seats of one run and class as seat x segment occupancy. Takes, gives back and counts; which order has a seat, and why,
- *  is not known here. Free + held + sold = published on every segment, asserted at each change. */
+/**
+ * The occupancy of one class of a run, by seat and segment. It takes, releases and counts seats, and knows nothing about orders.
+ * Every change asserts that free + held + sold = published on each segment.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { GapSeats } from './gap-seats.js';
@@ -16,7 +18,10 @@ export class Inventory {
   readonly held: Int32Array;
   readonly sold: Int32Array;
   readonly gaps: GapSeats;
-  /** Seats free on all segments from..to-1, by from * (segments + 1) + to, so that a query looks at no seat. */
+  /**
+   * The number of seats that are free on all of [from, to), indexed by `from * (segments + 1) + to`, so that a query is one
+   * lookup.
+   */
   readonly #free: Int32Array;
 
   /**
@@ -79,7 +84,7 @@ export class Inventory {
     return this.#free[from * (this.segments + 1) + to]!;
   }
 
-  /** Seats for a party, one a preference, in its order; undefined when there are not enough. Takes nothing. */
+  /** Chooses one seat for each passenger's preference, in order, without taking them. Returns undefined if too few are free. */
   choose(from: number, to: number, party: readonly Preference[]): number[] | undefined {
     return chooseSeats(this, from, to, party);
   }
@@ -117,13 +122,13 @@ export class Inventory {
     this.#count(was, from, to, -1);
   }
 
-  /** A held seat is sold. */
+  /** Counts one held seat as sold. */
   confirm(from: number, to: number): void {
     this.#count('held', from, to, -1, false);
     this.#count('sold', from, to, 1);
   }
 
-  /** Every journey within the gap [start, end) that meets [from, to) has one seat more or less. */
+  /** Adjusts the free count of every journey that lies within the gap [start, end) and overlaps [from, to). */
   #countFree(start: number, end: number, from: number, to: number, by: 1 | -1): void {
     const free = this.#free;
     for (let a = start; a < to; a += 1) {

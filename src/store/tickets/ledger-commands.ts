@@ -1,6 +1,9 @@
-/** What services say of an order: of its payment, of money that went back, of what its buyer was told. The order itself shows whether
- *  it was said: nothing is recorded under an id, and what comes again, or late, changes nothing. So nothing is refused as late either:
- *  that would say "never done" of what was done. */
+/**
+ * Commands with which services report on an order: its payment, its refunds and its notifications.
+ *
+ * They carry no request id. They are idempotent, because the order itself shows whether each was applied. They also never expire,
+ * because rejecting a late retry would report "never done" for something that may have been done.
+ */
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
 import { reportOf } from '../../proto/order-reports.js';
@@ -22,7 +25,7 @@ export function report(at: Applying, caller: string, run: Run, command: pb.Comma
   return note(at, run, record, command) ?? (at.tells ? show(run, record) : {});
 }
 
-/** @returns why it is refused */
+/** @returns a refusal, or undefined on success */
 function note(
   at: Applying,
   run: Run,
@@ -38,7 +41,7 @@ function note(
   return undefined;
 }
 
-/** @returns whether something changed; or why not */
+/** Applies the state transition for an event. @returns whether the order changed, or a refusal */
 function follow(at: Applying, run: Run, record: OrderRecord, on: Happening, amount = 0): Result | boolean {
   const { order } = record.outcome;
   const step = whatFollows(order, orderState(order), on);
@@ -47,7 +50,7 @@ function follow(at: Applying, run: Run, record: OrderRecord, on: Happening, amou
   return step !== undefined;
 }
 
-/** An order has one payment, for good: a second is told which. */
+/** An order has only one payment. An attempt to open another changes nothing, and the returned order names the first. */
 function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string): Result | undefined {
   const done = follow(at, run, record, 'OpenPayment');
   if (typeof done === 'object') return done;
@@ -55,8 +58,10 @@ function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string):
   return undefined;
 }
 
-/** Money is never refused: it ends as tickets, or as a debt of the whole amount. What is known to have come in by a payment does not
- *  count again; what is more than that does. */
+/**
+ * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too
+ * many of those. An amount already recorded for this payment is not counted again, but any excess over it is.
+ */
 function notePaid(
   at: Applying,
   run: Run,
@@ -84,12 +89,12 @@ function notePaid(
     if (currency === money.currency) money.paid += surplus;
     changed(at, run, record, CHANGES.owedBack, { amount: surplus });
   }
-  // It brought money that buys nothing, and will bring no other.
+  // The order's own payment completed without buying the tickets, so it is closed.
   if (money.payment === payment) follow(at, run, record, 'Unpaid');
   return undefined;
 }
 
-/** What was paid back may still bounce, days later; what has failed may be tried again, which is another refund. */
+/** Records the result of a refund. A completed refund may still bounce days later, and a failed one may be retried under a new id. */
 function noteMoneyBack(
   at: Applying,
   run: Run,
@@ -124,7 +129,7 @@ function noteTold(
   return undefined;
 }
 
-/** Between two characters: half of one cannot be written. */
+/** Truncates at a character boundary, because half of a surrogate pair cannot be encoded. */
 const cut = (text: string): string =>
   text.length <= FAILURE_LENGTH_MAX
     ? text

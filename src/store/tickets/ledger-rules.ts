@@ -1,4 +1,4 @@
-/** Bounds of what commands say about money and messages, and what of it replicas of older formats know: nothing. */
+/** Validates the payment and notification fields of commands, and removes them for entry formats that predate them. */
 import type { pb } from '../../proto/index.js';
 import { reportOf } from '../../proto/order-reports.js';
 import { countProblem, type Problem } from './field-rules.js';
@@ -8,14 +8,14 @@ const CURRENCY = /^[A-Z]{3}$/;
 const PAYMENT = new RegExp(`^[\\x21-\\x7e]{1,${PAYMENT_LENGTH_MAX}}$`);
 const NUMBER_MAX = 2 ** 32 - 1;
 
-/** Whether replicas have to know of money and messages to do what it says. */
+/** Whether the command needs an entry format that supports payments and notifications. */
 export function isOfLedger(command: pb.Command.$Properties): boolean {
   const { purchase, refund } = command;
   if (purchase) return (purchase.fares?.length ?? 0) > 0 || !!purchase.currency;
   return typeof refund?.owed === 'number' || reportOf(command) !== undefined;
 }
 
-/** Leaves what a replica reads that does not know of money and messages. */
+/** Removes the payment and notification fields, so that the command reads as it does on an older version. */
 export function dropLedger(command: pb.Command.$Properties): void {
   if (command.purchase) Object.assign(command.purchase, { fares: [], currency: '' });
   if (command.refund) command.refund.owed = null;
@@ -27,7 +27,7 @@ const currencyProblem = (currency: string | null | undefined): Problem | undefin
     ? undefined
     : { field: 'currency', message: 'must be three capital letters, as CNY' };
 
-/** How long seats are held, and what they cost. */
+/** Checks that the fares, the currency and the hold time of a purchase are consistent. */
 export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
   const { fares, currency, passengers, holdMs } = purchase;
   const count = fares?.length ?? 0;
@@ -54,7 +54,7 @@ function paymentProblem(payment: string | null | undefined): Problem | undefined
   return { field: 'payment', message };
 }
 
-/** Of what a service says, but for the order that it says it of. */
+/** Checks a payment or notification command, except for its order reference. */
 export function reportProblem(command: pb.Command.$Properties): Problem | undefined {
   const { requestId, openPayment, paid, unpaid, moneyBack, told } = command;
   if (requestId)

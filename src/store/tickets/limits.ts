@@ -1,5 +1,7 @@
-/** Every bound of the ticket state machine in one place. Those marked `format` decide what an entry does: changing one is a
- *  change of format. */
+/**
+ * The limits of the ticket state machine. Those in sections marked "format" affect the result of applying an entry, so changing
+ * one requires a new entry format.
+ */
 
 // --- shapes (format) ---
 export { STOP_TIME_S_MAX, STOPS_MAX } from '../../proto/run-limits.js';
@@ -17,34 +19,34 @@ export const CALLER_LENGTH_MAX = 128;
 /** How far ahead of the effective time a command's notAfter may lie. */
 export const NOT_AFTER_AHEAD_MS_MAX = 15 * 60_000;
 export const HOLD_MS_MAX = 24 * 3_600_000;
-/** How long an order that has ended, and never owed anything, can still be looked up. */
+/** How long an ended order without refunds or pending tasks can still be looked up. */
 export const ENDED_ORDER_KEPT_MS = 24 * 3_600_000;
-/** So long one is kept of which money went back: that may still bounce, and has to be sent anew then. */
+/** How long an ended order with a refund is kept, because the refund may still bounce and have to be sent again. */
 export const SENT_BACK_KEPT_MS = 30 * 24 * 3_600_000;
-/** So long one is kept for a person who may tell its buyer after all, or give back what failed to arrive. */
+/** How long an ended order with an undelivered notification or a failed refund is kept, so that an operator can deal with it. */
 export const GIVEN_UP_KEPT_MS = 180 * 24 * 3_600_000;
-/** How long seats wait, once their time is over, for a payment that is open to be closed. */
+/** How long a hold is extended past its deadline while its open payment is being closed. */
 export const CLOSING_MS = 10 * 60_000;
 
-// --- money and messages (format) ---
+// --- payments and notifications (format) ---
 export const AMOUNT_MAX = 10 ** 12;
 export const PAYMENT_LENGTH_MAX = 128;
-/** Of what a provider or a receiver says of a failure; more is cut off. */
+/** A longer failure message from a payment provider or a notification receiver is truncated. */
 export const FAILURE_LENGTH_MAX = 200;
-/** What an order owes back, or did. Only money that came in by mistake can reach it. */
+/** The most refund records of one order. Only payments made by mistake can reach this limit. */
 export const ORDER_DEBTS_MAX = 32;
 export const ORDER_CHANGES_MAX = 100;
 
-// --- work an entry (format) ---
-/** Holds that one entry expires at most. */
+// --- work for each entry (format) ---
+/** The most holds that one entry expires. */
 export const ENTRY_EXPIRES_MAX = 256;
-/** Runs that one entry visits at most to expire holds; bounds what has to be loaded for it. */
+/** The most runs in which one entry expires holds. It bounds what has to be loaded for the entry. */
 export const ENTRY_DUE_RUNS_MAX = 16;
-/** Old request rows that one command sweeps at most from the run or hash bucket it touches. More than it can add. */
+/** The most expired request records that one command deletes from its run or hash bucket. It exceeds what a command can add. */
 export const COMMAND_SWEEPS_MAX = 4;
-/** Entries back from the newest that keep their event row. */
+/** How many of the newest entries keep their event row. */
 export const EVENT_ENTRIES_KEPT = 4_096;
-/** Old event rows that one entry deletes at most. More than it adds. */
+/** The most old event rows that one entry deletes. It exceeds what an entry adds. */
 export const ENTRY_EVENT_DELETES_MAX = 4;
 /** The same for an entry that writes no events, and so deletes all of them in the end. */
 export const ENTRY_EVENT_DRAINS_MAX = 64;
@@ -58,5 +60,5 @@ export const MIGRATION_BUCKETS_MAX = 64;
 // --- reads ---
 export const LIST_LIMIT_MAX = 1_000;
 export const SCAN_LIMIT_DEFAULT = 100;
-/** Of the values in one page of a scan, about: it ends there, however many keys were asked for. */
+/** A page of a scan ends once its values have about this size, even if more keys were requested. */
 export const SCAN_VALUE_BYTES = 1024 * 1024;

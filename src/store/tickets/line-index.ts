@@ -1,5 +1,8 @@
-/** The index of one line: its trains, their patterns of stops and their dates, and which of its runs have holds that fall
- *  due, or orders that owe something. Resident once loaded; what a query needs before it touches a run, and a restart before it knows what is due. */
+/**
+ * The index of one line: its trains with their stop patterns and dates, and which of its runs have holds or outbox tasks. It
+ * stays in memory once it is loaded. Queries use it to find runs, and a restarted replica uses it to find deadlines without
+ * opening any run.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
@@ -13,7 +16,7 @@ import { type Stop, stopsOf, tripsBetween } from './run-plan.js';
 export interface Pattern {
   readonly stops: readonly Stop[];
   readonly timezone: string;
-  /** How equal patterns are found. */
+  /** A string that is equal for equal patterns. */
   readonly identity: string;
 }
 
@@ -30,13 +33,13 @@ export interface Train {
   readonly dates: Map<string, RunDate>;
 }
 
-/** What a train offers on all days on which it runs by this pattern. */
+/** A journey between two stops that a train offers on every date on which it uses this pattern. */
 export interface Trip {
   readonly train: Train;
-  /** Its number with the train. */
+  /** The position of the pattern in `train.patterns`. */
   readonly number: number;
   readonly pattern: Pattern;
-  /** Stops. */
+  /** `from` and `to` are positions in the pattern's stops. */
   readonly from: number;
   readonly to: number;
 }
@@ -45,9 +48,9 @@ export interface DueRun {
   readonly bucket: BucketId;
   readonly train: string;
   readonly date: string;
-  /** Of the first hold; 0: there is none. */
+  /** The earliest deadline of the run's holds, or 0 if it has none. */
   readonly deadlineMs: number;
-  /** What its orders owe. */
+  /** The pending outbox tasks of its orders. */
   readonly owes: Tally;
 }
 
@@ -65,10 +68,10 @@ export class LineIndex {
   readonly #dirtyTrains = new Set<Train>();
   readonly #dirtyDue = new Set<RowKey>();
   #sorted: readonly Train[] | undefined;
-  /** Another object after each change of trains and dates: what was looked up under an earlier one may be wrong. */
+  /** A token that is replaced whenever trains or dates change. Caches compare it to detect that they are outdated. */
   timetable: object = {};
 
-  /** @param rowOf where a train's row stands: a group may hold some dates of it only */
+  /** @param rowOf returns the row key of a train, which depends on the group's range if the group has only some of its dates */
   constructor(
     readonly bucket: BucketId,
     private readonly rowOf: (line: string, train: string) => RowKey,
@@ -76,7 +79,7 @@ export class LineIndex {
     this.line = decodeKey(Buffer.from(bucket, 'latin1')).components[0] ?? '';
   }
 
-  /** A row a step. */
+  /** Decodes the index, one row for each step. */
   static *adopt(
     bucket: BucketId,
     rows: Rows,
@@ -121,7 +124,7 @@ export class LineIndex {
       const same = this.#byNumber.get(number);
       if (same === undefined) this.#byNumber.set(number, [train]);
       else same.push(train);
-      this.#byNumber.get(number)?.sort(byName); // not by publication, which a restart does not know
+      this.#byNumber.get(number)?.sort(byName); // by name, because the order of publication is lost in a restart
     }
     return train;
   }
@@ -135,7 +138,7 @@ export class LineIndex {
     return train.patterns.push(pattern) - 1;
   }
 
-  /** A run was published. */
+  /** Adds a newly published run. */
   addRun(
     name: string,
     date: string,
@@ -150,14 +153,14 @@ export class LineIndex {
     this.timetable = {};
   }
 
-  /** @param deadlineMs of the run's first hold; undefined: it has none */
+  /** @param deadlineMs the earliest deadline of the run's holds. Omit it if there are none. */
   setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
     const known = this.due.get(dueRow(train, date));
     if ((known?.deadlineMs ?? 0) !== deadlineMs)
       this.#putDue({ bucket, train, date, deadlineMs, owes: known?.owes ?? NOTHING_OWED });
   }
 
-  /** @param owes what orders of the run owe */
+  /** @param owes the pending outbox tasks of the run's orders */
   setOwes(bucket: BucketId, train: string, date: string, owes: Tally): void {
     const known = this.due.get(dueRow(train, date));
     this.#putDue({ bucket, train, date, deadlineMs: known?.deadlineMs ?? 0, owes });
@@ -172,7 +175,7 @@ export class LineIndex {
 
   // --- reads ---
 
-  /** By name, in code unit order. */
+  /** The trains sorted by name, in UTF-16 code unit order. */
   inOrder(): readonly Train[] {
     this.#sorted ??= [...this.trains.values()].sort(byName);
     return this.#sorted;
@@ -190,15 +193,19 @@ export class LineIndex {
     return trips;
   }
 
-  /** The published name of the train that has this name, else this number, and runs on this date: what is C2912 at weekdays
-   *  may be C2909/C2912 at weekends. */
+  /**
+   * Returns the published name of the train that runs on the date and has this name or, failing that, this number. The date
+   * matters, because a train may be C2912 on weekdays and C2909/C2912 at weekends.
+   */
   resolve(nameOrNumber: string, date: string): string | undefined {
     if (this.trains.get(nameOrNumber)?.dates.has(date)) return nameOrNumber;
     return this.#byNumber.get(nameOrNumber)?.find((train) => train.dates.has(date))?.name;
   }
 
-  /** Whether a query for this name or number means the train: the train of that very name, else each that has the number, else
-   *  each that nearly has it. */
+  /**
+   * Whether a query for this name or number matches the train. An exact name takes precedence, then the trains with that number,
+   * and finally approximate matches.
+   */
   isCalled(train: Train, nameOrNumber: string, date: string): boolean {
     if (train.name === nameOrNumber) return true;
     if (this.trains.get(nameOrNumber)?.dates.has(date)) return false;
@@ -235,7 +242,7 @@ function makePattern(stops: readonly Stop[], timezone: string): Pattern {
   return { stops, timezone, identity: JSON.stringify([timezone, stops]) };
 }
 
-/** @param owns which of its dates */
+/** @param owns selects the dates to include */
 export function encodeTrain(train: Train, owns: (date: string) => boolean = () => true): Uint8Array {
   const dates = [...train.dates.values()]
     .filter(({ date }) => owns(date))

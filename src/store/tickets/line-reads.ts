@@ -1,4 +1,4 @@
-/** What a line offers: the trains between two stations on a day, and all its runs by page. */
+/** Reads of a line: searching for trains between two stations on a date, and listing all runs page by page. */
 
 import { addDays } from '../../proto/dates.js';
 import { pb } from '../../proto/index.js';
@@ -28,13 +28,15 @@ function checkQuery(request: pb.QueryLineRequest.$Properties): void {
   if (!isDate(date)) refuseProblem({ field: 'date', message: 'must be a date, as 2026-12-01' });
 }
 
-/** A run that can be taken, by the stops it can be taken between. */
+/** A trip on a specific run. */
 interface Leg extends Trip {
   readonly run: RunDate;
 }
 
-/** The trains between two stations on a day, by departure. Runs of earlier dates of origin that reach the station after midnight
- *  are among them. */
+/**
+ * Searches for the trains between two stations on a date, ordered by departure. It includes runs that started on an earlier date
+ * and reach the station after midnight.
+ */
 export function searchQuestion(request: pb.QueryLineRequest.$Properties): Question {
   const { line, fromStation, toStation, date, train } = request;
   return {
@@ -67,9 +69,9 @@ class SearchAnswer implements PreparedAnswer {
   }
 }
 
-/** One train of a search: names and times encoded once, its seats again when they have changed. */
+/** One train in a search result. Its names and times are encoded once, and its seat counts again whenever they change. */
 class Offer {
-  /** As a response that has nothing else: encoded messages are put together by joining them. */
+  /** Encoded as a response with only this offer. Concatenating protobuf messages merges them, which yields the full response. */
   encoded: Uint8Array = new Uint8Array();
   readonly #from: number;
   readonly #to: number;
@@ -84,7 +86,7 @@ class Offer {
     this.#journey = pb.TrainOffer.encode(journeyOf(line, leg)).finish();
   }
 
-  /** @returns whether it says something else than before */
+  /** Updates the offer from the run. @returns whether it changed */
   follow({ classes, closed }: Run): boolean {
     let changed = this.#closed !== closed;
     let at = 0;
@@ -101,7 +103,7 @@ class Offer {
       seatsLeft: this.#left[which] ?? 0,
       seatsTotal: published,
     }));
-    // What the codec would keep of fields that it does not know, it writes as it is.
+    // The encoder copies `$unknowns` verbatim, which splices in the journey that is already encoded.
     const offer = { classes: seats, open: !closed, $unknowns: [this.#journey] };
     this.encoded = pb.QueryLineResponse.encode({ offers: [offer] }).finish();
     return true;
@@ -132,10 +134,10 @@ function findLegs(index: LineIndex, request: pb.QueryLineRequest.$Properties): L
   return legs.sort(byDeparture);
 }
 
-/** Further from midnight than clocks ever change, the stop time says the day by itself where the clocks are the run's. */
+/** No daylight saving change is larger. Further than this from midnight, a stop in the run's time zone needs no zone lookup. */
 const CLOCK_CHANGE_S_MAX = 3 * 3_600;
 
-/** How many days before the departure the run may have begun, by the clocks at the stop; one where that is certain. */
+/** The possible numbers of days between the run's date and the local date of the departure. There is one if the number is certain. */
 function daysAround({ departureS, timezone }: Stop): readonly number[] {
   const days = Math.floor(departureS / DAY_S);
   const timeS = departureS % DAY_S;
@@ -152,7 +154,7 @@ function byDeparture(a: Leg, b: Leg): number {
 
 const departureOf = (leg: Leg): number => leg.run.dayStartMs + 1000 * leg.pattern.stops[leg.from]!.departureS;
 
-/** All that does not change while the run is published. */
+/** The fields of an offer that never change once the run is published. */
 function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.TrainOffer.$Properties {
   const [origin, destination] = [pattern.stops[from]!, pattern.stops[to]!];
   return {
@@ -184,7 +186,7 @@ export function missingListRuns(
   return state.missingOfLine(request.line ?? '');
 }
 
-/** In (train, date) order, from the line's index alone. @throws RailkvError INVALID_REQUEST */
+/** Lists runs in (train, date) order, using only the line's index. @throws RailkvError INVALID_REQUEST */
 export function listRuns(
   machine: TicketMachine,
   request: pb.ListRunsRequest.$Properties,

@@ -1,7 +1,7 @@
-/** What an order costs, what was paid for it, and what is owed back. Amounts are in the currency's smallest unit. */
+/** The price, payment and refunds of an order. Amounts are in the currency's smallest unit. */
 import type { pb } from '../../proto/index.js';
 
-/** What is due for the tickets. Part of the row format. */
+/** The payment states of an order. The numbers are part of the row format. */
 export const NO_PRICE = 0;
 export const DUE = 1;
 export const OPEN = 2;
@@ -17,7 +17,7 @@ export type MoneyState =
   | typeof UNPAID;
 
 export const MONEY_WORDS: Readonly<Record<MoneyState, string>> = {
-  [NO_PRICE]: 'unpaid', // shown only where somebody paid all the same
+  [NO_PRICE]: 'unpaid', // shown only if an order without a price received a payment
   [DUE]: 'due',
   [OPEN]: 'open',
   [CLOSING]: 'closing',
@@ -25,7 +25,7 @@ export const MONEY_WORDS: Readonly<Record<MoneyState, string>> = {
   [UNPAID]: 'unpaid',
 };
 
-/** Of a debt. Part of the row format. */
+/** The states of a refund record (a "debt"): pending, refunded or failed. The numbers are part of the row format. */
 export const OWED = 1;
 export const BACK = 2;
 export const FAILED = 3;
@@ -42,10 +42,10 @@ export interface Debt {
   readonly amount: number;
   readonly currency: string;
   readonly atMs: number;
-  /** The money bought nothing; else it is for tickets that were given back. */
+  /** True if the payment bought nothing. False if the refund is for returned tickets. */
   readonly surplus: boolean;
   state: DebtState;
-  /** As the provider calls it: the last that was tried. */
+  /** The provider's id of the latest refund attempt. */
   refund: string;
   failure: string;
 }
@@ -53,15 +53,15 @@ export interface Debt {
 export interface Money {
   state: MoneyState;
   readonly currency: string;
-  /** One a ticket; empty: it has no price. */
+  /** One fare for each ticket. It is empty if the order has no price. */
   readonly fares: readonly number[];
-  /** The one by which the tickets can be paid, for good; empty: none was opened yet. */
+  /** The id of the only payment that can pay for the tickets. It is empty until one is opened, and never changes afterwards. */
   payment: string;
-  /** Since when it has been open past its time, and waits for a word of the provider; 0: it is not. */
+  /** Since when the payment has been overdue and waiting for the provider's final result, or 0 if it is not. */
   lateMs: number;
-  /** All that came in, in this currency, by whatever payment. */
+  /** The total received in this currency, by any payment. */
   paid: number;
-  /** Of what was paid for tickets that were given back: fees. */
+  /** The fees retained from refunded tickets. */
   kept: number;
   readonly debts: Debt[];
 }
@@ -87,7 +87,7 @@ export const debtOf = (
 
 export const sumOf = (amounts: readonly number[]): number => amounts.reduce((sum, each) => sum + each, 0);
 
-/** What is known to have come in by a payment. */
+/** The amount already recorded as received through a payment. */
 export function receivedBy(money: Money, payment: string, currency: string): number {
   const bought = money.state === PAID && money.payment === payment && money.currency === currency;
   let received = bought ? sumOf(money.fares) : 0;
@@ -96,7 +96,7 @@ export function receivedBy(money: Money, payment: string, currency: string): num
   return received;
 }
 
-/** Whether money that came in pays for the tickets, which wait for it. */
+/** Whether a received payment matches the order's payment id, currency and price. */
 export function fits({ payment: own, currency, fares }: Money, paid: pb.Paid.$Properties): boolean {
   return (own === '' || own === paid.payment) && currency === paid.currency && sumOf(fares) === paid.amount;
 }

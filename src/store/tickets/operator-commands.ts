@@ -1,4 +1,4 @@
-/** Publish and SetSale: what the railway does. */
+/** The commands of the railway operator: Publish and SetSale. */
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
@@ -7,7 +7,7 @@ import { runNotFound } from './purchase.js';
 import { type Result, refuse } from './refusals.js';
 import type { Run } from './run.js';
 
-/** The same plan again is done again, which changes nothing; another plan is refused. */
+/** Publishing the same plan again succeeds and changes nothing. A different plan for the same run is rejected. */
 export function publish(at: ApplyingCommand, run: Run, plan: pb.Publish.$Properties): Result {
   if (run.plan !== undefined) return run.plan.sameAs(plan) ? {} : refuse('RUN_EXISTS');
   run.publish(plan);

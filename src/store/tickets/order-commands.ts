@@ -1,4 +1,4 @@
-/** Confirm, Cancel and Refund: what may become of an order. A hold ends exactly once, a ticket is refunded exactly once. */
+/** The commands Confirm, Cancel and Refund. A hold ends exactly once, and a ticket is refunded at most once. */
 
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
@@ -14,7 +14,7 @@ import { type Result, refuse } from './refusals.js';
 import { isOrder, type OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
 
-/** The caller's order, its overdue hold ended first; or why there is none. */
+/** Returns the caller's order, after expiring it if it is an overdue hold. Returns a refusal if there is no such order. */
 export function findOrder(
   at: Applying,
   caller: string,
@@ -36,7 +36,7 @@ export function show(run: Run, record: OrderRecord): Result {
   return { order: describeOrder(run, record.requestId, record.outcome.order, plan, 'now') };
 }
 
-/** Ends a hold, with its tickets or without them. */
+/** Confirms or cancels a hold. */
 export function endHold(
   at: ApplyingCommand,
   run: Run,
@@ -78,7 +78,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   return show(run, record);
 }
 
-/** What goes back of what was paid for these tickets; the rest is kept. @returns why they cannot be given back so */
+/** Records a refund of `owed` for these tickets, and retains the rest of their fares as a fee. @returns a refusal, or undefined */
 function oweFor(
   { money }: Order,
   tickets: readonly number[],

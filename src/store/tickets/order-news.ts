@@ -1,5 +1,7 @@
-/** What happened to an order, and how far its buyer was told. The n-th change is revision n; a message says so much, so that
- *  whoever gets it twice can tell. */
+/**
+ * The change history of an order, and how far its buyer has been notified. The n-th change is revision n. Delivery is
+ * at-least-once, so each notification carries its revision, which lets the receiver detect duplicates.
+ */
 import type { pb } from '../../proto/index.js';
 import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
 import { ORDER_CHANGES_MAX } from './limits.js';
@@ -8,7 +10,7 @@ export interface ChangeKind {
   /** Part of the row format. */
   readonly number: number;
   readonly word: string;
-  /** Whether the buyer is told; what he did himself, or sees in the answer, is only noted. */
+  /** Whether the buyer is notified. Changes that buyers make themselves, or see in a response, are only recorded. */
   readonly tells: boolean;
 }
 
@@ -34,36 +36,36 @@ export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.
 export interface Change {
   readonly kind: ChangeKind;
   readonly atMs: number;
-  /** 0: it is not about money. */
+  /** 0 if the change involves no money. */
   readonly amount: number;
-  /** Positions of the tickets; empty: all. */
+  /** The positions of the affected tickets. Empty means all of them. */
   readonly tickets: readonly number[];
 }
 
 export interface News {
   readonly changes: Change[];
-  /** Revision up to which the buyer was told, or will not be; behind it stands one of which he is told, or nothing. */
+  /** All revisions up to this one are delivered, abandoned or need no notification. The next one, if any, needs one. */
   told: number;
   readonly untold: Untold[];
 }
 
-/** What nobody tries to tell any more. */
+/** A notification that was not delivered and is no longer retried. */
 export interface Untold {
   readonly revision: number;
   readonly failure: string;
 }
 
-/** Whether a person may still tell the buyer. */
+/** Whether delivery failed, so that an operator may resend it. It is false if the buyer has no address to notify. */
 export const isGivenUp = ({ failure }: Untold): boolean => failure !== NOBODY_TO_TELL;
 
 const ALL: readonly number[] = [];
 
-/** Of an order of which nothing was noted yet. */
+/** Starts a history with its first change. */
 export function newsOf(change: ChangeKind, atMs: number, amount = 0, tickets = ALL): News {
   return { changes: [{ kind: change, atMs, amount, tickets }], told: change.tells ? 0 : 1, untold: [] };
 }
 
-/** Past its limit an order notes nothing more: its tickets and its money say how it stands. */
+/** Appends a change. Changes beyond the limit are not recorded, but the order's tickets and payment still show its state. */
 export function note(news: News, change: ChangeKind, atMs: number, amount = 0, tickets = ALL): void {
   if (news.changes.length >= ORDER_CHANGES_MAX) return;
   news.changes.push({ kind: change, atMs, amount, tickets });
@@ -74,8 +76,11 @@ function skipSilent(news: News): void {
   while (news.changes[news.told]?.kind.tells === false) news.told += 1;
 }
 
-/** The buyer was told of the changes up to a revision, or nobody tries any more. Said again, or late, it changes nothing; but what
- *  was given up may have arrived all the same, or be sent again by hand. @returns whether it says something new */
+/**
+ * Records that the notifications up to a revision were delivered or, if `failure` is set, abandoned. A repeated or late report
+ * changes nothing, except that a successful delivery clears an earlier failure of that revision.
+ * @returns whether anything changed
+ */
 export function tell(news: News, revision: number, failure: string): boolean {
   if (revision <= news.told) {
     const givenUp = news.untold.findIndex((each) => each.revision === revision);

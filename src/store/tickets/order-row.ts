@@ -1,5 +1,7 @@
-/** An order as its row has it. What an order does not have takes no byte: rows of orders without a price, of which nobody is to be
- *  told, are those of the first version. */
+/**
+ * Encodes and decodes an order. Absent fields take no bytes, so an order without a price or notifications is encoded exactly as
+ * in the first format.
+ */
 import type { pb } from '../../proto/index.js';
 import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
 import { damage } from './damage.js';
@@ -92,7 +94,7 @@ function decodeChange({ kind, atMs, amount, tickets }: pb.ChangeRow.$Properties)
   return { kind: known, atMs: atMs ?? 0, amount: amount ?? 0, tickets: tickets ?? [] };
 }
 
-/** Those of orders for one passenger, by state: an array of bytes costs as much to make as the rest of a row. */
+/** The cached state arrays of single-passenger orders. Allocating a byte array costs as much as encoding the rest of the row. */
 const ALONE = new Map<number, Uint8Array>();
 
 function bytesOf(states: readonly number[]): Uint8Array {
@@ -102,7 +104,7 @@ function bytesOf(states: readonly number[]): Uint8Array {
   return ALONE.get(only)!;
 }
 
-/** To be encoded at once: it shares its arrays with the order. */
+/** Encode the result immediately, because it shares its arrays with the order. */
 export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   const { className, fromStop, toStop, createdMs, deadlineMs, passengers, seats, states, money, news } =
     order;
@@ -125,7 +127,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     tickets: [...tickets],
   }));
   row.told = news.told;
-  // Nearly every order has this where buyers need not say where they are told.
+  // The failure "nobody to tell" is omitted, because nearly every order has it where buyers give no address.
   row.untold = news.untold.map((each) => (isGivenUp(each) ? each : { revision: each.revision }));
   return row;
 }

@@ -1,11 +1,13 @@
-/** What may become of an order, as data: apply reads it, and so does docs/orders.md. An order is at one state of its tickets and one
- *  of its money; what has no row here changes nothing, and is answered with the order as it is. */
+/**
+ * The state transitions of an order, as a table that both the state machine and docs/orders.md use. An order has a ticket state
+ * and a payment state. An event without a matching rule changes nothing, and is answered with the current order.
+ */
 import { CLOSING, DUE, type MoneyState, NO_PRICE, OPEN, PAID, UNPAID } from './money.js';
 import { CANCELLED, EXPIRED, HELD, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
 import { CHANGES, type ChangeKind } from './order-news.js';
 import type { RefusalReason } from './refusals.js';
 
-/** A command, or the time at which the seats of a hold go back. */
+/** An event: a command, or the deadline of a hold. */
 export type Happening =
   | 'Confirm'
   | 'Cancel'
@@ -16,7 +18,7 @@ export type Happening =
   | 'Unpaid';
 
 export interface Step {
-  /** Absent: they stay. */
+  /** If absent, the ticket state does not change. */
   readonly tickets?: TicketStatus;
   readonly money?: MoneyState;
   readonly change: ChangeKind;
@@ -34,7 +36,7 @@ const PRICED: readonly MoneyState[] = [DUE, OPEN, CLOSING];
 
 const { sold, expired, cancelled, refunded, paymentOpened, closing, paymentClosed } = CHANGES;
 
-/** The first that fits counts. `Paid` is money that pays for the tickets; any other is owed back, whatever the state. */
+/** The first matching rule applies. `Paid` means a payment that matches the order. Any other payment is refunded, in every state. */
 export const RULES: readonly Rule[] = [
   { on: ['Confirm'], tickets: [HELD], money: [NO_PRICE], next: { tickets: SOLD, change: sold } },
   { on: ['OpenPayment'], tickets: [HELD], money: [DUE], next: { money: OPEN, change: paymentOpened } },
@@ -110,7 +112,10 @@ for (const { on, tickets, money, next } of RULES)
       if (!found.has(state)) found.set(state, next);
   }
 
-/** @param tickets of the order, sold while any is  @returns undefined: nothing changes */
+/**
+ * @param tickets the order's ticket state, which is SOLD while any ticket is sold
+ * @returns the transition, the reason for a refusal, or undefined if nothing changes
+ */
 export function whatFollows(
   { money }: Order,
   tickets: TicketStatus,

@@ -1,5 +1,7 @@
-/** The one place where an order goes from a state to the next: its tickets and seats, its money, what is noted for its buyer, and how
- *  long it stays. */
+/**
+ * Carries out a state transition of an order. This is the only place that does so. It updates the tickets, the seats, the payment
+ * state, the change history and the retention time.
+ */
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import type { Applying } from './applying.js';
@@ -11,13 +13,13 @@ import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
 
 interface Details {
-  /** Positions; absent: all. */
+  /** The positions of the affected tickets. If absent, all are affected. */
   readonly tickets?: readonly number[];
-  /** Where the change is about money. */
+  /** The amount, if the change involves money. */
   readonly amount?: number;
 }
 
-/** By what the tickets of a hold or an order have become. */
+/** The event kind for a new ticket state. */
 function eventOf(tickets: TicketStatus): pb.EventKind {
   if (tickets === SOLD) return pb.EventKind.EVENT_KIND_CONFIRMED;
   if (tickets === EXPIRED) return pb.EventKind.EVENT_KIND_EXPIRED;
@@ -47,7 +49,7 @@ function moveMoney({ money, states }: Order, to: MoneyState, nowMs: number): voi
   else if (money.lateMs === 0) money.lateMs = nowMs;
 }
 
-/** After every change of an order. */
+/** Must be called after every change to an order. */
 export function changed(
   at: Applying,
   run: Run,
@@ -62,7 +64,7 @@ export function changed(
   at.state.runs.touch(run);
 }
 
-/** Where nobody is told (any more), nothing may wait for it. */
+/** Records a change. If notifications are off, it instead marks earlier changes as delivered, so that none stays pending. */
 function noteChange(
   { state, nowMs }: Applying,
   order: Order,

@@ -1,4 +1,4 @@
-/** An order: what a purchase took, and what has become of each ticket. */
+/** An order: the seats that a purchase took, and the state of each ticket. */
 
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
@@ -8,7 +8,7 @@ import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
 import { describeNews, type News } from './order-news.js';
 import type { RunPlan } from './run-plan.js';
 
-/** Part of the row format. */
+/** The states of a ticket. The numbers are part of the row format. */
 export const HELD = 1;
 export const SOLD = 2;
 export const EXPIRED = 3;
@@ -29,27 +29,27 @@ export interface Order {
   readonly fromStop: number;
   readonly toStop: number;
   createdMs: number;
-  /** 0: bought outright. */
+  /** The deadline of the hold, or 0 if the order was bought without a hold. */
   deadlineMs: number;
   readonly passengers: readonly string[];
   readonly seats: readonly number[];
   /** All HELD; or all EXPIRED; or all CANCELLED; or each SOLD or REFUNDED. */
   readonly states: TicketStatus[];
-  /** Undefined: it has no price, and nobody paid for it. */
+  /** Undefined if the order has no price and received no payment. */
   money: Money | undefined;
-  /** Undefined: nobody is to be told of it. */
+  /** The change history. Undefined unless notifications were enabled when the order changed. */
   news: News | undefined;
 }
 
 export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
 
-/** Of the whole order: sold while any ticket is. */
+/** The state of the whole order, which is SOLD while any ticket is sold. */
 export function orderState(order: Order): TicketStatus {
   if (order.states.includes(SOLD)) return SOLD;
   return order.states[0] ?? fail('an order without tickets');
 }
 
-/** What was paid is what live tickets cost, what was kept, and what has to go back, or did. */
+/** Checks the invariant: amount paid = fares of sold tickets + retained fees + refunds, whether pending or done. */
 export function addsUp({ money, states }: Order): boolean {
   if (money === undefined) return true;
   const live = money.fares.filter((_, ticket) => states[ticket] === SOLD);
@@ -57,14 +57,18 @@ export function addsUp({ money, states }: Order): boolean {
   return money.paid === sumOf(live) + money.kept + sumOf(back);
 }
 
-/** When the seats of a hold go back, unless something happens before: a payment that is open then has time to be closed, counted
- *  from the entry that came to it, since the group may have stood still while somebody paid. */
+/**
+ * When the hold expires. A payment that is being closed gets `CLOSING_MS` more. That time counts from the entry that noticed the
+ * deadline and not from the deadline itself, because the group may have been unavailable while the buyer paid.
+ */
 export function heldUntilMs({ deadlineMs, money }: Order): number {
   return money?.state === CLOSING ? money.lateMs + CLOSING_MS : deadlineMs;
 }
 
-/** A hold that was made later than now, since the group's time was set back: it lasts from now on as long as it was given.
- *  @returns whether it is such */
+/**
+ * Restarts a hold that lies in the future because the group's time was set back, so that it lasts its original duration from now.
+ * @returns whether the order changed
+ */
 export function beginAnew(order: Order, nowMs: number): boolean {
   const { money, createdMs } = order;
   const closesAnew = money !== undefined && money.lateMs > nowMs;
@@ -81,7 +85,7 @@ export function isTicketStatus(value: number): value is TicketStatus {
   return value >= HELD && value <= REFUNDED;
 }
 
-/** Asserts that no ticket comes back to life and no ending happens twice. */
+/** Changes a ticket's state, and asserts that an ended ticket never changes again. */
 export function moveTicket(order: Order, at: number, to: TicketStatus): void {
   const from = order.states[at];
   const allowed =
@@ -91,7 +95,7 @@ export function moveTicket(order: Order, at: number, to: TicketStatus): void {
   order.states[at] = to;
 }
 
-/** @param when as it is now, or as it was bought: the same order gives the same bytes on a repeated purchase. */
+/** @param when 'now' describes the current state. 'bought' describes it as of the purchase, so that a retry gets the same bytes. */
 export function describeOrder(
   run: { readonly line: string; readonly train: string; readonly date: string },
   orderId: string,
@@ -143,8 +147,10 @@ export function describeOrder(
   };
 }
 
-/** What the plan says of the clocks and rules at both ends. No answer is recorded with it: replicas that do not know it keep
- *  the same rows. */
+/**
+ * The time zones and boarding rules at both ends of a journey. They are never stored in a recorded answer, because replicas on
+ * older versions do not know them and must have the same rows.
+ */
 export function stopRulesOf(
   { fromStop, toStop }: { readonly fromStop: number; readonly toStop: number },
   { stops, timezone }: RunPlan,
@@ -163,7 +169,7 @@ type StopRules = Required<
   Pick<pb.Order.$Properties, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>
 >;
 
-/** What the answer of a command is recorded with. */
+/** The fields of an order that are stored in a recorded answer. */
 export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties {
   const { fromTimezone, toTimezone, boarding, alighting, money, changes, told, untold, ...rest } = order;
   return rest;

@@ -1,4 +1,4 @@
-/** Answers of request ids: the one given before, byte for byte, and what GetOutcome finds or writes. */
+/** Records the answer to each request id and replays it for retries. It also implements GetOutcome. */
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
@@ -9,7 +9,7 @@ import { type Result, refusal } from './refusals.js';
 import { keepUntil, type RequestLog, type RequestRecord } from './request-record.js';
 import type { Run } from './run.js';
 
-/** @param run of the record; undefined for plain keys */
+/** @param run the record's run, or undefined for plain keys */
 export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {
   const { requestId, outcome } = record;
   const position = { group: record.group, index: record.index };
@@ -19,7 +19,7 @@ export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.
       const { order } = answer;
       if (!order) return answer;
       const ends = { fromStop: order.fromStop ?? 0, toStop: order.toStop ?? 0 };
-      // Into the message itself: a copy would have no defaults for what is not on the wire.
+      // Modify the decoded message, because a copy would lose the default values that its prototype provides.
       Object.assign(order, stopRulesOf(ends, run?.plan ?? fail('an order without a plan')));
       return answer;
     }
@@ -55,8 +55,12 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
   });
 }
 
-/** What is told stays so: whichever copy of the id comes later meets its row, or its own notAfter has passed.
- *  @param rowKey of the id asked after. Needs no record of its own: asking again finds the same. */
+/**
+ * Returns the outcome of another request id, and makes it final. If that request has not run, a record marks it as abandoned. A
+ * delayed copy of it then either finds that record or has expired, so it can never run. GetOutcome needs no record of its own,
+ * because repeating it gives the same result.
+ * @param rowKey the row key of the request id that is asked about
+ */
 export function getOutcome(
   at: ApplyingCommand,
   table: RequestLog,
@@ -69,19 +73,19 @@ export function getOutcome(
   const { group, index, caller } = at;
   const askedNotAfterMs = asked.askedNotAfterMs ?? 0;
   const cannotCome = askedNotAfterMs > 0 && askedNotAfterMs < at.nowMs;
-  // Whatever notAfter the id may come with, it is refused later than this.
+  // Keep the record until every copy of the request that can exist now has expired.
   const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + NOT_AFTER_AHEAD_MS_MAX);
   if (found !== undefined) {
     if (at.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
     return { asked: recordedAnswer(found, run) };
   }
-  // Later than its notAfter the id can never run, and if it did run, its row may have been swept: nothing to write.
+  // The request has expired and can never run, so no record is needed. If it did run, its record may have been swept.
   const expired = { requestId, position: { group, index }, refusal: refusal('REQUEST_EXPIRED') };
   if (cannotCome) {
     at.state.forget(askedNotAfterMs);
     return { asked: expired };
   }
-  // Its row may have been swept while the group's time was ahead: nobody knows whether it ran.
+  // After the group's time was set back, the record may have been swept early, so it is unknown whether the request ran.
   const isForgotten = at.nowMs <= at.state.forgottenMs;
   const record: RequestRecord = {
     key: rowKey,

@@ -10,24 +10,24 @@ import { FAILED, OWED } from './money.js';
 import type { Order } from './order.js';
 import { isGivenUp } from './order-news.js';
 
-/** A bit each; their order is part of the row format. */
+/** The kinds of outbox task, one bit each. Their order is part of the row format. */
 export const OWES = {
-  /** A payment that is open past its time, or money that has to go back. */
+  /** An overdue payment has to be closed, or a refund has to be issued. */
   money: 1,
-  /** Its buyer is to be told of something. */
+  /** The buyer has to be notified. */
   messages: 2,
-  /** Money that could not be given back: waits for a person. */
+  /** A refund failed and needs an operator. */
   failedMoney: 4,
-  /** What nobody tries to tell any more: waits for a person. */
+  /** A notification was abandoned and needs an operator. */
   untold: 8,
 } as const;
 export type OwedKind = keyof typeof OWES;
 const BITS = Object.values(OWES);
-/** Of one order, one run, or many: by kind, in the order of `OWES`. */
+/** The pending tasks of a set of orders. Both arrays are indexed by kind, in the order of `OWES`. */
 export interface Tally {
-  /** How many orders owe it. */
+  /** How many orders have a task of each kind. */
   readonly counts: readonly number[];
-  /** Since when the oldest does, by the group's time; 0: there is none. */
+  /** The group's time at which the oldest task of each kind arose, or 0 if there is none. */
   readonly sinceMs: readonly number[];
 }
 
@@ -44,7 +44,7 @@ const isSame = (a: Tally, b: Tally): boolean =>
       (a.counts[kind] ?? 0) === (b.counts[kind] ?? 0) && (a.sinceMs[kind] ?? 0) === (b.sinceMs[kind] ?? 0),
   );
 
-/** @param oldest is lowered where `others` are older */
+/** Lowers each time in `oldest` to the one in `others` if that is earlier. */
 function keepOldest(oldest: number[], others: readonly number[]): void {
   for (const [kind, sinceMs] of others.entries())
     if (sinceMs !== 0 && (oldest[kind] === 0 || sinceMs < (oldest[kind] ?? 0))) oldest[kind] = sinceMs;
@@ -76,7 +76,7 @@ export function owesOf({ money, news }: Order): number {
   return owes;
 }
 
-/** Since when the oldest of a kind that the order owes is owed. */
+/** When the order's oldest pending task of this kind arose. */
 export function owedSinceMs({ money, news }: Order, kind: OwedKind): number {
   const changeMs = (revision: number | undefined): number => news?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
   const debtMs = (state: number): number[] =>
@@ -124,7 +124,7 @@ export interface Owing {
   readonly run: BucketId;
   readonly key: RowKey;
   readonly owes: number;
-  /** Rises over the group. */
+  /** A sequence number that increases across the whole group. */
   readonly number: number;
   /** The order has not changed after this position of the log. */
   readonly index: LogIndex;

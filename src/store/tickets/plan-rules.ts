@@ -1,4 +1,4 @@
-/** What makes a run's plan valid: bounds, times that do not go backwards, seats that exist once. Needs no state. */
+/** Validates the plan of a run: its sizes, that its times never go backwards, and that no seat is listed twice. */
 import { pb } from '../../proto/index.js';
 import { SHORT_RUN } from '../../proto/run-limits.js';
 import { isName, type Problem } from './field-rules.js';
@@ -19,12 +19,12 @@ const distinct = (text: string): boolean => new Set(text).size === text.length;
 const within = (letters: string, all: string): boolean =>
   [...letters].every((letter) => all.includes(letter));
 
-/** Whether the plan says what only entries of STOP_RULES_ENTRY_FORMAT may say. */
+/** Whether the plan uses fields that need STOP_RULES_ENTRY_FORMAT. */
 export function hasStopRules({ stops }: pb.Publish.$Properties): boolean {
   return (stops ?? []).some((stop) => stop.boarding || stop.alighting || stop.timezone);
 }
 
-/** Whether only entries of LONG_RUNS_ENTRY_FORMAT may have the command: others refuse it as malformed. */
+/** Whether the command needs LONG_RUNS_ENTRY_FORMAT. In an entry of an older format it is invalid. */
 export function isOfLongRun({ publish, purchase }: pb.Command.$Properties): boolean {
   const { stopsMax, stopTimeSMax } = SHORT_RUN;
   if (purchase) return Math.max(purchase.fromStop ?? 0, purchase.toStop ?? 0) >= stopsMax;
@@ -32,7 +32,7 @@ export function isOfLongRun({ publish, purchase }: pb.Command.$Properties): bool
   return stops.length > stopsMax || (stops.at(-1)?.departureS ?? 0) > stopTimeSMax;
 }
 
-/** Reads a plan as programs did that knew no such rules: replicas of both keep the same rows. */
+/** Removes the fields that older versions do not know, so that old and new replicas store the same rows. */
 export function dropStopRules({ stops }: pb.Publish.$Properties): void {
   for (const stop of stops ?? []) {
     delete stop.boarding;

@@ -1,5 +1,8 @@
-/** The purchases of an entry in columns. Its leader has decoded and checked each once; behind it nobody decodes a journey again
- *  that others of the entry have too, nor checks a text. What could break a replica is checked by all. */
+/**
+ * A columnar encoding of the purchases in an entry. The leader has already decoded and validated each purchase, so replicas
+ * decode each distinct journey only once and do not validate the texts again. They still check everything that could break the
+ * state machine.
+ */
 import type { pb } from '../../proto/index.js';
 import { LEDGER_ENTRY_FORMAT } from '../../proto/versions.js';
 import type { BucketId } from '../bucket.js';
@@ -32,7 +35,10 @@ export class PurchaseColumns {
     return this.#requestId.length;
   }
 
-  /** @param command a valid purchase  @param bytes of it as they came */
+  /**
+   * @param command a valid purchase
+   * @param bytes the encoded command as it was received
+   */
   add(
     caller: string,
     seller: string,
@@ -58,7 +64,7 @@ export class PurchaseColumns {
     }
   }
 
-  /** Purchases of one buyer mostly come together. */
+  /** Checks the previous buyer first, because a buyer's purchases usually arrive together. */
   #buyerAt(caller: string, seller: string): number {
     const last = this.#buyer.at(-1) ?? 0;
     const before = this.#buyers[last];
@@ -114,7 +120,7 @@ function kept<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Va
 
 const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
 
-/** All of a purchase but who travels, and on which terms. */
+/** The fields of a purchase that many purchases share: all except the passengers, the fares and the hold time. */
 const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
   run: of.run ?? null,
   fromStop: of.fromStop ?? 0,
@@ -125,7 +131,7 @@ const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
   currency: of.currency ?? '',
 });
 
-/** Of two journeys between the same stops of one run. */
+/** Compares two journeys that are known to have the same run and stops. */
 const isSame = (known: pb.Purchase.$Properties, of: pb.Purchase.$Properties): boolean =>
   known.class === (of.class ?? '') &&
   known.fromStation === (of.fromStation ?? '') &&
@@ -138,8 +144,11 @@ interface Journey {
   readonly of: pb.Purchase.$Properties;
 }
 
-/** @param decoded so that no column is missing  @param format of the entry
- *  @throws RangeError when they are not what a leader could have written: the same on every replica */
+/**
+ * @param decoded must come from the protobuf decoder, so that every column is present
+ * @param format the format of the entry
+ * @throws RangeError if the columns are inconsistent. Every replica reaches the same result.
+ */
 export function readPurchases(decoded: pb.Purchases.$Properties, format: number): DecodedCommand[] {
   const columns = decoded as pb.Purchases;
   const { rangeVersion, buyers, party, passengerId, preference, fare } = columns;
@@ -188,7 +197,7 @@ function partySize(size: number): number {
   return valid(size >= 1 && size <= PASSENGERS_MAX ? size : undefined);
 }
 
-/** Once for all who travel so. */
+/** Validates a journey once for all purchases that share it. */
 function readJourney(of: pb.Purchase.$Properties): Journey {
   valid(journeyProblem(of) === undefined ? of : undefined);
   const run = of.run ?? null;

@@ -1,5 +1,7 @@
-/** Purchase: a conditional decrement. Either every passenger gets a seat, held or sold, or nothing changes.
- *  Refusals are checked in a fixed order, so that replicas and the reference model give the same one. */
+/**
+ * The Purchase command. It is atomic: either every passenger gets a seat, held or sold, or nothing changes. The reasons for a
+ * refusal are checked in a fixed order, so that all replicas and the reference model give the same one.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
@@ -61,15 +63,15 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   if (holdMs > 0) at.state.noteDue(run);
   const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
   at.events?.add(kind, run, caller, requestId);
-  return at.tells ? { order: describeOrder(run, requestId, order, plan, 'bought') } : UNTOLD;
+  return at.tells ? { order: describeOrder(run, requestId, order, plan, 'bought') } : NO_DETAILS;
 }
 
-const UNTOLD: Result = {};
+const NO_DETAILS: Result = {};
 
 const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
   preference === 'window' || preference === 'aisle' ? preference : undefined;
 
-/** Names the published train when only one of its numbers was given. */
+/** If the caller gave only one of a train's numbers, the refusal includes the train's published name. */
 export function runNotFound(at: Applying, run: Run): Result {
   const published = at.state.line(run.line).resolve(run.train, run.date);
   return refuse('RUN_NOT_FOUND', published === undefined ? {} : { published });
@@ -107,7 +109,10 @@ function refuseUse(plan: RunPlan, fromStop: number, toStop: number): Result | un
   return mayAlight(to) ? undefined : refuseStopUse(to.station, to.name, 'alight');
 }
 
-/** One live ticket a passenger and run. A hold that is past its deadline, but that no entry came to, does not count. */
+/**
+ * A passenger may have only one live ticket for a run. An overdue hold that has not been expired yet is expired here and does not
+ * count.
+ */
 function refusePassengers(
   at: ApplyingCommand,
   run: Run,

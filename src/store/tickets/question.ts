@@ -1,11 +1,13 @@
-/** A question about a line that many ask, and its answer in two parts: what the timetable says is looked up and encoded once, and
- *  stands until the timetable changes; what the runs say is looked at again whenever an entry was applied. */
+/**
+ * The interface of a query about a line whose response can be cached. The part that depends on the timetable is prepared once and
+ * stays valid until the timetable changes. The seat counts are checked again after each applied entry.
+ */
 import type { BucketId } from '../bucket.js';
 import type { LineIndex } from './line-index.js';
 import type { Run } from './run.js';
 
 export interface Question {
-  /** The same for all who ask the same, and for nobody else. */
+  /** The cache key, which is equal exactly for equal queries. */
   readonly name: string;
   readonly line: string;
   /** @throws RailkvError INVALID_REQUEST */
@@ -14,10 +16,12 @@ export interface Question {
 }
 
 export interface PreparedAnswer {
-  /** Whose seats it tells. */
+  /** The runs whose seats the response reports. */
   readonly runs: readonly BucketId[];
-  /** @param runs those of `runs`, in their order
-   *  @returns the response as of now, but for asOf; the same bytes again where it says the same
-   *  @throws RailkvError when there is nothing to tell */
+  /**
+   * @param runs the open runs for the buckets in `runs`, in the same order
+   * @returns the current response, without `asOf`. It may be the same buffer as before if nothing has changed.
+   * @throws RailkvError if the requested object does not exist
+   */
   encode(runs: readonly Run[]): Buffer;
 }

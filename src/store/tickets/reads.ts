@@ -1,5 +1,7 @@
-/** Reads over a ticket machine. Pure: each says first which buckets it misses (load and adopt them, ask again until none is
- *  missing), then answers without waiting. Answers have no asOf; the caller knows how fresh it is. */
+/**
+ * Reads of runs, orders and plain keys. Each read has a `missing...` function that names the buckets to load first. Call it again
+ * after loading until it returns none, and then read synchronously. The caller adds `asOf` to the response.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -16,14 +18,14 @@ import { isOrder } from './request-record.js';
 import type { Run } from './run.js';
 import type { TicketMachine } from './ticket-machine.js';
 
-/** The bucket of a run, its train by published name or by either number. */
+/** The bucket of a run. The train may be given by its published name or by one of its numbers. */
 function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Properties): BucketId {
   return runBucket(index.line, index.resolve(train ?? '', date ?? '') ?? train ?? '', date ?? '');
 }
 
 // --- one run ---
 
-/** The plan of a run, and its seats. Answered with RUN_NOT_FOUND when it is not published. */
+/** Reads the plan and the seat counts of a run. The response is RUN_NOT_FOUND if the run is not published. */
 export function runQuestion({ run }: pb.GetRunRequest.$Properties): Question {
   const { line, train, date } = run ?? {};
   return {
@@ -36,7 +38,7 @@ export function runQuestion({ run }: pb.GetRunRequest.$Properties): Question {
 
 class RunAnswer implements PreparedAnswer {
   readonly runs: readonly BucketId[];
-  /** Encoded. */
+  /** The encoded plan. */
   #plan: Uint8Array | undefined;
 
   constructor(bucket: BucketId) {
@@ -87,8 +89,10 @@ export function missingOrder(
     : state.missingRuns([bucketOf(state.line(run.line ?? ''), run)], 'orders');
 }
 
-/** Only to the caller who bought it: to others there is no such order.
- *  @throws RailkvError ORDER_NOT_FOUND, INVALID_REQUEST */
+/**
+ * Only the buyer can read an order. Other callers get ORDER_NOT_FOUND.
+ * @throws RailkvError ORDER_NOT_FOUND, INVALID_REQUEST
+ */
 export function getOrder(
   { state }: TicketMachine,
   caller: string,

@@ -1,4 +1,4 @@
-/** What became of one request id, in memory and as a row has it. */
+/** The record of one request id and its outcome, in memory and as a row. */
 import { pb } from '../../proto/index.js';
 import type { RowKey } from '../bucket.js';
 import type { CommandHash } from './command-hash.js';
@@ -21,7 +21,7 @@ export interface RequestRecord {
   readonly group: number;
   readonly index: number;
   readonly outcome: Outcome;
-  /** May be swept later than this; 0: an order that lives. */
+  /** The record may be swept after this time. It is 0 for an order that must be kept. */
   untilMs: number;
 }
 
@@ -76,7 +76,7 @@ function outcomeOf(row: pb.RequestRow.$Properties): Outcome {
   throw damage('a request row without an outcome');
 }
 
-/** What either kind of row has of it. */
+/** The fields to encode, for a row of its own or for a shared row. */
 export function requestRowOf(record: RequestRecord): pb.RequestRow.$Properties & pb.SharedOrder.$Properties {
   const { hash, notAfterMs, group, index, untilMs, outcome, caller, requestId } = record;
   return {

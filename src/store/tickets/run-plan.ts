@@ -1,4 +1,4 @@
-/** A published plan, decoded once: stops, times and the seats of each class. Never changes. */
+/** The decoded, immutable plan of a run: its stops, its times and the seats of each class. */
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
@@ -11,7 +11,7 @@ export interface Stop {
   readonly departureS: number;
   readonly boarding: pb.StopUse;
   readonly alighting: pb.StopUse;
-  /** Of the clocks there; '': the run's. */
+  /** The time zone of the stop, or '' if it is that of the run. */
   readonly timezone: string;
 }
 
@@ -29,14 +29,16 @@ export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undef
 export const mayBoard = ({ boarding }: Stop): boolean => boarding !== pb.StopUse.STOP_USE_NONE;
 export const mayAlight = ({ alighting }: Stop): boolean => alighting !== pb.StopUse.STOP_USE_NONE;
 
-/** Whether anybody may travel from one stop to another. */
+/** Whether passengers may board at `from` and alight at `to`. */
 export function mayTravel(stops: readonly Stop[], from: number, to: number): boolean {
   const [origin, destination] = [stops[from], stops[to]];
   return origin !== undefined && destination !== undefined && mayBoard(origin) && mayAlight(destination);
 }
 
-/** Each call at `fromStation` with the next call at `toStation`, unless the train calls at `fromStation` again before that:
- *  a train may call at a station twice. A call where nobody may board, or alight, is none. */
+/**
+ * The trips between two stations. A train may call at a station twice, so each call at `toStation` is paired with the latest
+ * unpaired call at `fromStation` before it. Calls that do not allow boarding or alighting are ignored.
+ */
 export function tripsBetween(
   stops: readonly Stop[],
   fromStation: string,
@@ -55,7 +57,7 @@ export function tripsBetween(
   return trips;
 }
 
-/** Trains are built alike: thousands of runs share a few dozen layouts, which are megabytes if each run has its own. */
+/** Layouts are cached, because thousands of runs share a few dozen of them, and a copy for each run would take megabytes. */
 const LAYOUTS_KEPT_MAX = 256;
 const layouts = new Map<string, SeatLayout>();
 
@@ -86,7 +88,7 @@ export class RunPlan {
   readonly dayStartMs: number;
   readonly timezone: string;
 
-  /** @param publish a valid one */
+  /** @param publish must be valid */
   constructor(readonly publish: pb.Publish.$Properties) {
     this.stops = stopsOf(publish.stops);
     this.dayStartMs = publish.dayStartMs ?? 0;
@@ -114,7 +116,7 @@ export class RunPlan {
     return this.stops[stop] ?? fail('a stop outside the run');
   }
 
-  /** Whether the other command publishes the very same. */
+  /** Whether another Publish command has an identical plan. */
   sameAs(other: pb.Publish.$Properties): boolean {
     return Buffer.compare(pb.Publish.encode(this.publish).finish(), pb.Publish.encode(other).finish()) === 0;
   }

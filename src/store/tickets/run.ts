@@ -167,7 +167,10 @@ export class Run {
     this.#dirtyClasses.add(order.className);
   }
 
-  /** After every change of an order: it stays while a ticket lives or money is open or owed, and some time longer. */
+  /**
+   * Must be called after every change to an order. It sets the retention time, which starts once no ticket is live and no payment
+   * or refund is pending.
+   */
   changed(record: OrderRecord, nowMs: number): void {
     const { order } = record.outcome;
     this.#noteOwes(record);

@@ -1,10 +1,13 @@
-/** Which seats a party gets. Deterministic: equal choices go to the lowest coach, row and letter.
+/**
+ * Chooses seats for a party of passengers. It is deterministic: ties go to the lowest coach, row and letter.
  *
- *  One passenger: of the free seats of the preferred kind, or of all free seats when none of that kind is free, the one
- *  whose free gap is tightest around the journey (best fit: it leaves long gaps whole).
- *  A party: the seats of tightest fit; where fit is equal, those nearest to each other (coach, then row, then place), and of
- *  equally near ones those that honour more preferences. Seats are then given out by preference within the party.
- *  A preference never outweighs sitting together and is never a reason to refuse. */
+ * - A single passenger gets the seat whose free gap fits the journey most tightly (best fit), which keeps long gaps for long
+ *   journeys. Seats of the preferred kind are tried first.
+ * - A larger party gets the seats with the tightest fit. Among equal fits it gets those closest together (by coach, row and
+ *   place), and then those that satisfy the most preferences. The seats are then assigned within the party by preference.
+ *
+ * A preference never outweighs sitting together, and never causes a refusal.
+ */
 import { fail } from '../../env/invariant.js';
 import type { Inventory } from './inventory.js';
 import { AISLE, type SeatKind, type SeatLayout, WINDOW } from './seat-layout.js';
@@ -20,7 +23,7 @@ function* seatsOf(set: Int32Array): Generator<number> {
     for (let bits = all; bits !== 0; bits &= bits - 1) yield 32 * word + 31 - Math.clz32(bits & -bits);
 }
 
-/** The tightest free seat of a kind; -1: there is none. @param least slack of any free seat */
+/** The best-fitting free seat of a kind, or -1. @param least the smallest slack of any free seat */
 function tightest(inventory: Inventory, from: number, to: number, kind: number, least: number): number {
   const { gaps, layout, segments } = inventory;
   const among = layout.ofKind(kind);
@@ -55,7 +58,7 @@ function seatParty(
   fit: { slack: number; tighter: number },
 ): number[] {
   const { gaps, layout } = inventory;
-  const forced = [...seatsOf(gaps.around(from, to, 0, fit.slack - 1))]; // in any best choice
+  const forced = [...seatsOf(gaps.around(from, to, 0, fit.slack - 1))]; // seats with a tighter fit are part of every best choice
   if (forced.length !== fit.tighter) fail('the counts promise free seats that no seats are');
   const equal = seatsOf(gaps.around(from, to, fit.slack, fit.slack));
   const seats =
@@ -63,13 +66,13 @@ function seatParty(
       ? nearest(layout, equal, party)
       : around(layout, forced, equal, party.length - forced.length);
   if (seats.length !== party.length) fail('the counts promise free seats that no seats are');
-  return giveOut(layout, seats, party);
+  return assignSeats(layout, seats, party);
 }
 
-/** The nearest `party.length` of the candidates, which are in order. */
+/** Picks the `party.length` candidates that are closest together. The candidates must be in ascending order. */
 function nearest(layout: SeatLayout, candidates: Iterable<number>, party: readonly Preference[]): number[] {
   const size = party.length;
-  const wishes = party.filter((preference) => preference !== undefined).length;
+  const preferences = party.filter((preference) => preference !== undefined).length;
   const together: number[] = [];
   let best: number[] = [];
   let bestSpan = Number.POSITIVE_INFINITY;
@@ -79,17 +82,17 @@ function nearest(layout: SeatLayout, candidates: Iterable<number>, party: readon
     if (together.length > size) together.shift();
     const span = layout.distance(together[0]!, seat);
     if (span > bestSpan) continue;
-    const honoured = wishes === 0 ? 0 : honours(layout, together, party);
+    const honoured = preferences === 0 ? 0 : honours(layout, together, party);
     if (span === bestSpan && honoured <= bestHonoured) continue;
     best = [...together];
     bestSpan = span;
     bestHonoured = honoured;
-    if (span === size - 1 && honoured === wishes) break; // neighbours of one row, each as wished: nothing is better
+    if (span === size - 1 && honoured === preferences) break; // adjacent seats that satisfy every preference are optimal
   }
   return best;
 }
 
-/** The forced seats, and those of the others, which are in order, that are nearest to the first of them. */
+/** Returns the forced seats plus the `rest` seats of `equal` that are closest to the first forced one. `equal` must be ascending. */
 function around(
   layout: SeatLayout,
   forced: readonly number[],
@@ -100,7 +103,7 @@ function around(
   const before: number[] = [];
   const behind: number[] = [];
   for (const seat of equal) {
-    // On either side a seat is the farther, the more lie between.
+    // Distance grows on both sides of the anchor, so only the nearest `rest` seats on each side are candidates.
     if (seat > anchor && behind.push(seat) === rest) break;
     if (seat < anchor && before.push(seat) > rest) before.shift();
   }
@@ -113,7 +116,7 @@ function around(
 }
 
 function honours(layout: SeatLayout, seats: readonly number[], party: readonly Preference[]): number {
-  const given = giveOut(layout, seats, party);
+  const given = assignSeats(layout, seats, party);
   let count = 0;
   for (const [at, seat] of given.entries()) {
     const bit = kindBit(party[at]);
@@ -122,8 +125,8 @@ function honours(layout: SeatLayout, seats: readonly number[], party: readonly P
   return count;
 }
 
-/** Gives each passenger with a preference, in their order, the first seat of that kind that is left; then the rest in order. */
-function giveOut(layout: SeatLayout, seats: readonly number[], party: readonly Preference[]): number[] {
+/** Gives each passenger who has a preference the first remaining seat of that kind, and then assigns the other seats in order. */
+function assignSeats(layout: SeatLayout, seats: readonly number[], party: readonly Preference[]): number[] {
   const left = [...seats];
   const given: (number | undefined)[] = party.map((preference) => {
     const bit = kindBit(preference);

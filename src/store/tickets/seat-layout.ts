@@ -1,12 +1,14 @@
-/** The seats of one class of a run in their fixed order: by coach number, row, then letter as the coach lists them.
- *  A seat is its position in that order everywhere below; labels are for people. */
+/**
+ * The seats of one class of a run, ordered by coach number, row, and letter as the coach lists them. Internally a seat is its
+ * position in that order. Labels such as 23B are only for display.
+ */
 import type { pb } from '../../proto/index.js';
 
 export type SeatKind = 'window' | 'aisle';
 export const WINDOW = 1;
 export const AISLE = 2;
 
-/** @returns row and place of the letter, or undefined when the coach has no such seat. */
+/** @returns the row and the position of the letter, or undefined if the coach has no such seat */
 export function parseSeat(
   label: string,
   rows: number,
@@ -26,10 +28,10 @@ export class SeatLayout {
   readonly row: Uint16Array;
   readonly kind: Uint8Array;
   readonly #letter: string;
-  /** By kind, a bit a seat; made when first asked for. */
+  /** A bit set of seats for each kind, built on first use. */
   readonly #kinds: (Int32Array | undefined)[] = [];
 
-  /** @param coaches those of the class, in any order */
+  /** @param coaches the coaches of the class, in any order */
   constructor(coaches: readonly pb.Coach.$Properties[]) {
     const coach: number[] = [];
     const row: number[] = [];
@@ -55,12 +57,12 @@ export class SeatLayout {
     this.#letter = letter;
   }
 
-  /** e.g. 23B */
+  /** The label of a seat, such as 23B. */
   label(seat: number): string {
     return `${this.row[seat]}${this.#letter[seat]}`;
   }
 
-  /** The seats that are all of WINDOW and AISLE which `kind` is, a bit each. */
+  /** The bit set of the seats that have all the flags in `kind` (WINDOW, AISLE). */
   ofKind(kind: number): Int32Array {
     let seats = this.#kinds[kind];
     if (seats === undefined) {
@@ -72,8 +74,7 @@ export class SeatLayout {
     return seats;
   }
 
-  /** How far apart two seats are, for keeping a party together: coaches weigh most, then rows, then places.
-   *  Orders pairs; not a length. */
+  /** A score for how far apart two seats are, used only for comparisons. Coaches weigh most, then rows, then places. */
   distance(a: number, b: number): number {
     const coaches = Math.abs(this.coach[a]! - this.coach[b]!);
     const rows = coaches > 0 ? 0 : Math.abs(this.row[a]! - this.row[b]!);

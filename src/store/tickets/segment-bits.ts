@@ -1,11 +1,13 @@
-/** Which segments each seat is taken on: a bit a segment, in as many unsigned 32-bit words a seat as the run needs, since
- *  JavaScript's bitwise operators are 32 bits wide. */
+/**
+ * A bitmap of the segments on which each seat is taken. Each seat has as many 32-bit words as the run needs, because JavaScript's
+ * bitwise operators are 32 bits wide.
+ */
 export class SegmentBits {
-  /** `width` words a seat, least segment first. */
+  /** `width` words for each seat, lowest segment first. */
   readonly words: Uint32Array;
   readonly width: number;
 
-  /** All clear. */
+  /** All bits start clear. */
   constructor(seats: number, segments: number) {
     this.width = (segments + 31) >>> 5;
     this.words = new Uint32Array(seats * this.width);
@@ -68,10 +70,10 @@ export class SegmentBits {
   }
 }
 
-/** In the word of segment `from`: that one and all above it. */
+/** The mask of segment `from` and all higher bits in its word. */
 const startingAt = (from: number): number => -1 << (from & 31);
 
-/** In the word of segment `to` - 1: that one and all below it. */
+/** The mask of segment `to - 1` and all lower bits in its word. */
 const endingAt = (to: number): number => -1 >>> (-to & 31);
 
 const mask = (word: number, from: number, to: number): number =>

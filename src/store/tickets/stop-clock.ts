@@ -1,19 +1,22 @@
-/** What the clocks at a stop show when a train leaves. Stop times count seconds since the origin day began, in one zone; a
- *  passenger's date is that of the stop. For reads only: two programs may know different rules of a zone. */
+/**
+ * Computes the local date at a stop when a train departs. Stop times are seconds since the start of the run's day in the run's
+ * time zone, but passengers search by the stop's local date. Use it only for reads, because replicas may have different time zone
+ * data.
+ */
 import type { Stop } from './run-plan.js';
 
 const DAY_MS = 86_400_000;
-/** Clocks change at a quarter of an hour. */
+/** UTC offsets change only on a quarter of an hour, so they are cached in slots of that length. */
 const SLOT_MS = 900_000;
 const SLOTS_KEPT_MAX = 100_000;
 
 interface Zone {
   readonly format: Intl.DateTimeFormat;
-  /** By slot. */
+  /** The UTC offset in milliseconds, by slot. */
   readonly offsets: Map<number, number>;
 }
 
-/** undefined: no zone of that name. */
+/** An undefined value marks an unknown zone name. */
 const zones = new Map<string, Zone | undefined>();
 const ZONES_KEPT_MAX = 1_000;
 
@@ -39,7 +42,7 @@ function zoneOf(name: string): Zone | undefined {
   return zone;
 }
 
-/** How far the clocks of a zone are ahead of UTC; 0 in a zone that is none. */
+/** The UTC offset of a zone at an instant, or 0 if the zone is unknown. */
 function offsetMs(name: string, atMs: number): number {
   const zone = name === '' ? undefined : zoneOf(name);
   if (zone === undefined) return 0;
@@ -59,8 +62,10 @@ function offsetMs(name: string, atMs: number): number {
   return offset;
 }
 
-/** Days from the date of origin to the date that the clocks at the stop show when the train leaves it.
- *  The origin day begins at noon less 12 hours, so noon is the hour at which its clocks are known. */
+/**
+ * The number of days from the run's date to the local date at the stop when the train departs. As in GTFS, the run's day starts
+ * at noon minus 12 hours, so the run's UTC offset is taken at noon.
+ */
 export function daysToDeparture(run: { dayStartMs: number }, timezone: string, stop: Stop): number {
   const sinceStartMs = 1000 * stop.departureS;
   const there = offsetMs(stop.timezone || timezone, run.dayStartMs + sinceStartMs);

@@ -1,6 +1,8 @@
-/** The state machine of a ticket group: trains on sale and plain keys. Deterministic and total: an entry's effect depends on
- *  the entries before it and on nothing else, and no bytes of a command make it throw. It throws only when a row or an
- *  invariant is broken, or for an entry of a format this code does not know: then the replica must halt. */
+/**
+ * The state machine of a ticket group, which holds runs or plain keys. It is deterministic: an entry's effect depends only on the
+ * entries before it. No command can make it throw. It throws only for a corrupt row, a broken invariant or an unknown entry
+ * format, and the replica must then halt.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { boundaryOf } from '../../proto/boundary.js';
@@ -33,9 +35,9 @@ import { type SplitRows, TicketState, type TicketStateParts } from './ticket-sta
 
 export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   readonly group: GroupId;
-  /** For the reads of this folder. */
+  /** Exposed for the read functions in this folder. */
   readonly state: TicketState;
-  /** Of the last entry applied since this machine was made; 0: none. */
+  /** The index of the last entry that this object applied, or 0 if there was none. */
   appliedIndex: LogIndex = 0;
   digestNamed = false;
   splitOrdered: pb.SplitOrder.$Properties | undefined;
@@ -46,12 +48,12 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.state = new TicketState(parts);
   }
 
-  /** The group's epoch as of the next entry, after a change of members was applied. */
+  /** Updates the range and epoch after a membership change. It takes effect with the next entry. */
   setRange(range: GroupRange): void {
     this.state.setRange(range);
   }
 
-  /** Encodes everything as the two halves will have it. This machine is done with: make another over the rows that are left. */
+  /** Writes the rows as the two halves of a split need them. Afterwards, replace this machine with a new one. */
   split(parent: GroupRange, child: GroupRange): SplitRows {
     return this.state.split(parent, child);
   }
@@ -60,7 +62,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return this.state.adopt(bucket, rows);
   }
 
-  /** To be asked once all entries before this one are applied: what is due depends on them. */
+  /** Call it only after all earlier entries are applied, because they determine which holds are due. */
   missing(data: Uint8Array): readonly BucketId[] {
     const { state } = this;
     const resident = state.missingResident();
@@ -121,7 +123,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
       tells: context.tells ?? true,
     };
-    if (!ahead) expireDue(at); // else what is due is another now, and not loaded
+    if (!ahead) expireDue(at); // after a set-back, other runs are due than those that `missing` opened
     const answers = entry.commands.map((command) => applyCommand(at, command));
     this.#sweepKeys(Math.ceil(answers.length / COMMANDS_A_LEAF_SWEEP));
     state.entryApplied(context.index, answers.length, events);
@@ -168,7 +170,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.parts.cache.close();
   }
 
-  /** Undefined as well until the rows of the group and its lines are loaded: see `missing`. */
+  /** It is also undefined until the group's rows and line indexes are loaded: see `missing`. */
   nextDeadlineMs(): number | undefined {
     return this.state.dueRuns.first()?.atMs;
   }
@@ -181,9 +183,13 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return pb.CommandEntry.encode({ format: ENTRY_FORMAT, timeMs, nameDigest }).finish();
   }
 
-  /** The leader's fast path: SOLD_OUT from memory, marked unrecorded, or undefined: it goes through the log. The caller makes
-   *  sure that this is a first attempt at a confirmed leader, and that no copy of it is in flight.
-   *  @param command a valid one  @param nowMs the leader's clock */
+  /**
+   * The leader's fast path: returns an unrecorded SOLD_OUT answer from memory, or undefined if the command must go through the
+   * log. The caller must ensure that its leadership is confirmed, that this is the command's first attempt, and that no copy of
+   * it is in flight.
+   * @param command must be valid
+   * @param nowMs the leader's wall clock
+   */
   refusalWithoutLog(
     caller: string,
     command: pb.Command.$Properties,
@@ -200,7 +206,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       return undefined;
     if (inventory.remaining(from, to) >= (wanted.passengers?.length ?? 0)) return undefined;
     if (run.plan === undefined || !mayTravel(run.plan.stops, from, to)) return undefined;
-    if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // too late, or the group's time is ahead
+    if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead
     if (this.state.runs.open(bucket, 'orders') === undefined) return undefined;
     const requestId = command.requestId ?? '';
     if (run.requests.get(requestRow(caller, requestId)) !== undefined) return undefined;
@@ -211,7 +217,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return { requestId, position, refusal: refusal('SOLD_OUT'), unrecorded: true };
   }
 
-  /** Decoded once for `meanwhile`, `missing` and `apply`. */
+  /** Caches the last decoded entry, because `meanwhile`, `missing` and `apply` all need it. */
   #decode(data: Uint8Array): DecodedEntry | undefined {
     if (this.#decoded?.data !== data) {
       const entry = decodeCommandEntry(data);
@@ -222,8 +228,15 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   }
 }
 
-/** Whether the group's time is ahead of every right clock and stands in the way: a command would come too late by it that came
- *  in time by the clocks of its sender and of the nodes. Those alone might all be behind, as after a start without a network. */
+/**
+ * Whether the group's time must be set back, because a leader with a fast clock pushed it into the future. Two conditions must
+ * hold:
+ * - It is later than `latestMs`, the latest time that any correct clock can show.
+ * - It would reject a command as expired that is still valid by the clocks of both its sender and the leader.
+ *
+ * The sender's clock is required as a witness, because the nodes' clocks could all be behind, as after a start without network
+ * time.
+ */
 function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: DecodedEntry): boolean {
   if (format < TIME_ENTRY_FORMAT || latestMs < timeMs || groupMs <= latestMs) return false;
   return commands.some(({ command }) => {
@@ -232,7 +245,10 @@ function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: Decode
   });
 }
 
-/** An order of another epoch has no effect: members or range have changed since it was planned. */
+/**
+ * Whether a split order is valid. One from another epoch is ignored, because the members or the range changed after it was
+ * planned.
+ */
 function cuts(split: pb.SplitOrder.$Properties, { range, keys }: TicketState): boolean {
   const key = split.key ?? new Uint8Array();
   return (

@@ -67,11 +67,21 @@ function overlaps(line: string, start: string, end: string): boolean {
 const foreign = (): RailkvError => new RailkvError('EPOCH_STALE', 'another group holds what is asked for');
 
 export class TicketState {
-  /** Effective time of the last entry. */
+  /** The group's time: the latest timestamp of any applied entry, in milliseconds since the epoch. Only `setBack` lowers it. */
   timeMs = 0;
-  /** What had a notAfter up to this may be done and forgotten, or was refused as too late; 0: not known. */
+  /**
+   * The latest expiry time (`notAfterMs`) of any request whose record was deleted, or that was rejected as expired.
+   *
+   * It keeps requests at-most-once when the group's time is set back. For example, a fast clock moves the time from 10:00 to
+   * 11:00, and the record of a purchase that expires at 10:05 is deleted. The time is then corrected to 10:01. A retry of that
+   * purchase is no longer expired and finds no record, so it would run twice. It is rejected instead, because 10:05 is not later
+   * than this value.
+   *
+   * While the time only moves forward, this value lies in the past and has no effect. It is 0 until the first entry of
+   * `TIME_ENTRY_FORMAT`, because older versions do not store it and all replicas must have the same clock row.
+   */
   forgottenMs = 0;
-  /** Whether orders note what happens to them until their buyer was told. */
+  /** Whether orders record their changes so that buyers can be notified. */
   notes = false;
   #rangeStart = '';
   #rangeEnd = '';
@@ -79,7 +89,7 @@ export class TicketState {
 
   #clockKnown = false;
   #clockDirty = false;
-  /** Whether some order has, or had, what programs before it do not know. */
+  /** Whether the group has ever used prices or notifications, which older versions cannot read. */
   #hasLedger = false;
   #ledgerDirty = false;
   /** Lines with runs, and the bucket of each. */
@@ -131,13 +141,16 @@ export class TicketState {
     return this.owns(String.fromCharCode(SPACE_PLAIN));
   }
 
-  /** Rows of a key that another group holds stand in the same database, and are none of this group's: they must not be loaded
-   *  here, whatever route the caller believed in. @throws RailkvError EPOCH_STALE */
+  /**
+   * Rejects a key outside the group's range. Another group's rows may be in the same database, and must never be loaded here
+   * because of a caller's outdated route.
+   * @throws RailkvError EPOCH_STALE
+   */
   refuseForeign(key: string): void {
     if (!this.owns(key)) throw foreign();
   }
 
-  /** Encodes everything as the two halves of the range will have it; afterwards this state is done with. */
+  /** Writes the rows as the two halves of a split need them. Do not change this state afterwards. */
   split(parent: GroupRange, child: GroupRange): SplitRows {
     this.flush();
     const cut = toLatin1(child.start);
@@ -211,7 +224,7 @@ export class TicketState {
     }
   }
 
-  /** What has to be loaded before anything can be said: the group's rows and those of its lines. */
+  /** The buckets that must be loaded before any read or entry: the group's own rows and the indexes of its lines. */
   missingResident(): BucketId[] {
     if (!this.#clockKnown) return [groupBucket(this.group)];
     const missing: BucketId[] = [];
@@ -219,7 +232,7 @@ export class TicketState {
     return missing;
   }
 
-  /** What has to be loaded before the index of a line can be looked at. @throws RailkvError EPOCH_STALE */
+  /** The buckets that must be loaded before a line's index can be read. @throws RailkvError EPOCH_STALE */
   missingOfLine(line: string): readonly BucketId[] {
     if (!overlaps(line, this.#rangeStart, this.#rangeEnd)) throw foreign();
     const bucket = lineBucket(line);
@@ -276,7 +289,7 @@ export class TicketState {
     return this.timeMs;
   }
 
-  /** From here on it is known what was forgotten: all of it had passed by the last entry's time. */
+  /** Starts tracking `forgottenMs`. Every record that was deleted before now had expired before the group's current time. */
   countForgotten(): void {
     if (this.forgottenMs > 0) return;
     this.forgottenMs = Math.max(1, this.timeMs - 1);
@@ -287,14 +300,17 @@ export class TicketState {
     return this.forgottenMs > 0;
   }
 
-  /** @param notAfterMs the latest that may have been swept, or of what was called too late */
+  /**
+   * Raises `forgottenMs`. @param notAfterMs the expiry time of a request whose record was deleted, or that was rejected as
+   * expired
+   */
   forget(notAfterMs: number): void {
     if (this.forgottenMs === 0 || notAfterMs <= this.forgottenMs) return;
     this.forgottenMs = notAfterMs;
     this.#clockDirty = true;
   }
 
-  /** From here on orders note what happens to them, or do not. */
+  /** Turns the recording of order changes on or off. */
   setNotes(notes: boolean): void {
     if (notes === this.notes) return;
     this.notes = notes;
@@ -302,18 +318,21 @@ export class TicketState {
     this.#ledgerDirty = true;
   }
 
-  /** An order is about to have a price, or money that somebody paid for it. */
+  /** Call it before an order gets a price or a payment. */
   useLedger(): void {
     if (this.#hasLedger) return;
     this.#hasLedger = true;
     this.#ledgerDirty = true;
   }
 
-  /** To a time before that of the last entry. What has ended stays ended. Runs with holds are looked at again as if they were
-   *  due (`expireDue`): a hold made at a later time lasts from now on as long as it was given. */
+  /**
+   * Moves the group's time backwards. Holds that have expired stay expired. Every run with holds is marked as due, so that
+   * `expireDue` visits it and restarts the holds that now lie in the future with their original duration.
+   */
   setBack(timeMs: number): void {
     this.timeMs = timeMs;
-    // Whoever counts on a later one is refused as too far ahead.
+    // Requests that expire later than this are rejected as too far ahead. Without the cap, a time that was a year ahead would
+    // block the group for a year.
     this.forgottenMs = Math.min(this.forgottenMs, timeMs + NOT_AFTER_AHEAD_MS_MAX);
     this.#clockDirty = true;
     for (const index of this.#lines.values()) {
@@ -332,7 +351,7 @@ export class TicketState {
     this.#dirtyLineNames.add(name);
   }
 
-  /** After the run's holds have changed, or when none of them is due although the run is. */
+  /** Updates the run's earliest deadline. Call it after its holds have changed, or if the run is due but none of its holds is. */
   noteDue(run: Run): void {
     if (run.bringBackHolds(this.timeMs)) this.runs.touch(run);
     const hold = run.requests.firstHold();

@@ -1,6 +1,8 @@
-/** Where the row of a train stands in its line's index. Rows lie in key order under their train, dates included, so that a split
- *  cuts them where it cuts the runs. A train's row stands after its dates, with the group that holds the last of them; a group
- *  whose range ends among the dates has a row of its own, where its own dates begin. Pure. */
+/**
+ * The position of a train's row in its line's index. Index rows sort by train and date, so that a split cuts them where it cuts
+ * the runs. A train's row normally sorts after all its dates, and so belongs to the group that has the last ones. A group whose
+ * range ends among the dates has its own row for the train, placed where its dates begin.
+ */
 import type { RowKey } from '../bucket.js';
 import { FIRST_DATE, runBucket, trainRouteKey, trainRow } from './buckets.js';
 import { encodeTrain, type LineIndex } from './line-index.js';
@@ -8,14 +10,14 @@ import { encodeTrain, type LineIndex } from './line-index.js';
 const isWithin = (bound: string, train: string): boolean =>
   bound.length > train.length && bound.startsWith(train);
 
-/** @param start of the group's range, as `end` a latin1 string */
+/** `start` and `end` are the bounds of the group's range, as latin1 strings. */
 export function trainRowIn(line: string, train: string, start: string, end: string): RowKey {
   const key = trainRouteKey(line, train);
   if (!isWithin(end, key)) return trainRow(train);
   return trainRow(train, isWithin(start, key) ? start.slice(key.length) : FIRST_DATE);
 }
 
-/** What becomes of the row of the train among whose dates a split cuts: one for each half that has dates of it. */
+/** If a split cuts among the dates of a train, returns the row changes that give each half a row with its own dates. */
 export function splitTrain(
   index: LineIndex,
   start: string,

@@ -9,8 +9,8 @@ import { SCAN_VALUE_BYTES } from '../limits.js';
 import { decodePlain } from './hash-bucket.js';
 
 /** Concurrent reads of one scan. There are few, so that sales go on between them. */
-const READS_AT_ONCE = 4;
-const VALUES_AT_ONCE = 32;
+const READ_CONCURRENCY = 4;
+const VALUE_BATCH_ROWS = 32;
 
 /** Rows of plain keys, from `from` (inclusive) to `to` (exclusive). */
 export interface Stretch {
@@ -32,7 +32,7 @@ interface Names {
   readonly bucket: BucketId;
   /** Ascending; the first is next. */
   rows: RowKey[];
-  /** Whether the bucket has more behind them. */
+  /** Whether the bucket has more rows after these. */
   more: boolean;
 }
 
@@ -52,7 +52,7 @@ export async function scanHashBuckets(
     const pairs: FoundKey[] = [];
     let bytes = 0;
     while (pairs.length < wanted.length && bytes < SCAN_VALUE_BYTES) {
-      const part = wanted.slice(pairs.length, pairs.length + VALUES_AT_ONCE);
+      const part = wanted.slice(pairs.length, pairs.length + VALUE_BATCH_ROWS);
       const values = await view.values(part);
       for (const [at, { row }] of part.entries()) {
         const value = decodePlain(values[at]!);
@@ -78,7 +78,7 @@ async function firstRows(
   { from, to }: Stretch,
   limit: number,
 ): Promise<FoundRow[]> {
-  // As many as a bucket's share of the page, and some: most buckets are asked once.
+  // Read three times a bucket's average share of the page, so that most buckets are read only once.
   const ahead = 1 + Math.ceil((3 * limit) / ids.length);
   const read = async (names: Names, start: RowKey): Promise<void> => {
     names.rows = await view.keys(names.bucket, start, to, ahead);
@@ -89,7 +89,7 @@ async function firstRows(
   const lane = async (): Promise<void> => {
     for (const names of left) await read(names, from);
   };
-  await Promise.all(Array.from({ length: READS_AT_ONCE }, lane));
+  await Promise.all(Array.from({ length: READ_CONCURRENCY }, lane));
   const heap = new Heap<Names>((a, b) => a.rows[0]! < b.rows[0]!);
   for (const names of buckets) if (names.rows.length > 0) heap.push(names);
   const found: FoundRow[] = [];

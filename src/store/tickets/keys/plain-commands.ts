@@ -1,4 +1,4 @@
-/** Commands on plain keys. A value is bytes; a decrement takes those of a decimal integer. */
+/** Commands on plain keys. Values are arbitrary bytes, except that a decrement needs a decimal integer. */
 import { pb } from '../../../proto/index.js';
 import type { ApplyingCommand } from '../applying.js';
 import { plainRow } from '../buckets.js';
@@ -20,7 +20,7 @@ export function kvPut(at: ApplyingCommand, keys: KeyStore, command: pb.KvPut.$Pr
   return { kv: { found: true } };
 }
 
-/** Done, whether or not there was such a key; `found` says which. */
+/** Succeeds whether or not the key exists. `found` reports whether it did. */
 export function kvDelete(at: ApplyingCommand, keys: KeyStore, command: pb.KvDelete.$Properties): Result {
   const key = command.key ?? '';
   const found = keys.value(plainRow(key)) !== undefined;

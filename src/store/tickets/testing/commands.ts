@@ -83,7 +83,7 @@ export const purchase = (wish: Wish = {}, more: Envelope = {}): pb.Command.$Prop
 
 type Following = 'confirm' | 'cancel' | 'refund';
 
-/** Of the order whose purchase had the request id `orderId`. */
+/** A command on the order whose purchase had the request id `orderId`. */
 export const follow = (
   kind: Following,
   orderId: string | null | undefined,
@@ -101,7 +101,7 @@ type ReportBody = {
   };
 }['openPayment' | 'paid' | 'unpaid' | 'moneyBack' | 'told'];
 
-/** What a service says of an order. */
+/** A payment or notification command for an order. */
 export const report = (orderId: string, body: ReportBody): pb.Command.$Properties => {
   const [[kind, said] = []] = Object.entries(body);
   return { notAfterMs: T0 + 10 * MINUTE, [kind ?? '']: { order: { run: RUN, orderId }, ...said } };

@@ -1,5 +1,7 @@
-/** A bucket store in memory, for tests of the ticket machine: strict about what the contract forbids, and its rows can be
- *  compared and opened again as after a restart. */
+/**
+ * An in-memory bucket store for tests of the ticket machine. It rejects every call that the interface forbids. Its rows can be
+ * compared, and reopened as after a restart.
+ */
 
 import { fail } from '../../../env/invariant.js';
 import type { KeyRange } from '../../../proto/range-map.js';
@@ -92,12 +94,12 @@ export class MemoryBuckets implements PagedStore {
     return rows;
   }
 
-  /** What is dirty is durable now. */
+  /** Marks all dirty buckets as durable. */
   checkpoint(): void {
     this.#dirty.clear();
   }
 
-  /** The same rows, nothing loaded, in another order: no machine may rest on the order of rows. */
+  /** A store with the same rows and nothing loaded. The rows are reordered, because no machine may depend on their order. */
   reopened(): MemoryBuckets {
     const copy = new MemoryBuckets();
     for (const [bucket, rows] of [...this.#buckets].reverse())
@@ -106,7 +108,7 @@ export class MemoryBuckets implements PagedStore {
     return copy;
   }
 
-  /** What is left to a group of a range. */
+  /** A store with only the rows that a group with this range owns. */
   owning(group: GroupId, range: KeyRange): MemoryBuckets {
     const spans = ownedSpans(group, range);
     for (const [bucket, rows] of this.#buckets) {

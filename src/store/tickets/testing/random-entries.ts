@@ -11,7 +11,7 @@ export interface RandomCommand {
 export interface RandomEntry {
   readonly timeMs: number;
   readonly sent: readonly RandomCommand[];
-  /** Whether orders note what happens to them from here on. */
+  /** Whether orders record their changes from this entry on. */
   readonly notes: boolean;
   /** What is done to the replica after the entry. */
   readonly afterwards: 'nothing' | 'flush' | 'trim' | 'restart';
@@ -21,9 +21,9 @@ export const FARE = 100;
 
 /** A grid of instants, so that deadlines, confirmations and notAfters fall on the same tick. */
 const STEP = 5 * MINUTE;
-/** Of orders. */
+/** Request ids of purchases. */
 const id = fc.integer({ min: 0, max: 7 }).map((number) => `r${number}`);
-/** Of what follows: seldom that of an order, or one used before. */
+/** Request ids of other commands. They rarely collide with a purchase's or an earlier one. */
 const otherId = fc.oneof(
   { weight: 8, arbitrary: fc.nat(99).map((number) => `f${number}`) },
   { weight: 1, arbitrary: id },
@@ -37,7 +37,7 @@ const stops = fc.oneof(
   { weight: 1, arbitrary: fc.tuple(stop, stop) },
 );
 
-/** From the entry's time on: some come too late, some are too far ahead. */
+/** Expiry times relative to the entry's time. Some have passed, and some are too far ahead. */
 const notAfterMs = fc.constantFrom(0, 1, 1, 2, 2, 2, 3, 3, 3, 4, -1).map((steps) => steps * STEP);
 const envelope = fc.record({ requestId: otherId, notAfterMs });
 
@@ -76,7 +76,7 @@ const following = (order: fc.Arbitrary<string>) =>
 
 const payment = fc.constantFrom('p1', 'p1', 'p2');
 const amount = fc.constantFrom(FARE, FARE, FARE, 2 * FARE, 3 * FARE, 1);
-/** What services say, in any order, again and late. */
+/** Payment and notification commands, in any order, repeated and late. */
 const said = (order: fc.Arbitrary<string>) =>
   fc
     .tuple(
@@ -115,14 +115,14 @@ const entryOf = (each: fc.Arbitrary<RandomCommand>) =>
   fc.record({
     forwardSteps: fc.constantFrom(0, 0, 0, 1),
     fresh: fc.array(each, { maxLength: 4 }),
-    /** Commands of earlier entries sent again, by their number counted back. */
+    /** Earlier commands to retry, counted backwards from the latest. */
     again: fc.array(fc.nat(12), { maxLength: 2 }),
     afterwards: fc.constantFrom('nothing', 'nothing', 'nothing', 'flush', 'trim', 'restart'),
     notes: fc.constantFrom(true, true, true, false),
   });
 type Drawn = ReturnType<typeof entryOf> extends fc.Arbitrary<infer T> ? T : never;
 
-/** One after the other, behind the publication of the run and what else comes first. */
+/** Builds the entries: the publication of the run and the commands in `first`, followed by the drawn ones. */
 function entriesOf(first: readonly RandomCommand[], drawn: readonly Drawn[]): RandomEntry[] {
   const published: RandomCommand = { caller: 'railway', command: publish({}, { requestId: 'publish' }) };
   const entries: RandomEntry[] = [
@@ -144,12 +144,12 @@ function entriesOf(first: readonly RandomCommand[], drawn: readonly Drawn[]): Ra
   return entries;
 }
 
-/** Anything, retries of what was sent before included. */
+/** Arbitrary commands, including retries. */
 export const randomEntries = fc
   .array(entryOf(fc.record({ caller, command })), { minLength: 1, maxLength: 40 })
   .map((drawn) => entriesOf([], drawn));
 
-/** All that may happen to one order of two passengers that is to be paid, in every order, twice, and late. */
+/** Every event in the life of one priced order with two passengers, in any order, repeated and late. */
 export const livesOfAnOrder = fc
   .array(
     entryOf(

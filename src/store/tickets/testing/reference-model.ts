@@ -1,9 +1,11 @@
-/** What tickets are, said as plainly as possible: an array of owners a seat, a list of orders, no counters, no bits, no rows.
- *  Shares nothing with the machine but its commands and answers. Follows the machine's choice of seats after checking that
- *  it was allowed; everything else it predicts. */
+/**
+ * A naive reference model of ticket sales: an array of owners for each seat and a list of orders, without counters, bitmaps or
+ * rows. It shares only commands and answers with the state machine. It accepts the machine's choice of seats after checking it,
+ * and predicts everything else.
+ */
 import type { pb } from '../../../proto/index.js';
 
-/** A bank's view of one order: who paid how much. What is neither for a live ticket nor a fee has to go back. */
+/** The payments of one order. Any amount that is neither the fare of a live ticket nor a fee must be refunded. */
 export interface ModelMoney {
   readonly fares: readonly number[];
   state: string;
@@ -39,7 +41,7 @@ const CLOSING = 10 * 60_000;
 
 const sum = (amounts: Iterable<number>): number => [...amounts].reduce((total, each) => total + each, 0);
 
-/** What has to go back, or did. */
+/** The total of all refunds, whether pending or done. */
 export const owedBack = ({ money, tickets }: ModelOrder): number =>
   sum(money.received.values()) -
   money.kept -
@@ -54,7 +56,7 @@ function agree(condition: boolean, message: string): asserts condition {
 const reasonOf = (answer: pb.Answer.$Properties): string => answer.refusal?.reason ?? 'done';
 const seatName = (ticket: pb.Ticket.$Properties): string => `${ticket.coach}-${ticket.seat}`;
 
-/** One run. */
+/** The model of one run. */
 export class ReferenceModel {
   now = 0;
   open = true;
@@ -74,7 +76,7 @@ export class ReferenceModel {
     return this.stations.length - 1;
   }
 
-  /** Follows one entry and what the machine answered. @throws ModelMismatch */
+  /** Applies one entry and checks the machine's answers. @throws ModelMismatch */
   follow(
     timeMs: number,
     sent: readonly { caller: string; command: pb.Command.$Properties }[],
@@ -211,11 +213,11 @@ export class ReferenceModel {
     }
   }
 
-  /** What a service says of an order. */
+  /** Applies a payment or notification command. */
   #say(order: ModelOrder, command: pb.Command.$Properties, expectOnly: (reason: string) => void): void {
     const { money, tickets } = order;
     const state = tickets.some((ticket) => ticket.state === 'sold') ? 'sold' : tickets[0]?.state;
-    if (command.moneyBack || command.told) return; // of numbers that the model does not have
+    if (command.moneyBack || command.told) return; // the model does not track refund or revision numbers
     if (command.openPayment) {
       const ended = { expired: 'HOLD_EXPIRED', cancelled: 'ALREADY_CANCELLED', refunded: 'ALREADY_REFUNDED' };
       const over = Object.entries(ended).find(([word]) => word === state)?.[1];
@@ -240,7 +242,7 @@ export class ReferenceModel {
     }
   }
 
-  /** The refusal, or done. */
+  /** Predicts the reason of the refusal, or that the command succeeds. */
   #predict(caller: string, command: pb.Command.$Properties): string {
     if (command.publish) return 'done';
     if (!this.published) return 'RUN_NOT_FOUND';
@@ -349,7 +351,7 @@ export class ReferenceModel {
     return order;
   }
 
-  /** The first of the seats whose gap around the journey is least. */
+  /** Checks that the seat is the first of those with the tightest gap around the journey. */
   #checkFit(className: string, from: number, to: number, seat: string): void {
     const slack = (name: string): number => {
       const owners = this.seats.get(className)?.get(name) ?? [];
@@ -411,7 +413,7 @@ function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties): string
   return 'done';
 }
 
-/** Everything of an answer that must come again. */
+/** The parts of an answer that must be equal for a retry. */
 function signature(answer: pb.Answer.$Properties): string {
   const { position, refusal, order } = answer;
   return JSON.stringify([

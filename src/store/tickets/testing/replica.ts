@@ -47,11 +47,11 @@ export class Replica {
   readonly cache = newCache();
   machine: TicketMachine;
   index = 1;
-  /** Whether somebody waits for its answers. */
+  /** Whether a caller waits for the answers. */
   tells = true;
-  /** Whether orders note what happens to them. */
+  /** Whether orders record their changes. */
   notes = false;
-  /** Of the entries that `send` makes. */
+  /** The format of the entries that `send` makes. */
   format = ENTRY_FORMAT_MAX;
 
   constructor(
@@ -116,7 +116,7 @@ export class Replica {
   }
 }
 
-/** As a leader writes it, but for commands that it would refuse. @param more its format is today's, unless an older one is named */
+/** Encodes an entry as a leader does, but also accepts invalid commands. The format defaults to the newest. */
 export function encodeEntry(
   timeMs: number,
   sent: readonly Sent[],

@@ -1,4 +1,4 @@
-/** One order to pay, of `ann`, in a group whose orders note what happens to them. */
+/** A test fixture with one priced order of the buyer `ann`, in a group that records order changes. */
 import { expect } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { getOrder, missingOrder } from '../reads.js';
@@ -24,12 +24,12 @@ export class Sale {
     expect(reasonOf(this.send(T0, hold))).toBe('done');
   }
 
-  /** @param latestMs what no right clock shows more than */
+  /** @param latestMs the latest time that any correct clock can show */
   send(timeMs: number, command: pb.Command.$Properties, latestMs = 0): pb.Answer.$Properties {
     return this.replica.apply(encodeEntry(timeMs, [{ command }], { notes: true, latestMs }))[0]!;
   }
 
-  /** @returns the reason of a refusal, or how the order stands afterwards */
+  /** @returns the reason of the refusal, or the order's state afterwards */
   say(timeMs: number, ...said: Parameters<typeof report>[1][]): string {
     for (const body of said) {
       const answer = this.send(timeMs, report('o', body));
@@ -49,7 +49,7 @@ export class Sale {
     return getOrder(this.replica.machine, 'ann', request).order;
   }
 
-  /** Tickets, money, debts. */
+  /** The state of the order's tickets, payment and refunds. */
   get stands(): string {
     const { state, money } = this.order ?? {};
     const debts = (money?.debts ?? []).map((debt) => `, ${debt.amount} ${debt.currency} ${debt.state}`);

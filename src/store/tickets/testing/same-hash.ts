@@ -1,7 +1,10 @@
 /** For tests of what happens when hashes collide. */
 import { termOf } from '../term-table.js';
 
-/** @param as what is hashed of a name  @returns two names that have the same term in an index with the seed 0 */
+/**
+ * @param as maps a name to the text that is hashed
+ * @returns two names that have the same term in an index with the seed 0
+ */
 export function sameHash(as = (name: string): string => name): readonly [string, string] {
   const names = new Map<number, string>();
   for (let n = 0; ; n += 1) {
