@@ -103,7 +103,7 @@ describe('an audit of a directory', () => {
     }
   });
 
-  test('tells a torn slot from a lost one, and sees a log that ends before the slot', async () => {
+  test('distinguishes a torn slot from a lost one, and detects a log that ends before the slot', async () => {
     const torn = await filled();
     torn.flipFileBit('slots', 200);
     expect((await all(audit(torn))).filter(({ kind }) => kind === 'note')).toHaveLength(1);
@@ -116,7 +116,7 @@ describe('an audit of a directory', () => {
     expect(problems(await all(audit(short)))).toHaveLength(1);
   });
 
-  test('that a node runs is refused', async () => {
+  test('is refused while a node uses the directory', async () => {
     const disk = await filled();
     await NodeStore.open(disk, { ...IDENTITY, env: testEnv(), limits: TEST_LIMITS });
     await expect(all(audit(disk))).rejects.toMatchObject({ code: 'LOCKED' });
@@ -167,11 +167,11 @@ describe('a snapshot that is staged', () => {
   const dumped = async (disk: MemoryDisk) =>
     (await all(dumpState(disk))).filter(({ table }) => table === 'staged');
 
-  test('is no damage, and the audit says that the next start puts it in place', async () => {
+  test('is not corruption, and the audit reports that the next start will install it', async () => {
     const disk = await stopped();
     const findings = await all(audit(disk));
     expect(problems(findings)).toEqual([]);
-    expect(notes(findings)).toContain('the next start puts the snapshot at 60 in its place');
+    expect(notes(findings)).toContain('the next start will finish installing the snapshot at index 60');
     expect(findings).toContainEqual(expect.objectContaining({ state: 'finishInstall', applied: 60 }));
     const rows = await dumped(disk);
     expect(rows.every(({ whole, group }) => whole && group === 2)).toBe(true);
@@ -181,7 +181,7 @@ describe('a snapshot that is staged', () => {
     expect(await dumped(disk)).toEqual([]);
   });
 
-  test('and is not what was staged is a problem', async () => {
+  test('is reported as a problem if it is corrupt', async () => {
     const disk = await stopped();
     const row = disk.keys('state').find((key) => key[0] === 4 && key[9] === 3)!;
     disk.flipBit('state', row, 3);
@@ -189,7 +189,7 @@ describe('a snapshot that is staged', () => {
     expect((await dumped(disk)).filter(({ whole }) => !whole)).toHaveLength(1);
   });
 
-  test('and was cut short is a note, and gone after the next start', async () => {
+  test('is reported as a note if it is incomplete, and deleted by the next start', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     await newGroup(store, metaOf(2, 'jinghu'));
@@ -207,7 +207,7 @@ describe('a snapshot that is staged', () => {
     expect((await dumped(disk)).length).toBeGreaterThan(0);
     const findings = await all(audit(disk));
     expect(problems(findings)).toEqual([]);
-    expect(notes(findings)).toEqual([expect.stringContaining('waits to be dropped')]);
+    expect(notes(findings)).toEqual([expect.stringContaining('staged snapshot will be deleted')]);
     await (await openNode(disk)).close();
     expect(await dumped(disk)).toEqual([]);
   });

@@ -120,7 +120,7 @@ class Audit {
       const file = await SlotFile.open(this.disk, SLOTS_FILE);
       await file.close();
       if (!file.readable.every(Boolean))
-        yield { kind: 'note', where: SLOTS_FILE, what: 'one slot is torn; the other one holds' };
+        yield { kind: 'note', where: SLOTS_FILE, what: 'one slot is torn, and the other is intact' };
       return file.payload;
     } catch (error) {
       if (!(error instanceof StoreError) || error.code === 'UNUSABLE') throw error;
@@ -167,7 +167,11 @@ class Audit {
     const logOf = (group: GroupId) => this.#logs.get(group);
     const entries = await recoverEntries(this.logEngine, records.groups, logOf, CHUNK_BYTES, 0);
     for (const { group, to } of entries.leftovers)
-      yield { kind: 'note', where: `group ${group}`, what: `entries up to ${to} wait to be deleted` };
+      yield {
+        kind: 'note',
+        where: `group ${group}`,
+        what: `entries up to ${to} are obsolete and will be deleted at the next start`,
+      };
     const of = <T>(kind: string, decode: (value: Uint8Array) => T): Map<GroupId, T> =>
       new Map(
         records.others
@@ -207,7 +211,7 @@ class Audit {
         yield {
           kind: 'note',
           where: `group ${group}`,
-          what: 'a snapshot that it does not need any more, or that never came whole, waits to be dropped',
+          what: 'an obsolete or incomplete staged snapshot will be deleted at the next start',
         };
     yield* this.#unowned(claimed);
   }
@@ -238,10 +242,10 @@ class Audit {
       yield {
         kind: 'note',
         where,
-        what: `the next start puts the snapshot at ${verdict.staged.meta.applied.index} in its place`,
+        what: `the next start will finish installing the snapshot at index ${verdict.staged.meta.applied.index}`,
       };
     if (['startLog', 'finishRemoval', 'finishRecovery'].includes(verdict.kind))
-      yield { kind: 'note', where, what: 'the next start finishes what a crash cut short' };
+      yield { kind: 'note', where, what: 'the next start will finish an operation that a crash interrupted' };
     const meta = installs ? verdict.staged.meta : found.meta;
     const cut = found.intent !== undefined || verdict.kind === 'finishRemoval';
     let rows: Verified = { rows: 0, problem: undefined };

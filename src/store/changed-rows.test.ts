@@ -9,7 +9,7 @@ const length = fc.oneof(fc.nat(300), fc.integer({ min: 8_180, max: 8_200 }), fc.
 const change = fc.tuple(fc.constantFrom(...'abcdefghijklmnop'), fc.option(length, { nil: undefined }));
 
 describe('changed rows', () => {
-  it('are written as they were set last, each under its seal, and what was read of them stays as it was', () => {
+  it('are written with their last value and a checksum, and earlier values do not change', () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 80, size: 'max' }), (changes) => {
         const changed = new ChangedRows();
@@ -32,7 +32,7 @@ describe('changed rows', () => {
     );
   });
 
-  it('keep nothing of the pool that a value was cut from, and little room for a few small ones', () => {
+  it('do not keep the buffer pool of a value alive, and allocate little for a few small rows', () => {
     const changed = new ChangedRows();
     const pool = new Uint8Array(8_192);
     for (const row of 'abc') changed.set(row, pool.subarray(0, 20));

@@ -9,7 +9,7 @@ import type { Disk } from './engine.js';
 import { StoreError } from './store-error.js';
 
 const CHECK_INTERVAL_MS = 2_000;
-const TAKEN_AWAY = 'the data directory of this node was taken away under it';
+const TAKEN_AWAY = 'the data directory was deleted, moved or replaced while the node was running';
 
 export class DirectoryWatch {
   #timer: Timer | undefined;

@@ -132,7 +132,7 @@ function recordText(kind: string, bytes: Uint8Array): string {
   if (kind === 'damage') return decodeDamage(bytes);
   if (kind === 'recovery') return JSON.stringify(decodeRecovery(bytes));
   const { replica, index } = decodeIntent(bytes);
-  return `replica ${replica} puts its staged snapshot at ${index} in place`;
+  return `replica ${replica} is installing its staged snapshot at index ${index}`;
 }
 
 /**

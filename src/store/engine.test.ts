@@ -47,7 +47,7 @@ describe.each(kinds)('the $name engine', ({ make }) => {
     expect(['a', 'b', 'c'].map((key) => text(engine.getSync(bytes(key))))).toEqual(['1', '', undefined]);
   });
 
-  test('a snapshot gives names and values of its moment, whatever is written later', async () => {
+  test('a snapshot returns the keys and values of its moment, whatever is written later', async () => {
     await engine.write([put('a', '1'), put('b', '2'), put('c', '3')], sync);
     const snapshot = engine.snapshot();
     await engine.write([put('a', '9'), del('b'), put('bb', '4')], sync);
@@ -127,11 +127,11 @@ describe.each(kinds)('the $name engine', ({ make }) => {
     expect(await all()).toEqual([['a', '1']]);
   });
 
-  test('a database that is missing is not created by the way', async () => {
+  test('does not create a missing database unless asked to', async () => {
     await expect(disk.openEngine('log', { create: false })).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  test('is opened by one at a time', async () => {
+  test('can be opened by only one user at a time', async () => {
     await expect(disk.openEngine('state', { create: false })).rejects.toMatchObject({ code: 'LOCKED' });
   });
 

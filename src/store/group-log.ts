@@ -123,7 +123,7 @@ export class GroupLog implements RaftStorage {
     // A concurrent overwrite also breaks the chain. Wait for pending writes and retry before reporting corruption.
     await this.settled();
     if (await this.#tryFetch(low, high, bytesMax)) return;
-    throw new StoreError('DAMAGED', `entry ${low} of group ${this.group} is missing or not what was written`);
+    throw new StoreError('DAMAGED', `entry ${low} of group ${this.group} is missing or corrupt`);
   }
 
   async #tryFetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<boolean> {

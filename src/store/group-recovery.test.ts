@@ -24,7 +24,7 @@ async function survivor(store: NodeStore): Promise<void> {
 }
 
 describe('a takeover', () => {
-  test('keeps the log whole, commits all of it, and begins anew behind it', async () => {
+  test('keeps and commits the whole log, and appends an entry that resets the configuration', async () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     const state = await newGroup(store, metaOf(2, 'jinghu'));
@@ -91,10 +91,10 @@ describe('a takeover', () => {
   });
 });
 
-describe('who gives its group up', () => {
+describe('a node that abandons its replica', () => {
   const elsewhere = { epoch: 1, id: 'a1', lostNodes: ['n3'], successor: SUCCESSOR };
 
-  test('never votes or takes an old state again, keeps its bytes, and remembers who is lost', async () => {
+  test('never votes or installs an old state again, keeps its data, and remembers the lost nodes', async () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     await survivor(store);
@@ -119,7 +119,7 @@ describe('who gives its group up', () => {
     expect((await openNode(disk)).recoveries.get(2)?.lostNodes).toEqual(['n3']);
   });
 
-  test('may never have carried the group', async () => {
+  test('need not have had a replica of the group', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     await store.giveUp(2, elsewhere);

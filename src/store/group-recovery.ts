@@ -92,7 +92,7 @@ export async function giveUp(
   recovery: Omit<Takeover, 'change'>,
 ): Promise<void> {
   const { epoch, id, lostNodes, successor } = recovery;
-  const why = `group ${group} lost its quorum and went on without it in recovery epoch ${epoch}`;
+  const why = `group ${group} lost its quorum and was recovered without this replica in recovery epoch ${epoch}`;
   await log.setRecords(group, [
     { kind: 'tombstone', value: encodeTombstone(successor) },
     { kind: 'recovery', value: encodeRecovery(group, { epoch, id, lostNodes, takeover: undefined }) },

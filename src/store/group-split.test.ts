@@ -71,7 +71,7 @@ describe('a split', () => {
     }
   });
 
-  test('cuts an index that nobody had loaded', async () => {
+  test('cuts a line index that was not loaded', async () => {
     const disk = await newDisk();
     await parentOf(await openNode(disk));
     disk.crash();
@@ -160,7 +160,7 @@ describe('a split', () => {
     expect(store.log.group(3).hardState).toEqual({ term: 7, vote: 4, commit: 8 });
   });
 
-  test('a child that is tombstoned here is not born: its keys are cleared', async () => {
+  test('does not create a child that is tombstoned here, and deletes its rows', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     const parent = await parentOf(store);
@@ -177,7 +177,7 @@ describe('a split', () => {
     ]);
   });
 
-  test('while the keys of a child that has no place here are cleared, nobody else begins among them', async () => {
+  test('lets no other replica claim the range of such a child while its rows are being deleted', async () => {
     const other = await openNode(await newDisk());
     const range = { start: trainKey('jinghu', 'G9'), end: whole.range.end };
     const grandchild = await newGroup(other, metaOf(4, 'jinghu', { range }));

@@ -130,10 +130,7 @@ async function digestsOf(
     const bytes = unseal(key, value);
     const digest = bytes === undefined ? undefined : decodeBucketDigest(bytes);
     if (digest === undefined)
-      throw new StoreError(
-        'DAMAGED',
-        `the digest at ${Buffer.from(key).toString('hex')} is not what was written`,
-      );
+      throw new StoreError('DAMAGED', `the digest at ${Buffer.from(key).toString('hex')} is corrupt`);
     count(bucket, digest);
   }
   if (!sameDigest(all, parent.digest()))

@@ -88,7 +88,7 @@ describe('the rows of a group', () => {
     expect(await rows(await reopen(disk), run('jinghu'))).toEqual({ p: 'one', q: 'two' });
   });
 
-  test('a large checkpoint is encoded a slice a turn, and holds nothing that was put meanwhile', async () => {
+  test('a large checkpoint is encoded in slices, and excludes rows written meanwhile', async () => {
     const disk = await newDisk();
     const env = testEnv();
     let turns = 0;
@@ -111,7 +111,7 @@ describe('the rows of a group', () => {
     expect(again).toMatchObject({ r0: 'one', r3499: 'one' });
   });
 
-  test('the same promise is given to all who load a bucket at once, and a loaded one is not loaded again', async () => {
+  test('concurrent loads of a bucket share one promise, and a loaded bucket is not loaded again', async () => {
     const { state } = await world();
     const first = state.load(run('jinghu'));
     expect(state.load(run('jinghu'))).toBe(first);

@@ -111,8 +111,7 @@ export class GroupState implements PagedStore {
     const generation = this.#generation;
     const span = bucketSpan(bucket, this.#owned);
     // After a split, the bucket may belong to another group.
-    if (span === undefined)
-      throw new StoreError('CLOSED', `group ${this.group} does not hold the bucket, or no longer`);
+    if (span === undefined) throw new StoreError('CLOSED', `group ${this.group} does not own the bucket`);
     const { engine, limits } = this.parts;
     const { loaded, rows } = await readBucket(engine, limits.chunkBytes, {
       group: this.group,
@@ -132,7 +131,7 @@ export class GroupState implements PagedStore {
   }
 
   #throwClosed(): never {
-    throw new StoreError('CLOSED', `group ${this.group} is not here any more`);
+    throw new StoreError('CLOSED', `group ${this.group} was closed or split on this node`);
   }
 
   isLoaded(bucket: BucketId): boolean {

@@ -74,7 +74,7 @@ export async function readIdentity(disk: Disk): Promise<{ identity: NodeIdentity
     await file.close();
     throw new StoreError(
       'NEWER_FORMAT',
-      `this directory has format ${identity.format}, this binary knows ${DIRECTORY_FORMAT}: run the newer binary again`,
+      `this directory has format ${identity.format}, but this binary supports only up to ${DIRECTORY_FORMAT}: run the newer binary again`,
     );
   }
   return { identity, file };

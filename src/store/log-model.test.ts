@@ -93,7 +93,7 @@ async function check(store: NodeStore, at: number, model: Model): Promise<void> 
   }
 }
 
-test('gives what arrays give, over any writes, batches and power cuts', async () => {
+test('matches an array model under any writes, batches and power cuts', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(command, { maxLength: 50, size: 'max' }), async (commands) => {
       const disk = await newDisk();

@@ -47,7 +47,7 @@ export interface RecoveredRecords {
 function damaged(what: string): StoreError {
   return new StoreError(
     'DAMAGED',
-    `the log of this node is damaged: ${what}. It must not vote again. Keep the directory for its bytes, remove the node ` +
+    `the log of this node is damaged: ${what}. It must not vote again. Keep the directory for investigation, remove the node ` +
       'from the cluster, and let it join as a new one with an empty directory',
   );
 }
@@ -62,9 +62,9 @@ export async function recoverRecords(
   const [headValue] = await engine.getMany([HEAD_KEY]);
   if (headValue === undefined) throw damaged('its head is missing');
   const head = unsealHead(headValue);
-  if (head === undefined) throw damaged('its head is not what was written');
+  if (head === undefined) throw damaged('its head is corrupt');
   const recorded = decodeHead(slot);
-  if (recorded === undefined) throw damaged('the slot file holds no head');
+  if (recorded === undefined) throw damaged('the slot file has no valid head');
   if (head.seq < recorded.seq)
     throw damaged(`it ends at batch ${head.seq}, but batch ${recorded.seq} was durable`);
   if (head.seq === recorded.seq && !sameDigest(head.digest, recorded.digest))
@@ -78,7 +78,7 @@ export async function recoverRecords(
       const of = decodeRecordKey(key);
       const value = unseal(key, sealed);
       if (of === undefined || value === undefined)
-        throw damaged(`record ${Buffer.from(key).toString('hex')} is not what was written`);
+        throw damaged(`record ${Buffer.from(key).toString('hex')} is corrupt`);
       table.put(of.kind, of.group, value);
       if (of.kind !== 'group') others.push({ ...of, value: value.slice() });
       else {
@@ -124,12 +124,13 @@ class ChainVerifier {
       return;
     }
     if (this.problem !== undefined) return;
-    if (index > this.record.last) this.problem = `entry ${index} stands beyond the end ${this.record.last}`;
+    if (index > this.record.last)
+      this.problem = `entry ${index} lies beyond the last index ${this.record.last}`;
     else if (index !== this.#next) this.problem = `entry ${this.#next} is missing`;
     else {
       const decoded = decodeEntry(key, value, this.#chain);
       if (decoded === undefined) {
-        this.problem = `entry ${index} is not what was written after entry ${index - 1}`;
+        this.problem = `entry ${index} is corrupt or does not follow entry ${index - 1}`;
         return;
       }
       this.#chain = decoded.chain;
@@ -143,7 +144,7 @@ class ChainVerifier {
     if (this.#next <= this.record.last) return `entry ${this.#next} is missing`;
     return this.#chain === this.record.chain
       ? undefined
-      : `the last entry ${this.record.last} is another one`;
+      : `the last entry ${this.record.last} does not have the recorded checksum`;
   }
 }
 

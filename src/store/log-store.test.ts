@@ -122,7 +122,7 @@ describe('the log', () => {
     expect(store.log.group(2).lastIndex()).toBe(6);
   });
 
-  test('says nothing is done before the batch and the slot beside it are durable', async () => {
+  test('reports no write as done before both the batch and the slot write are durable', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     await newGroup(store, metaOf(2, 'jinghu'));
@@ -240,7 +240,7 @@ describe('the log', () => {
     expect(log.bytes).toBeLessThan(600_000);
   });
 
-  test('what Raft never takes back is refused before it is written', async () => {
+  test('a write that violates an invariant of Raft is rejected before it is written', async () => {
     for (const wrong of [
       { hardState: hard(4, 1, 5), entries: [] }, // an older term
       { hardState: hard(5, 2, 5), entries: [] }, // a second vote
@@ -303,7 +303,7 @@ describe('the head and the slots', () => {
     return disk;
   };
 
-  test('a tail that the disk lost without a word is seen at the start', async () => {
+  test('a tail that the disk silently lost is detected at start-up', async () => {
     for (let lost = 1; lost < 8; lost += 1) {
       const disk = await filled();
       disk.loseTail('log', lost);
@@ -311,7 +311,7 @@ describe('the head and the slots', () => {
     }
   });
 
-  test('a lost tail is seen although the log never rested: the slot follows one batch behind', async () => {
+  test('a lost tail is detected even if the log was never idle, because the slot is one batch behind', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     await newGroup(store, metaOf(2, 'jinghu'));

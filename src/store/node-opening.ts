@@ -78,8 +78,8 @@ const isUnusable = (error: unknown): boolean => error instanceof StoreError && e
 const missing = (what: string, cause: StoreError): StoreError =>
   new StoreError(
     'NOT_FOUND',
-    `${what} of this node is not there. If it was moved, or its file system is not mounted, bring it back and start again. If it ` +
-      'is lost for good, remove the node from the cluster and let it join as a new one with an empty directory',
+    `${what} of this node is missing. If it was moved, or its file system is not mounted, restore it and start the node again. If it ` +
+      'is permanently lost, remove the node from the cluster and let it join as a new one with an empty directory',
     { cause },
   );
 
@@ -102,7 +102,7 @@ async function openSlots(disk: Disk): Promise<SlotFile> {
     if (error.code !== 'DAMAGED') throw error;
     throw new StoreError(
       'DAMAGED',
-      `the file "${SLOTS_FILE}" is not what was written, so nobody can say whether the log is whole. Remove the node from the ` +
+      `the file "${SLOTS_FILE}" is corrupt, so the log cannot be checked for lost writes. Remove the node from the ` +
         'cluster and let it join as a new one with an empty directory',
       { cause: error },
     );

@@ -94,7 +94,7 @@ export async function judge(found: GroupFindings): Promise<Verdict> {
 
 function install({ group, staged, meta }: GroupFindings, intent: SnapshotIntent): Verdict {
   if (isMeant(intent, staged)) return { kind: 'finishInstall', staged };
-  const reason = `the snapshot at ${intent.index} that was being put in the place of its rows is not there whole`;
+  const reason = `the snapshot at ${intent.index} that was being installed is incomplete`;
   return { kind: 'damaged', group, replica: intent.replica, reason, meta };
 }
 
@@ -106,11 +106,11 @@ async function disagreement(
 ): Promise<string | undefined> {
   const { index } = meta.applied;
   if (record.replica !== meta.replica)
-    return `its log is of replica ${record.replica}, its rows are of ${meta.replica}`;
+    return `its log belongs to replica ${record.replica}, but its rows belong to replica ${meta.replica}`;
   if (index > record.last) return `its rows are applied up to ${index}, its log ends at ${record.last}`;
   if (index < record.start.index)
     return `its rows are applied up to ${index}, its log begins after ${record.start.index}: a checkpoint is lost`;
   if (log?.term(index) !== meta.applied.term || (await log.chainAt(index)) !== meta.chain)
-    return `entry ${index} of its log is not the one its rows were made by`;
+    return `entry ${index} of its log is not the entry that was applied to its rows`;
   return undefined;
 }

@@ -24,7 +24,7 @@ import {
 } from './testing/world.js';
 import { groupBucket, ordersRow, ROW_LEDGER } from './tickets/buckets.js';
 
-describe('whose directory it is', () => {
+describe('the identity of a directory', () => {
   test('each start raises the incarnation, durably', async () => {
     const disk = await newDisk();
     for (let start = 1; start < 4; start += 1) {
@@ -60,7 +60,7 @@ describe('whose directory it is', () => {
     expect((await openNode(disk)).incarnation).toBe(2);
   });
 
-  test('a directory is of a newer format once it took part in a recovery: an older binary would take its records for damage', async () => {
+  test('a quorum recovery raises the directory format, because an older binary would take its records for corruption', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     expect(store.identity.format).toBe(1);
@@ -70,7 +70,7 @@ describe('whose directory it is', () => {
     expect((await openNode(disk)).identity).toMatchObject({ format: 2, incarnation: 2 });
   });
 
-  test('a directory is of a newer format before orders share a row in it: an older binary would take their run for damaged', async () => {
+  test('the directory format is raised before orders share a row, because an older binary would take the run for corrupt', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     const state = await newGroup(store, metaOf(2, 'jinghu'));
@@ -100,7 +100,7 @@ describe('whose directory it is', () => {
     expect((await NodeStore.identityOf(other)).format).toBe(3);
   });
 
-  test('a directory is of a newer format before an order has a price in it: an older binary would forget what was paid', async () => {
+  test('the directory format is raised before an order has a price, because an older binary would lose its payment', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     const state = await newGroup(store, metaOf(2, 'jinghu'));
@@ -116,7 +116,7 @@ describe('whose directory it is', () => {
     expect((await NodeStore.identityOf(other)).format).toBe(4);
   });
 
-  test('what cannot be read for a moment ends the process, or the start; no replica is damaged by it', async () => {
+  test('a transient read error ends the process or the start, and marks no replica as damaged', async () => {
     const disk = await newDisk();
     const env = testEnv();
     const store = await openNode(disk, env);
@@ -142,7 +142,7 @@ describe('whose directory it is', () => {
     expect(again.replicas()).toMatchObject([{ kind: 'live', group: 2 }]);
   });
 
-  test('a node whose directory is taken away ends by itself, and finds all when it is back', async () => {
+  test('a node exits if its directory is removed, and recovers everything once it is restored', async () => {
     const disk = await newDisk();
     const env = testEnv();
     let look = () => {};
@@ -162,14 +162,14 @@ describe('whose directory it is', () => {
     expect(env.fatals).toEqual([]);
     disk.takeAway('moved');
     await looks();
-    expect(env.fatals).toEqual([expect.stringMatching(/taken away.*the directory was moved/)]);
+    expect(env.fatals).toEqual([expect.stringMatching(/moved or replaced.*the directory was moved/)]);
     disk.crash();
     await expect(openNode(disk)).rejects.toMatchObject({ code: 'NOT_FOUND' });
     disk.bringBack();
     expect((await openNode(disk)).replicas()).toMatchObject([{ kind: 'live', group: 2 }]);
   });
 
-  test('a part that is not there is no damage: it may come back', async () => {
+  test('a missing file or database is not treated as corruption, because it may be restored', async () => {
     const disk = await newDisk();
     const whole = disk.image();
     for (const part of ['log', 'state', 'slots']) {
@@ -179,7 +179,7 @@ describe('whose directory it is', () => {
       });
       await expect(openNode(disk)).rejects.toMatchObject({
         code: 'NOT_FOUND',
-        message: expect.stringMatching(/is not there.*bring it back/) as string,
+        message: expect.stringMatching(/is missing.*restore it/) as string,
       });
     }
     disk.restore(whole);
@@ -264,7 +264,7 @@ describe('a removed replica', () => {
     await newGroup(store, metaOf(2, 'jinghu', { replica: 5 }));
   });
 
-  test('a damaged one keeps its bytes over starts until it is removed', async () => {
+  test('keeps its data across restarts while it is only marked as damaged', async () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     const state = await newGroup(store, metaOf(2, 'jinghu'));
@@ -285,7 +285,7 @@ describe('a removed replica', () => {
     await newGroup(store, metaOf(2, 'jinghu', { replica: 2 }));
   });
 
-  test('a checkpoint that was under way when it was found damaged brings nothing of it back', async () => {
+  test('is not revived by a checkpoint that was running when it was marked as damaged', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     const bare = disk.keys('state').length;
@@ -313,7 +313,7 @@ describe('a removed replica', () => {
     expect(disk.keys('state')).toHaveLength(bare);
   });
 
-  test('takes only what is its own with it: clearing skips what others own', async () => {
+  test('deletes only its own rows, and skips those that other groups own', async () => {
     const store = await openNode(await newDisk());
     const state = await newGroup(store, metaOf(2, 'jinghu'));
     await append(store, 2, entries(2, 9, 1), hard(1, 1, 9));

@@ -98,7 +98,7 @@ export class NodeStore {
     if (await disk.exists())
       throw new StoreError(
         'ALREADY_EXISTS',
-        'this directory is not empty: a store is made only once. To start it, run the node; to make a new one, choose an empty directory',
+        'this directory is not empty: a store is created only once. To use it, start the node. To create a new one, choose an empty directory',
       );
     const head = { seq: 0, digest: ZERO_DIGEST };
     const state = await disk.openEngine('state', { create: true });
@@ -209,7 +209,7 @@ export class NodeStore {
       const first = await stream.next();
       const header = first.done === true ? undefined : first.value.header;
       if (header === undefined || header === null)
-        throw new StoreError('DAMAGED', `the snapshot of group ${group} has no header: pull it again`);
+        throw new StoreError('DAMAGED', `the snapshot of group ${group} has no header: fetch it again`);
       const announced = metaOfHeader(group, replica, header);
       const refused = this.#installRefusal(announced, replaces);
       if (refused !== undefined) return refused;
@@ -236,7 +236,7 @@ export class NodeStore {
     if (commit > meta.applied.index)
       return die(
         env,
-        `a snapshot of group ${group} would take back what is committed`,
+        `a snapshot of group ${group} would discard committed entries`,
         `${meta.applied.index} < ${commit}`,
       );
     // Nothing is awaited between the check above and this claim, so no other install can take the range.
@@ -247,7 +247,7 @@ export class NodeStore {
       await putInPlace(this.parts, staged);
     } catch (error) {
       // The next start retries the install, and marks the replica as damaged if the staged rows are corrupt.
-      return die(env, `the staged snapshot of group ${group} could not be put in place`, error);
+      return die(env, `the staged snapshot of group ${group} could not be installed`, error);
     }
     return { kind: 'installed', meta };
   }

@@ -10,8 +10,8 @@ const turns = async (): Promise<void> => {
 
 const FILE_BYTES = 2 * 64 * 1024;
 
-describe('the lives of other nodes that were heard', () => {
-  test('are durable soon, all that were told meanwhile at once, and are there after a power cut', async () => {
+describe('the boot ids of peers', () => {
+  test('are persisted in batches, and survive a power cut', async () => {
     const disk = new MemoryDisk();
     const lives = await PeerLives.open(disk, testEnv());
     lives.note('n2', { incarnation: 5, life: 77 });
@@ -28,7 +28,7 @@ describe('the lives of other nodes that were heard', () => {
     expect(again.of('n4')).toBeUndefined();
   });
 
-  test('are not believed before they are durable', async () => {
+  test('are not accepted before they are durable', async () => {
     const disk = new MemoryDisk();
     const lives = await PeerLives.open(disk, testEnv());
     lives.note('n2', { incarnation: 5, life: 77 });
@@ -38,7 +38,7 @@ describe('the lives of other nodes that were heard', () => {
     expect((await PeerLives.open(disk, testEnv())).of('n2')).toBeUndefined();
   });
 
-  test('a directory of an older version gets the file, and so does one whose making a crash cut short', async () => {
+  test('the file is created if an older version or a crash left it missing or incomplete', async () => {
     const disk = await newDisk();
     await disk.removeFile(PEERS_FILE);
     expect((await openNode(disk)).peerLives.of('n2')).toBeUndefined();
@@ -49,7 +49,7 @@ describe('the lives of other nodes that were heard', () => {
     expect((await openNode(disk)).peerLives.of('n2')).toBeUndefined();
   });
 
-  test('a file of which nothing can be read is refused with the remedy', async () => {
+  test('an unreadable file is rejected with the next step', async () => {
     const disk = await newDisk();
     for (const slot of [0, 1]) disk.flipFileBit(PEERS_FILE, slot * (FILE_BYTES / 2) * 8 + 200);
     await expect(openNode(disk)).rejects.toMatchObject({
@@ -72,7 +72,7 @@ describe('the lives of other nodes that were heard', () => {
     expect(lives.isDurable('n2', 5)).toBe(false);
   });
 
-  test('more nodes than any cluster has had: those greeted longest ago are forgotten', async () => {
+  test('the oldest peers are dropped when the file is full', async () => {
     const lives = await PeerLives.open(new MemoryDisk(), testEnv());
     const name = (at: number): string => `node-${'x'.repeat(100)}-${at}`;
     for (let at = 0; at < 1_000; at += 1) lives.note(name(at), { incarnation: 1, life: at + 1 });

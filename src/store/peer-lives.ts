@@ -46,8 +46,8 @@ function decode(payload: Uint8Array): Table {
 const unreadable = (cause?: unknown): StoreError =>
   new StoreError(
     'DAMAGED',
-    `the file "${PEERS_FILE}" cannot be read: it says which lives of the other nodes were heard, so that an old copy of one of ` +
-      'their directories is refused. If none of them was put back from a copy, delete the file and start again',
+    `the file "${PEERS_FILE}" cannot be read: it records the boot ids of the other nodes, in order to reject a node that was ` +
+      'restored from an old disk image. If no node was restored that way, delete the file and start again',
     { cause },
   );
 

@@ -41,7 +41,7 @@ describe('physical keys', () => {
     );
   });
 
-  test('a key of no space of ours is not taken for one', () => {
+  test('a key in an unknown key space is rejected', () => {
     expect(decodeRowKey(Uint8Array.of(3, 0x77, 1))).toBeUndefined();
     expect(decodeRowKey(Uint8Array.of(3, 0x10, 0x61))).toBeUndefined();
   });
@@ -64,7 +64,7 @@ describe('physical keys', () => {
     }
   });
 
-  test('the digests of a line index cut by a split stand apart, each within its group', () => {
+  test('each half of a split line index has its digest within its own range', () => {
     const at = trainKey('jinghu', 'G5');
     const left = range(lineKey('jinghu'), at);
     const right = range(at, prefixEnd(lineKey('jinghu')));

@@ -99,7 +99,7 @@ const isLineIndex = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPAC
 export function assertBucket(bucket: BucketId): void {
   if (isIndex(bucket)) assertBucket(bucket.slice(1));
   else if (bucketLength(bucket) !== bucket.length)
-    fail(`${Buffer.from(bucket, 'latin1').toString('hex')} is no bucket`);
+    fail(`${Buffer.from(bucket, 'latin1').toString('hex')} is not a valid bucket id`);
 }
 
 // --- tables ---

@@ -91,7 +91,7 @@ describe('a power cut at any write', () => {
     );
   });
 
-  test('leaves a new group born or unborn', async () => {
+  test('leaves a new group either fully created or absent', async () => {
     await cutSweep(
       async () => {},
       async (store) => void (await newGroup(store, metaOf(2, 'jinghu'))),
@@ -145,7 +145,7 @@ describe('a power cut at any write', () => {
     },
   );
 
-  test('leaves a removed group here whole, or gone for good', async () => {
+  test('leaves a group that is being removed either intact or fully removed', async () => {
     await cutSweep(
       async (store) => {
         const state = await newGroup(store, metaOf(2, 'jinghu'));
@@ -198,7 +198,7 @@ describe('a power cut at any write', () => {
     return index;
   };
 
-  test('in an install leaves the old state whole or the new one, and needs nobody else for it', async () => {
+  test('during an install leaves the old or the new state intact, without help from another node', async () => {
     const chunks = await collect(await sender(60));
     const found: number[] = [];
     await cutSweep(
@@ -240,7 +240,7 @@ describe('a power cut at any write', () => {
     }
   });
 
-  test('while a snapshot is received leaves the replica its term, its vote and its entries of then', async () => {
+  test('while a snapshot is received keeps the term, vote and entries of the replica', async () => {
     const chunks = await collect(await sender(60));
     const disk = await newDisk();
     const store = await openNode(disk);
@@ -271,7 +271,7 @@ describe('a power cut at any write', () => {
     await unharmed(await openNode(disk));
   });
 
-  test('in the install of a replica that never was here leaves nothing, or the new one without the wish', async () => {
+  test('during the first install of a replica leaves nothing, or the new state without an intent record', async () => {
     const chunks = await collect(await sender(60));
     await cutSweep(
       async () => {},
@@ -307,7 +307,7 @@ describe('a power cut at any write', () => {
     );
   });
 
-  test('with a lost disk page leaves the wish without what it wants: the replica is damaged, and says so', async () => {
+  test('that also loses part of the staged snapshot marks the replica as damaged', async () => {
     const chunks = await collect(await sender(60));
     const disk = await newDisk();
     const store = await openNode(disk);
@@ -331,7 +331,7 @@ describe('a power cut at any write', () => {
     expect(stagedKeys(disk)).toBeGreaterThan(0);
   });
 
-  test('in a start leaves a store that starts', async () => {
+  test('during start-up leaves a store that can start', async () => {
     for (let at = 1; at < 12; at += 1) {
       const disk = await newDisk();
       const store = await openNode(disk);

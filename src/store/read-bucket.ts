@@ -33,8 +33,7 @@ export function storedValue(
   sealed: Uint8Array,
 ): Uint8Array {
   const value = unseal(key, sealed);
-  if (value === undefined)
-    throw corruptBucket(group, bucket, `the value at ${hex(key)} is not what was written`);
+  if (value === undefined) throw corruptBucket(group, bucket, `the value at ${hex(key)} is corrupt`);
   return value;
 }
 
@@ -48,7 +47,7 @@ export function storedDigest(
   if (sealed === undefined) return EMPTY_BUCKET;
   const value = unseal(key, sealed);
   const digest = value && decodeBucketDigest(value);
-  if (digest === undefined) throw corruptBucket(group, bucket, 'its digest is not what was written');
+  if (digest === undefined) throw corruptBucket(group, bucket, 'its digest is corrupt');
   return digest;
 }
 
@@ -83,7 +82,7 @@ export async function readBucket(
     throw corruptBucket(
       group,
       bucket,
-      `${loaded.summary.rows} rows do not give the digest of ${expected.rows}`,
+      `the ${loaded.summary.rows} rows found do not match the stored digest of ${expected.rows} rows`,
     );
   return { loaded, rows };
 }

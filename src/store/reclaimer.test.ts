@@ -59,7 +59,7 @@ async function look(holdings: readonly Holding[], worthBytes = 4 * MIB): Promise
 }
 
 describe('disk space', () => {
-  test('of deleted rows comes back, and what is live stays', async () => {
+  test('of deleted rows is freed, and live rows stay', async () => {
     await fill('jinghu', 12 * MIB);
     await fill('huning', 2 * MIB);
     await engine.clear(all('jinghu'));
@@ -74,7 +74,7 @@ describe('disk space', () => {
     expect(await engine.scan(all('huning'), 1_000, 1e9)).toHaveLength((2 * MIB) / ROW_BYTES);
   });
 
-  test('is not worked for where little would come of it', async () => {
+  test('is not compacted if little would be freed', async () => {
     await fill('jinghu', 6 * MIB);
     const before = onDisk();
     expect(await look([{ owner: 'group 2', ranges: [all('jinghu')], liveBytes: 4 * MIB }])).toMatchObject({
@@ -87,7 +87,7 @@ describe('disk space', () => {
     expect(onDisk()).toBe(before);
   });
 
-  test('is looked for a piece at a time, and the pieces are the whole', async () => {
+  test('is compacted in pieces that cover the whole range', async () => {
     await fill('jinghu', 12 * MIB);
     const pieces: BoundedRange[] = [];
     for await (const piece of piecesOf(engine, all('j'), 2 * MIB)) pieces.push(piece);

@@ -99,7 +99,7 @@ export class Reclaimer {
     // Measure the whole database, because compacting a piece also compacts neighbouring keys in the same files.
     const freedBytes = Math.max(0, before - this.diskBytes);
     this.reclaimedBytes += freedBytes;
-    this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows was given back');
+    this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows reclaimed');
   }
 
   #leftOf(owner: string): number {

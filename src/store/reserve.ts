@@ -32,7 +32,7 @@ export async function giveUpReserveWhenFull(disk: Disk, bytes: number, log: Logg
   const free = await disk.freeBytes();
   if (free === undefined || free >= bytes || !(await isWhole(disk, bytes))) return false;
   await disk.removeFile(RESERVE_FILE);
-  log.warn({ freeBytes: free }, 'the disk is full: the reserve file is given up for this start');
+  log.warn({ freeBytes: free }, 'the disk is full: deleted the reserve file so that the node can start');
   return true;
 }
 

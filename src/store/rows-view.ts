@@ -45,7 +45,7 @@ export class RowsView {
       const value = sealed && unseal(key, sealed);
       if (value !== undefined) return value;
       const where = Buffer.from(key).toString('hex');
-      throw new StoreError('DAMAGED', `the value at ${where} is not what was written`);
+      throw new StoreError('DAMAGED', `the value at ${where} is corrupt`);
     });
     const read = found.values();
     return changed.map((value) => value ?? read.next().value!);
@@ -59,5 +59,5 @@ export class RowsView {
 function rowOf(key: Uint8Array): RowKey {
   const at = decodeRowKey(key);
   if (at !== undefined) return at.row;
-  throw new StoreError('DAMAGED', `${Buffer.from(key).toString('hex')} is no key of a row`);
+  throw new StoreError('DAMAGED', `${Buffer.from(key).toString('hex')} is not a valid row key`);
 }

@@ -64,7 +64,7 @@ async function readMeta(snapshot: EngineSnapshot, group: GroupId): Promise<Group
   const [pair] = await snapshot.scan({ gte: key, lt: new Uint8Array([...key, 0]) }, 1, 1);
   const bytes = pair === undefined ? undefined : unseal(key, pair.value);
   if (bytes === undefined)
-    throw new StoreError('DAMAGED', `the meta row of group ${group} is missing or not what was written`);
+    throw new StoreError('DAMAGED', `the meta row of group ${group} is missing or corrupt`);
   return decodeGroupMeta(bytes);
 }
 

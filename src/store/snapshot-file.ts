@@ -42,20 +42,20 @@ export async function* decodeFrames(
         'NEWER_FORMAT',
         `${name} has format ${mark.toString('latin1', 7)}: use the newer railkv that wrote it`,
       );
-    throw damaged(name, 0, 'it does not begin as a snapshot does');
+    throw damaged(name, 0, 'it is not a railkv snapshot file');
   }
   for (let ended = false; !ended; ) {
     const at = reader.at;
     const head = await reader.take(FRAME_HEAD_BYTES);
     const length = head.readUInt32BE(0);
-    if (length > FRAME_BYTES_MAX) throw damaged(name, at, `no frame is ${length} bytes long`);
+    if (length > FRAME_BYTES_MAX) throw damaged(name, at, `invalid frame length ${length}`);
     const payload = await reader.take(length);
-    if (crc32c(payload) !== head.readUInt32BE(4)) throw damaged(name, at, 'a frame is not what was written');
+    if (crc32c(payload) !== head.readUInt32BE(4)) throw damaged(name, at, 'frame checksum mismatch');
     const chunk = pb.SnapshotChunk.decode(payload);
     ended = chunk.footer !== null && chunk.footer !== undefined;
     yield chunk;
   }
-  if (await reader.more()) throw damaged(name, reader.at, 'something stands behind the end');
+  if (await reader.more()) throw damaged(name, reader.at, 'unexpected data after the footer');
 }
 
 const damaged = (name: string, at: number, what: string): StoreError =>
@@ -76,7 +76,7 @@ class Reader {
         throw damaged(
           this.name,
           this.at + this.#held.length,
-          `it ends here, ${count - this.#held.length} bytes too early at least`,
+          `the file is truncated by at least ${count - this.#held.length} bytes`,
         );
     const taken = this.#held.subarray(0, count);
     this.#held = this.#held.subarray(count);
@@ -120,7 +120,7 @@ export async function* checkedChunks(
   let checksum = 0;
   let checked: CheckedSnapshot | undefined;
   for await (const chunk of chunks) {
-    if (checked !== undefined) throw new StoreError('DAMAGED', `${where} goes on behind its end`);
+    if (checked !== undefined) throw new StoreError('DAMAGED', `${where} has data after its footer`);
     if (chunk.header) {
       header = chunk.header;
       meta = metaOfHeader(group, 0, chunk.header);
@@ -135,18 +135,18 @@ export async function* checkedChunks(
       checksum = crc32c(value, crc32c(key, checksum));
       if (key[0] === TABLE_DIGESTS) verifier.takeDigest(key, value);
       else if (key[0] === TABLE_ROWS) verifier.takeRow(key, value);
-      else throw new StoreError('DAMAGED', `${where} has a key of no table of rows`);
+      else throw new StoreError('DAMAGED', `${where} has a key outside the digest and row tables`);
     }
     if (chunk.footer) {
       const { rows: count, checksum: sum, digestHigh: high = 0, digestLow: low = 0 } = chunk.footer;
       const digest = { high: high ?? 0, low: low ?? 0 };
       verifier.finish(digest);
       if (count !== rows || sum !== checksum)
-        throw new StoreError('DAMAGED', `${where} is not what was exported`);
+        throw new StoreError('DAMAGED', `${where} does not match the row count or checksum in its footer`);
       checked = { meta: { ...meta, digest }, header, rows };
     }
     yield chunk;
   }
-  if (checked === undefined) throw new StoreError('DAMAGED', `${where} ends too early`);
+  if (checked === undefined) throw new StoreError('DAMAGED', `${where} is truncated`);
   return checked;
 }

@@ -45,10 +45,7 @@ export const isMeant = (intent: SnapshotIntent, staged: Staged | undefined): sta
   staged?.meta.replica === intent.replica && staged.meta.applied.index === intent.index;
 
 const broken = (group: GroupId, what: string): StoreError =>
-  new StoreError(
-    'DAMAGED',
-    `the snapshot of group ${group} is not what was exported: ${what}; pull it again`,
-  );
+  new StoreError('DAMAGED', `the snapshot of group ${group} is corrupt: ${what}. Fetch it again`);
 
 /** The metadata in a snapshot's header. The digest is left zero, because it arrives in the footer. */
 export function metaOfHeader(
@@ -59,9 +56,9 @@ export function metaOfHeader(
   if ((header.format ?? 0) > STATE_FORMAT)
     throw new StoreError(
       'NEWER_FORMAT',
-      `the snapshot of group ${group} has format ${header.format}, this binary knows ${STATE_FORMAT}: upgrade this node`,
+      `the snapshot of group ${group} has format ${header.format}, but this binary supports only up to ${STATE_FORMAT}: upgrade this node`,
     );
-  if (header.group !== group) throw broken(group, `it is of group ${header.group}`);
+  if (header.group !== group) throw broken(group, `it belongs to group ${header.group}`);
   return {
     group,
     replica,

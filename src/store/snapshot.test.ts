@@ -124,7 +124,7 @@ describe('a snapshot', () => {
     const store = await openNode(await newDisk());
     await expect(store.installSnapshot(5, 1, stream(chunks))).rejects.toMatchObject({
       code: 'DAMAGED',
-      message: expect.stringContaining('it is of group 2') as string,
+      message: expect.stringContaining('it belongs to group 2') as string,
     });
     expect([store.state.has(5), store.state.has(2)]).toEqual([false, false]);
   });
@@ -172,7 +172,7 @@ describe('a snapshot', () => {
     }
   });
 
-  test('a source whose rows are damaged says so instead of sending them', async () => {
+  test('a source with corrupt rows reports an error instead of sending them', async () => {
     const disk = await newDisk();
     const store = await openNode(disk);
     const state = await newGroup(store, metaOf(2, 'jinghu'));

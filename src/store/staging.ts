@@ -102,21 +102,18 @@ export async function* readRows(
   if (found !== expected)
     throw new StoreError(
       'DAMAGED',
-      `${found} of ${expected} rows of the staged snapshot of group ${group} are there`,
+      `the staged snapshot of group ${group} has only ${found} of its ${expected} rows`,
     );
 }
 
 function take(verifier: StateVerifier, group: GroupId, { key, value }: Pair): void {
   if (key[0] === TABLE_DIGESTS) verifier.takeDigest(key, value);
   else if (key[0] === TABLE_ROWS) verifier.takeRow(key, value);
-  else throw broken(group, 'a key is of no table of rows');
+  else throw broken(group, 'a key is outside the digest and row tables');
 }
 
 const broken = (group: GroupId, what: string): StoreError =>
-  new StoreError(
-    'DAMAGED',
-    `the snapshot of group ${group} is not what was exported: ${what}; pull it again`,
-  );
+  new StoreError('DAMAGED', `the snapshot of group ${group} is corrupt: ${what}. Fetch it again`);
 
 export interface StagingParts {
   readonly engine: Engine;
@@ -189,7 +186,7 @@ export class Staging {
       await this.#put(group, [{ type: 'put', key, value: seal(key, encodeStaged(whole)) }]);
       return whole;
     }
-    throw broken(group, 'it ends too early');
+    throw broken(group, 'it is truncated');
   }
 
   async #put(group: GroupId, ops: readonly Op[]): Promise<void> {

@@ -30,8 +30,7 @@ export async function recoverMetas(
       const group = decodeMetaKey(key);
       if (group === undefined) continue; // not a metadata key
       const bytes = unseal(key, value);
-      if (bytes === undefined)
-        found.push({ group, meta: undefined, problem: 'its meta row is not what was written' });
+      if (bytes === undefined) found.push({ group, meta: undefined, problem: 'its meta row is corrupt' });
       else found.push({ group, meta: decodeGroupMeta(bytes), problem: undefined });
     }
   }
@@ -54,8 +53,7 @@ async function digestProblem(
       for (const { key, value } of pairs) {
         const bytes = unseal(key, value);
         const bucket = bytes === undefined ? undefined : decodeBucketDigest(bytes);
-        if (bucket === undefined)
-          return `the digest at ${Buffer.from(key).toString('hex')} is not what was written`;
+        if (bucket === undefined) return `the digest at ${Buffer.from(key).toString('hex')} is corrupt`;
         sum = addDigest(sum, bucket.digest);
       }
     }

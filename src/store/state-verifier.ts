@@ -35,14 +35,14 @@ export class StateVerifier {
 
   /** @returns the value without its checksum */
   unseal(key: Uint8Array, sealed: Uint8Array): Uint8Array {
-    return unseal(key, sealed) ?? this.#fail(`the value at ${hex(key)} is not what was written`);
+    return unseal(key, sealed) ?? this.#fail(`the value at ${hex(key)} is corrupt`);
   }
 
   takeDigest(key: Uint8Array, value: Uint8Array): void {
     const bucket = decodeDigestKey(key);
     const digest = decodeBucketDigest(value);
     if (bucket === undefined || digest === undefined || this.#expected.has(bucket))
-      this.#fail(`${hex(key)} is no digest of a bucket`);
+      this.#fail(`${hex(key)} is not a valid bucket digest`);
     this.#expected.set(bucket, digest);
     this.digest = addDigest(this.digest, digest.digest);
   }
@@ -50,7 +50,7 @@ export class StateVerifier {
   takeRow(key: Uint8Array, value: Uint8Array): void {
     const at = decodeRowKey(key);
     if (at === undefined || !owns(this.spans, at.bucket, at.row))
-      this.#fail(`${hex(key)} is no row of the group`);
+      this.#fail(`${hex(key)} is not a row of this group`);
     this.rows += 1;
     if (at.bucket !== this.#bucket) {
       this.#endBucket();

@@ -97,7 +97,7 @@ describe('one flipped byte', () => {
       flippedCopy(pristine, flip, scratch);
       const problems = await problemsOf(scratch);
       if (problems.length > 0) {
-        expect(problems.join('\n')).toMatch(/not what was written|was durable|digest|missing|damaged/);
+        expect(problems.join('\n')).toMatch(/corrupt|was durable|digest|missing|damaged/);
         noticed.push({ flip, problems });
         continue;
       }
@@ -114,7 +114,7 @@ describe('one flipped byte', () => {
   });
 
   it.each([
-    ['log ldb', /its end is not what was written/],
+    ['log ldb', /its footer is corrupt/],
     ['log log', /^log: the log of this node is damaged/],
   ])('in a %s stops the node at its start with a line that says so', async (kind, problem) => {
     const books = await cluster.books();
@@ -122,13 +122,13 @@ describe('one flipped byte', () => {
     cluster.nodes.start(NODE);
     expect(await cluster.nodes.ended(NODE)).toBe(1);
     expect(cluster.nodes.logTail(NODE, 1)).toMatch(
-      /^error: .* (damaged|not what was written).* remove the node from the cluster, and let it join as a new one with an empty directory \(DAMAGED\)$/,
+      /^error: .* (damaged|corrupt).* remove the node from the cluster, and let it join as a new one with an empty directory \(DAMAGED\)$/,
     );
     expect(await cluster.books()).toBe(books);
     await cluster.buyEverywhere();
     const audited = await cluster.cli(['store', 'audit', cluster.nodes.dataDirectory(NODE)]);
     expect(audited).toMatchObject({ code: 5 });
-    expect(audited.out).toMatch(/problem: log: .*not what was written|problem: log: .*Keep the directory/);
+    expect(audited.out).toMatch(/problem: log: .*corrupt|problem: log: .*Keep the directory/);
   });
 
   it('in a row stops that replica alone, which says so and serves nothing until it is replaced', async () => {

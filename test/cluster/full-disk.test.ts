@@ -91,7 +91,7 @@ describe('a disk that fills up', () => {
       cluster.nodes.start('n2');
       await cluster.nodes.ready(['n2']);
       expect(cluster.nodes.logTail('n2', 1_000)).toContain(
-        'the disk is full: the reserve file is given up for this start',
+        'the disk is full: deleted the reserve file so that the node can start',
       );
       await until(async () => (await cluster.status('n2'))?.lowOnDisk === true);
 

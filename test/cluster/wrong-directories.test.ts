@@ -64,7 +64,7 @@ describe('a node refuses', () => {
     const said = await served(newer);
     expect(said).toMatchObject({ code: 1 });
     expect(said.err).toMatch(
-      /^error: this directory has format 99, this binary knows \d+: run the newer binary again \(NEWER_FORMAT\)$/m,
+      /^error: this directory has format 99, but this binary supports only up to \d+: run the newer binary again \(NEWER_FORMAT\)$/m,
     );
   });
 

@@ -49,7 +49,7 @@ describe('a database is refused, with nothing changed, and opens whole afterward
     const before = listed();
     await expect(open()).rejects.toMatchObject({
       code: 'UNUSABLE',
-      message: expect.stringContaining(`${path} cannot be used: it is a folder`) as string,
+      message: expect.stringContaining(`${path} cannot be used: it is a directory`) as string,
     });
     expect(listed()).toEqual(before);
     rmSync(path, { recursive: true });
@@ -58,10 +58,10 @@ describe('a database is refused, with nothing changed, and opens whole afterward
   });
 
   test.each([
-    ['its log', /\.log$/, /its newest changes are gone/],
-    ['its manifest', /^MANIFEST/, /it is not there/],
-    ['the name of its manifest', /^CURRENT$/, /it is not there/],
-    ['a table', /\.ldb$/, /1 of its files are not there, such as .*\.ldb/],
+    ['its log', /\.log$/, /its write-ahead log is missing/],
+    ['its manifest', /^MANIFEST/, /it does not exist/],
+    ['the name of its manifest', /^CURRENT$/, /it does not exist/],
+    ['a table', /\.ldb$/, /1 of its files are missing, such as .*\.ldb/],
   ])('while %s is away', async (_what, name, why) => {
     const path = fileLike(name);
     const aside = join(directory, 'aside');
@@ -87,9 +87,7 @@ describe('a database is refused, with nothing changed, and opens whole afterward
       chmodSync(path, 0);
       await expect(open()).rejects.toMatchObject({
         code: 'UNUSABLE',
-        message: expect.stringMatching(
-          /cannot be used: this user may not use it .*mode 000.* Next: /,
-        ) as string,
+        message: expect.stringMatching(/cannot be used: permission denied .*mode 000.* Next: /) as string,
       });
       chmodSync(path, mode);
     });

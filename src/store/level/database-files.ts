@@ -28,9 +28,9 @@ export async function requireReadable(directory: string): Promise<void> {
   if (logs.length === 0)
     throw refusal(
       directory,
-      'its newest changes are gone (a file such as 000012.log)',
+      'its write-ahead log is missing (a file such as 000012.log)',
       undefined,
-      'bring the file back',
+      'restore the file',
     );
   for (const log of logs) await contents(join(directory, log)).catch(unlessGone);
   const tables = names.filter((name) => /^\d+\.(ldb|sst)$/.test(name));

@@ -50,7 +50,7 @@ export async function openLevelEngine(
 }
 
 const BACK =
-  'bring them back. If they are lost for good, remove the node from the cluster and let it join as a new one with an empty directory';
+  'restore them. If they are permanently lost, remove the node from the cluster and let it join as a new one with an empty directory';
 
 /** Classifies an error from opening. LevelDB gives the reason in the code of the error's cause, or only in its message. */
 function asStoreError(location: string, error: unknown): unknown {
@@ -63,7 +63,7 @@ function asStoreError(location: string, error: unknown): unknown {
     return new StoreError('NOT_FOUND', `there is no database at ${location}`, { cause });
   const missing = /(\d+) missing files; e\.g\.: (.*)/.exec(words);
   if (missing !== null)
-    return refusal(location, `${missing[1]} of its files are not there, such as ${missing[2]}`, cause, BACK);
+    return refusal(location, `${missing[1]} of its files are missing, such as ${missing[2]}`, cause, BACK);
   if (code === 'LEVEL_CORRUPTION' || /[Cc]orruption/.test(words)) return damaged(location, words, cause);
   return cause instanceof Error ? unusable(location, cause) : error;
 }
@@ -71,7 +71,7 @@ function asStoreError(location: string, error: unknown): unknown {
 function damaged(location: string, words: string, cause: unknown): StoreError {
   return new StoreError(
     'DAMAGED',
-    `the database ${location} is not what was written (${words}). Keep the directory for its bytes, remove the node from the ` +
+    `the database ${location} is corrupt (${words}). Keep the directory for investigation, remove the node from the ` +
       'cluster, and let it join as a new one with an empty directory',
     { cause },
   );
@@ -112,7 +112,7 @@ export class LevelEngine implements Engine {
     const has = (name: RegExp) => names.some((each) => name.test(each));
     const whole = has(/^CURRENT$/) && has(/^MANIFEST-/) && has(/\.log$/);
     if (whole && names.filter((name) => TABLE.test(name)).length >= least) return undefined;
-    return `files of ${location} are gone: bring them back, and start again`;
+    return `files of ${location} are gone: restore them and start the node again`;
   }
 
   /** The number of table files that LevelDB believes it has. */

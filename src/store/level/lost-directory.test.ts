@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 
 describe('a directory in use', () => {
-  test('is there while it is written to', async () => {
+  test('is not reported as lost while it is written to', async () => {
     for (let turn = 0; turn < 20; turn += 1) {
       await engine.write(rows(1_000), { sync: false });
       expect(await disk.lost()).toBeUndefined();
@@ -48,14 +48,14 @@ describe('a directory in use', () => {
   test('is lost when it is deleted', async () => {
     rmSync(directory, { recursive: true });
     await engine.write(rows(1), { sync: true }); // as if nothing had happened
-    expect(await disk.lost()).toMatch(/log cannot be used: it is not there/);
+    expect(await disk.lost()).toMatch(/log cannot be used: it does not exist/);
   });
 
-  test('is lost while it is moved away, also when a copy stands in its place', async () => {
+  test('is lost while it is moved away, even if a copy replaces it', async () => {
     renameSync(directory, aside);
-    expect(await disk.lost()).toMatch(/it is not there/);
+    expect(await disk.lost()).toMatch(/it does not exist/);
     cpSync(aside, directory, { recursive: true });
-    expect(await disk.lost()).toMatch(/is another one than this node opened/);
+    expect(await disk.lost()).toMatch(/was replaced after this node opened it/);
     rmSync(directory, { recursive: true });
     renameSync(aside, directory);
     expect(await disk.lost()).toBeUndefined();
@@ -72,7 +72,7 @@ describe('a directory in use', () => {
     expect(await disk.lost()).toMatch(/bring (it|them) back/);
   });
 
-  test('has nothing to lose once it is closed', async () => {
+  test('is not reported as lost once it is closed', async () => {
     await engine.close();
     await file.close();
     rmSync(directory, { recursive: true });

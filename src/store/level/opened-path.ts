@@ -10,7 +10,7 @@ export async function lostFrom(path: string, opened: FileHandle): Promise<string
   try {
     const [own, there] = await Promise.all([opened.stat({ bigint: true }), stat(path, { bigint: true })]);
     if (own.ino !== there.ino || own.dev !== there.dev)
-      return `${path} is another one than this node opened: put its own back, and start again`;
+      return `${path} was replaced after this node opened it: restore the original and start the node again`;
     await access(path, constants.W_OK);
     return undefined;
   } catch (error) {

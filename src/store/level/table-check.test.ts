@@ -27,12 +27,12 @@ async function tables(compress: boolean): Promise<Buffer[]> {
 }
 
 describe.each([true, false])('tables, compressed: %s', (compress) => {
-  it('are whole as they were written', async () => {
+  it('pass the check when they are intact', async () => {
     expect((await tables(compress)).length).toBeGreaterThan(0);
     expect(await damagedTables(directory)).toEqual([]);
   });
 
-  it('are not with any one byte flipped, except in the padding of the end', async () => {
+  it('fail the check if any byte is flipped, except in the padding of the footer', async () => {
     for (const table of await tables(compress)) {
       const step = Math.max(1, Math.floor(table.length / 500));
       for (let at = 0; at < table.length - 48; at += step) {
@@ -42,7 +42,7 @@ describe.each([true, false])('tables, compressed: %s', (compress) => {
           /written|after the table|no end/,
         );
       }
-      expect(tableProblem(table.subarray(0, -1))).toBe('its end is not what was written');
+      expect(tableProblem(table.subarray(0, -1))).toBe('its footer is corrupt');
     }
   });
 });

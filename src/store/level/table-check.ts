@@ -38,7 +38,7 @@ export async function damagedTables(directory: string): Promise<string[]> {
 export function tableProblem(table: Buffer): string | undefined {
   const footer = table.subarray(-FOOTER_BYTES);
   if (footer.length < FOOTER_BYTES || footer.readBigUInt64LE(FOOTER_BYTES - 8) !== MAGIC)
-    return 'its end is not what was written';
+    return 'its footer is corrupt';
   try {
     const reader = new Reader(footer);
     const roots = [reader.handle(), reader.handle()];
@@ -61,7 +61,7 @@ function verifiedBlock(table: Buffer, { offset, size }: Handle): Buffer {
   const stored = table.readUInt32LE(end + 1);
   const crc = crc32c(table.subarray(offset, end + 1));
   const masked = (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
-  if (masked !== stored) throw new BadBlock(`the block at ${offset} (${size} bytes) is not what was written`);
+  if (masked !== stored) throw new BadBlock(`the block at ${offset} (${size} bytes) is corrupt`);
   const block = table.subarray(offset, end);
   return table[end] === SNAPPY ? uncompressed(block) : block;
 }
@@ -90,7 +90,7 @@ class Reader {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
       const byte = this.bytes[this.at];
-      if (byte === undefined) throw new BadBlock('a number in it has no end');
+      if (byte === undefined) throw new BadBlock('a varint in it is truncated');
       this.at += 1;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;

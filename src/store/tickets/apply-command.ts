@@ -42,7 +42,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   at.state.forget(table.sweep(at.nowMs, rowKey));
 
   if (requestId === '') {
-    if (home.kind !== 'run') fail('something is said of an order that has no run');
+    if (home.kind !== 'run') fail('a payment or notification command has no run');
     return { position, ...report(at, decoded.caller, home.run, command) };
   }
 
@@ -147,7 +147,7 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   if (command.cancel) return endHold(at, run, command.cancel.order, 'Cancel');
   if (command.refund) return refund(at, run, command.refund);
   if (command.publish) return publish(at, run, command.publish);
-  if (!command.setSale) fail('a command on a run that nothing executes');
+  if (!command.setSale) fail('unknown kind of command on a run');
   return setSale(at, run, command.setSale);
 }
 
@@ -155,6 +155,6 @@ function executeOnPlain(at: ApplyingCommand, keys: KeyStore, command: pb.Command
   if (command.kvPut) return kvPut(at, keys, command.kvPut);
   if (command.kvDelete) return kvDelete(at, keys, command.kvDelete);
   if (command.kvCompareAndSet) return kvCompareAndSet(at, keys, command.kvCompareAndSet);
-  if (!command.kvDecrement) fail('a command on a plain key that nothing executes');
+  if (!command.kvDecrement) fail('unknown kind of command on a plain key');
   return kvDecrement(at, keys, command.kvDecrement);
 }

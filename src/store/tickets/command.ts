@@ -177,7 +177,7 @@ export function checkAskedNotAfter({ getOutcome }: pb.Command.$Properties, nowMs
   if ((getOutcome?.askedNotAfterMs ?? 0) <= nowMs + NOT_AFTER_AHEAD_MS_MAX) return;
   throw invalid({
     field: 'asked_not_after_ms',
-    message: "may be at most 15 minutes ahead, as a command's not_after_ms: no command can have a later one",
+    message: 'may be at most 15 minutes ahead, because no command can have a later not_after_ms',
   });
 }
 

@@ -8,8 +8,8 @@ import { encodeEntry, Replica } from './testing/replica.js';
 const naming = (data: Uint8Array): Uint8Array =>
   pb.CommandEntry.encode({ ...pb.CommandEntry.decode(data), nameDigest: true }).finish();
 
-describe('an entry that names a digest', () => {
-  it('says so to the host, whatever else it holds, and the next one does not', () => {
+describe('an entry that asks for a digest', () => {
+  it('signals that to the host, and the next entry does not', () => {
     const replica = new Replica();
     expect(replica.machine.digestNamed).toBe(false);
     replica.apply(replica.machine.expireEntry(T0, true));

@@ -59,5 +59,5 @@ export function runProblem(
   if (isRun(run.line ?? '', run.train ?? '', run.date ?? '')) return undefined;
   if (!isName(run.line)) return nameProblem(`${field}.line`, run.line);
   if (!isName(run.train)) return nameProblem(`${field}.train`, run.train);
-  return { field: `${field}.date`, message: 'must be a date, as 2026-12-01' };
+  return { field: `${field}.date`, message: 'must be a date such as 2026-12-01' };
 }

@@ -18,7 +18,7 @@ export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean
   const { order } = record.outcome;
   if (order.states[0] !== HELD || heldUntilMs(order) > at.nowMs) return false;
   const step = whatFollows(order, HELD, 'the time is over');
-  if (typeof step !== 'object') fail('a hold that does not end');
+  if (typeof step !== 'object') fail('an overdue hold has no transition');
   take(at, run, record, step);
   return order.states[0] !== HELD;
 }

@@ -66,14 +66,14 @@ describe('a party', () => {
     expect(inventory.choose(1, 3, nobody(2))).toEqual([12, 13]);
   });
 
-  it('gives its window to who asked for it', () => {
+  it('gives the window seat to the passenger who asked for it', () => {
     const seats = new Inventory(layout, 1).choose(0, 1, [undefined, 'aisle', 'window']);
     expect(labels(seats)).toEqual(['3-1B', '3-1C', '3-1A']);
   });
 });
 
 describe('an inventory', () => {
-  it('refuses to give a seat a second owner, or to take back what nobody has', () => {
+  it('refuses to give a seat a second owner, or to release a free seat', () => {
     const inventory = new Inventory(layout, 4);
     inventory.take(0, 1, 3, 'held');
     expect(() => inventory.take(0, 2, 4, 'sold')).toThrow(/second owner/);

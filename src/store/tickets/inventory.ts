@@ -111,7 +111,7 @@ export class Inventory {
 
   release(seat: number, from: number, to: number, was: Holding): void {
     const { taken, segments } = this;
-    if (!taken.isSet(seat, from, to)) fail('a seat was given back that was not taken');
+    if (!taken.isSet(seat, from, to)) fail('a free seat was released');
     taken.clear(seat, from, to);
     const start = taken.clearFrom(seat, from);
     const end = taken.clearUntil(seat, to, segments);

@@ -36,7 +36,7 @@ function note(
   if (told) return noteTold(at, run, record, told);
   if (openPayment) return noteOpen(at, run, record, openPayment.payment ?? '');
   if (moneyBack) return noteMoneyBack(at, run, record, moneyBack);
-  if (!unpaid) fail('something is said of an order that nobody notes');
+  if (!unpaid) fail('unknown kind of payment or notification command');
   if (record.outcome.order.money?.payment === unpaid.payment) follow(at, run, record, 'Unpaid');
   return undefined;
 }

@@ -25,7 +25,7 @@ export function dropLedger(command: pb.Command.$Properties): void {
 const currencyProblem = (currency: string | null | undefined): Problem | undefined =>
   CURRENCY.test(currency ?? '')
     ? undefined
-    : { field: 'currency', message: 'must be three capital letters, as CNY' };
+    : { field: 'currency', message: 'must be three capital letters, such as CNY' };
 
 /** Checks that the fares, the currency and the hold time of a purchase are consistent. */
 export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
@@ -33,18 +33,22 @@ export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undef
   const count = fares?.length ?? 0;
   if (count === 0)
     return currency
-      ? { field: 'fares', message: 'must be one a passenger where there is a currency' }
+      ? { field: 'fares', message: 'must have one fare for each passenger if a currency is given' }
       : undefined;
-  if (count !== passengers?.length) return { field: 'fares', message: 'must be one a passenger' };
+  if (count !== passengers?.length)
+    return { field: 'fares', message: 'must have one fare for each passenger' };
   let sum = 0;
   for (const fare of fares ?? []) {
     const problem = countProblem('fares', fare, 0, AMOUNT_MAX);
     if (problem !== undefined) return problem;
     sum += fare;
   }
-  if (sum === 0) return { field: 'fares', message: 'must not all be 0: leave them out where nobody pays' };
+  if (sum === 0) return { field: 'fares', message: 'must not all be 0: omit them for a free order' };
   if (!holdMs)
-    return { field: 'hold_ms', message: 'must be above 0 where there are fares: seats wait for the money' };
+    return {
+      field: 'hold_ms',
+      message: 'must be above 0 if there are fares, because the seats are held until they are paid for',
+    };
   return currencyProblem(currency);
 }
 
@@ -60,7 +64,7 @@ export function reportProblem(command: pb.Command.$Properties): Problem | undefi
   if (requestId)
     return {
       field: 'request_id',
-      message: 'must be empty for what is said of an order: the order shows it, and it may be said again',
+      message: 'must be empty for payment and notification commands, which are idempotent without it',
     };
   if (paid)
     return (
@@ -72,7 +76,12 @@ export function reportProblem(command: pb.Command.$Properties): Problem | undefi
     const { debt, refund } = moneyBack;
     const problem = countProblem('debt', debt, 1, NUMBER_MAX);
     if (problem !== undefined || !refund) return problem;
-    return paymentProblem(refund) && { field: 'refund', message: 'must be as a payment is named, or empty' };
+    return (
+      paymentProblem(refund) && {
+        field: 'refund',
+        message: 'must be empty or have the format of a payment id',
+      }
+    );
   }
   if (told) return countProblem('revision', told.revision, 1, NUMBER_MAX);
   return paymentProblem((openPayment ?? unpaid)?.payment);

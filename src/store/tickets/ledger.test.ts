@@ -9,7 +9,7 @@ import { encodeEntry, Replica } from './testing/replica.js';
 import { closed, FARE, opened, PAY_BY, reasonOf, Sale } from './testing/sale.js';
 
 describe('an order with a price', () => {
-  it('is sold by the money that comes in for it, and by nothing else', () => {
+  it('is sold only by a payment', () => {
     const sale = new Sale();
     expect(reasonOf(sale.send(T0, follow('confirm', 'o')))).toBe('PAYMENT_REQUIRED');
     expect(sale.say(T0, opened)).toBe('held open');
@@ -18,7 +18,7 @@ describe('an order with a price', () => {
     expect(sale.changes).toEqual(['held', 'payment opened', 'sold']);
   });
 
-  it('has one payment, for good: whoever opens a second is told which', () => {
+  it('has only one payment, and an attempt to open a second returns the first', () => {
     const sale = new Sale();
     sale.say(T0, opened, { openPayment: { payment: 'p2' } });
     expect(sale.order?.money?.payment).toBe('p1');
@@ -30,7 +30,7 @@ describe('an order with a price', () => {
     expect(sale.stands).toBe('expired unpaid');
   });
 
-  it('waits for an open payment ten minutes from the entry that finds its time over, however late that comes', () => {
+  it('waits ten minutes for an open payment, counted from the entry that notices the deadline', () => {
     const late = PAY_BY + 45 * MINUTE;
     const paid = new Sale();
     paid.say(T0, opened);
@@ -55,7 +55,7 @@ describe('an order with a price', () => {
   });
 });
 
-describe('money that comes while nobody can note it', () => {
+describe('a payment that arrives while it cannot be recorded', () => {
   const later = (minutes: number): number => PAY_BY + minutes * MINUTE;
 
   it('buys the tickets once the group has a quorum again, an hour after the time to pay was over', () => {
@@ -64,7 +64,7 @@ describe('money that comes while nobody can note it', () => {
     expect(sale.pay(later(60))).toBe('sold paid');
   });
 
-  it('buys them when the payment service is away for less than ten minutes, else it is owed back', () => {
+  it('buys the tickets if the payment service is down for less than ten minutes, and is refunded otherwise', () => {
     for (const [away, stands] of [
       [9, 'sold paid'],
       [10, `expired unpaid, ${FARE} CNY owed`],
@@ -111,7 +111,7 @@ describe('money that comes while nobody can note it', () => {
   });
 });
 
-describe('money that buys nothing', () => {
+describe('a payment that buys nothing', () => {
   const owed = `${FARE} CNY owed`;
   const tooLate = (sale: Sale): string => {
     for (const minutes of [0, 10]) sale.say(PAY_BY + minutes * MINUTE, opened);
@@ -154,13 +154,13 @@ describe('money that buys nothing', () => {
   });
 });
 
-describe('tickets given back', () => {
+describe('refunded tickets', () => {
   const refund = (owed: number | undefined, passengers: string[] = []): pb.Command.$Properties => {
     const command = follow('refund', 'o', {}, passengers);
     return { ...command, refund: { ...command.refund, ...(owed !== undefined && { owed }) } };
   };
 
-  it('owe what the refund says, at most what was paid for them; the rest is kept', () => {
+  it('create a refund of the given amount, up to what was paid, and the rest is retained', () => {
     const sale = new Sale([FARE, FARE]);
     sale.pay(T0, 'p1', 2 * FARE);
     expect(reasonOf(sale.send(T0, refund(undefined)))).toBe('QUOTE_REQUIRED');
@@ -194,8 +194,8 @@ describe('tickets given back', () => {
   });
 });
 
-describe('what a buyer was told', () => {
-  it('is noted up to a revision, of which those in between that tell him nothing count as told', () => {
+describe('the notifications of a buyer', () => {
+  it('are recorded up to a revision, skipping changes that need none', () => {
     const sale = new Sale();
     expect(sale.order?.told).toBe(1);
     sale.say(T0, opened);
@@ -206,7 +206,7 @@ describe('what a buyer was told', () => {
     expect(sale.say(T0, { told: { revision: 4 } })).toBe('CHANGE_NOT_FOUND');
   });
 
-  it('is listed where it was given up, until it is sent again by hand', () => {
+  it('are listed as abandoned until they are resent manually', () => {
     const sale = new Sale();
     sale.pay(T0);
     const givenUp = { told: { revision: 2, failure: 'no such mailbox' } };
@@ -216,7 +216,7 @@ describe('what a buyer was told', () => {
     expect(sale.order?.untold).toEqual([]);
   });
 
-  it('waits for no person where its buyer has not said where to tell him', () => {
+  it('need no operator if the buyer has no address', () => {
     const waiting = (failure: string): number => {
       const sale = new Sale();
       sale.pay(T0);
@@ -229,8 +229,8 @@ describe('what a buyer was told', () => {
   });
 });
 
-describe('an order without a price in a group that tells nobody', () => {
-  it('has the rows that entries of the format before give it', () => {
+describe('an order without a price in a group without notifications', () => {
+  it('has the same rows as in the previous entry format', () => {
     const rows = [8, 9].map((format) => {
       const replica = new Replica();
       const send = (timeMs: number, command: pb.Command.$Properties) =>
@@ -247,7 +247,7 @@ describe('an order without a price in a group that tells nobody', () => {
     expect(rows[1]).toEqual(rows[0]);
   });
 
-  it('is all that entries of the format before can sell, whatever they are asked', () => {
+  it('is the only kind that the previous entry format can sell', () => {
     const replica = new Replica();
     const send = (command: pb.Command.$Properties) =>
       replica.apply(encodeEntry(T0, [{ command }], { format: 8 }))[0];

@@ -25,7 +25,7 @@ function checkQuery(request: pb.QueryLineRequest.$Properties): void {
     ['to_station', toStation],
   ] as const)
     if (!isName(text)) refuseProblem({ field, message: 'must be 1 to 64 printable characters' });
-  if (!isDate(date)) refuseProblem({ field: 'date', message: 'must be a date, as 2026-12-01' });
+  if (!isDate(date)) refuseProblem({ field: 'date', message: 'must be a date such as 2026-12-01' });
 }
 
 /** A trip on a specific run. */
@@ -194,7 +194,7 @@ export function listRuns(
   const line = request.line ?? '';
   const limit = limitOf(request.limit, LIST_LIMIT_MAX);
   if (request.date && !isDate(request.date))
-    refuseProblem({ field: 'date', message: 'must be empty or a date, as 2026-12-01' });
+    refuseProblem({ field: 'date', message: 'must be empty or a date such as 2026-12-01' });
   const afterTrain = request.afterTrain ?? '';
   const afterDate = request.afterDate ?? '';
   const runs: pb.RunSummary.$Properties[] = [];

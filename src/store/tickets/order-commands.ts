@@ -48,7 +48,7 @@ export function endHold(
   const { order } = record.outcome;
   const step = whatFollows(order, orderState(order), on);
   if (typeof step === 'string') return refuse(step);
-  take(at, run, record, step ?? fail('a hold that neither ends nor says why'));
+  take(at, run, record, step ?? fail('confirming or cancelling gave neither a transition nor a refusal'));
   return show(run, record);
 }
 
@@ -71,7 +71,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   if (tickets.length === 0) fail('a sold order without a sold ticket');
   const refused = oweFor(order, tickets, command.owed, at.nowMs);
   if (refused !== undefined) return refused;
-  take(at, run, record, step ?? fail('a sold ticket that cannot be given back'), {
+  take(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
     tickets,
     amount: command.owed ?? 0,
   });

@@ -56,7 +56,7 @@ describe('orders of a run', () => {
     'are damaged where a row has more than fit in: $given given',
     (row) => {
       const rows = new Map([[ordersRow(0), pb.OrdersRow.encode(row).finish()]]);
-      expect(() => Array.from(new Replica().machine.adopt(BUCKET, rows))).toThrow(/more orders than fit/);
+      expect(() => Array.from(new Replica().machine.adopt(BUCKET, rows))).toThrow(/too many orders/);
     },
   );
 
@@ -77,7 +77,7 @@ describe('orders of a run', () => {
     expect(restless.store.dump()).toEqual(steady.store.dump());
   });
 
-  it('leave their rows a day after their end, and the last row stays to say which is the next', () => {
+  it('are deleted a day after they end, but the last row stays because it numbers the next', () => {
     const replica = onSale(30);
     sell(replica, 0, 18);
     const later = T0 + 2 * DAY;

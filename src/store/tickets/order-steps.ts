@@ -42,7 +42,7 @@ export function take(at: Applying, run: Run, record: OrderRecord, step: Step, de
 }
 
 function moveMoney({ money, states }: Order, to: MoneyState, nowMs: number): void {
-  if (money === undefined) fail('an order without a price came to owe one');
+  if (money === undefined) fail('the payment state of an order without a price was changed');
   money.state = to;
   const isLate = to === CLOSING || (to === OPEN && !states.some(isLive));
   if (!isLate) money.lateMs = 0;
@@ -58,7 +58,7 @@ export function changed(
   { amount = 0, tickets = [] }: Details = {},
 ): void {
   const { order } = record.outcome;
-  if (!addsUp(order)) fail('what was paid is not what tickets cost, what was kept and what goes back');
+  if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
   if (change !== undefined) noteChange(at, order, change, amount, tickets);
   run.changed(record, at.nowMs);
   at.state.runs.touch(run);

@@ -33,7 +33,7 @@ const seatIsFreeAt = (replica: Replica, timeMs: number): void => {
 };
 
 describe('the answer of a command on an order', () => {
-  it('is told again whole, and recorded without what older replicas do not know', () => {
+  it('is replayed in full, but recorded without the fields that older replicas do not know', () => {
     const replica = new Replica();
     replica.one(T0, publish());
     replica.one(T0, purchase({ holdMs: MINUTE }, { requestId: 'hold' }));
@@ -48,7 +48,7 @@ describe('the answer of a command on an order', () => {
   });
 });
 
-describe('an outcome that was told', () => {
+describe('an outcome that GetOutcome has returned', () => {
   it.each([5, 0])('of a refusal stays so until the notAfter asked about has passed (%i)', (ahead) => {
     const replica = soldOut();
     expect(reasonOf(replica.one(T0, late(1)))).toBe('SOLD_OUT');
@@ -127,8 +127,8 @@ describe('an outcome that was told', () => {
   });
 });
 
-describe('an entry of the format before', () => {
-  it('leaves rows as the version before left them', () => {
+describe('an entry of the previous format', () => {
+  it('writes the same rows as the previous version', () => {
     const replica = soldOut();
     replica.one(T0, late(1));
     replica.checkpoint();

@@ -34,8 +34,8 @@ function onSale(): Replica {
 
 const told = (id: string, revision: number, failure = '') => report(id, { told: { revision, failure } });
 
-describe('messages that are owed', () => {
-  it('come in the order of their changes, each anew only when its order changes', () => {
+describe('pending notifications', () => {
+  it('are queued in the order of their changes, and again only when the order changes', () => {
     const replica = onSale();
     for (const id of ['a', 'b', 'c']) replica.one(T0, purchase({ passengers: [id] }, { requestId: id }));
     const [first, second] = owedOrders(replica.machine, 'messages', 0, 2);
@@ -118,7 +118,7 @@ describe('messages that are owed', () => {
     expect(tally()).toEqual([1, T0 + 9, 0]);
   });
 
-  it('go with their run when the group is split, and so does that buyers are told', () => {
+  it('move with their run in a split, as does the notification setting', () => {
     const replica = onSale();
     replica.one(T0, purchase({}, { requestId: 'a' }));
     const { left, right } = cut(replica, trainKey(RUN.line, 'G0'));
@@ -130,13 +130,13 @@ describe('messages that are owed', () => {
     expect(owed(right, 'messages')).toEqual([]);
   });
 
-  it('are owed by whoever leads before it has heard whether buyers are told', () => {
+  it('are recorded under a leader that has not yet learned the notification setting', () => {
     const replica = onSale();
     replica.apply(replica.machine.expireEntry(T0));
     expect(replica.machine.state.notes).toBe(true);
   });
 
-  it('are owed no longer where nobody is told any more, once the order changes', () => {
+  it('are dropped at the next change of the order once notifications are off', () => {
     const replica = onSale();
     replica.one(T0, purchase({}, { requestId: 'a' }));
     replica.notes = false;
@@ -145,8 +145,8 @@ describe('messages that are owed', () => {
   });
 });
 
-describe('money that is owed', () => {
-  it('is a payment that is open past its time, since then, until the provider has closed it', () => {
+describe('pending payment tasks', () => {
+  it('include an overdue payment, until the provider has closed it', () => {
     const sale = new Sale();
     sale.say(T0, opened);
     expect(owed(sale.replica, 'money')).toEqual([]);
@@ -159,7 +159,7 @@ describe('money that is owed', () => {
     expect(owed(sale.replica, 'money')).toEqual([]);
   });
 
-  it('is what has to go back; what failed to waits for a person', () => {
+  it('include refunds, and a failed refund waits for an operator', () => {
     const sale = new Sale();
     sale.pay(T0, 'p1', FARE + 1);
     expect(owed(sale.replica, 'money')).toEqual(['o']);
@@ -190,14 +190,14 @@ describe('an order that has ended', () => {
     expect(isKept(sale, T0 + YEAR + ENDED_ORDER_KEPT_MS + 1)).toBe(false);
   });
 
-  it('stays again when money comes for it after all', () => {
+  it('is kept again if a late payment arrives for it', () => {
     const sale = new Sale();
     sale.send(T0, follow('cancel', 'o'));
     sale.pay(T0 + 1);
     expect(isKept(sale, T0 + YEAR)).toBe(true);
   });
 
-  it('stays for thirty days where money went back, which may bounce as long', () => {
+  it('is kept for thirty days after a refund, which may still bounce', () => {
     const sale = new Sale();
     sale.send(T0, follow('cancel', 'o'));
     sale.pay(T0);
@@ -212,7 +212,7 @@ describe('an order that has ended', () => {
     expect(isKept(sale, T0 + 2 * SENT_BACK_KEPT_MS + 1)).toBe(false);
   });
 
-  it('stays listed for half a year where something was given up, and a day once it is settled', () => {
+  it('is kept for half a year with an abandoned task, and for a day once that is resolved', () => {
     const givenUp = { told: { revision: 3, failure: 'no such mailbox' } };
     for (const settles of [false, true]) {
       const sale = new Sale();

@@ -85,7 +85,10 @@ function coachProblem(field: string, coach: pb.Coach.$Properties): Problem | und
     gone.some((label) => parseSeat(label, rows, letters) === undefined) ||
     new Set(gone).size !== gone.length
   )
-    return { field: `${field}.missing`, message: 'must be seats of the coach, as 1A, each once' };
+    return {
+      field: `${field}.missing`,
+      message: 'must be seats of the coach, such as 1A, without duplicates',
+    };
   if (gone.length >= rows * letters.length) return { field: `${field}.missing`, message: 'leaves no seat' };
   return undefined;
 }

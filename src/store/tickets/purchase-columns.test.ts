@@ -84,13 +84,13 @@ describe('purchases in columns', () => {
     );
   });
 
-  it('have a place for each field of a purchase: what has none is lost on the way to the replicas', () => {
+  it('have a column for every field of a purchase, because any other field would not reach the replicas', () => {
     const fields = Object.keys(pb.Purchase.prototype).filter((name) => name !== 'constructor');
     const journey = ['class', 'currency', 'fromStation', 'fromStop', 'run', 'toStation', 'toStop'];
     expect(fields.sort()).toEqual([...journey, 'fares', 'holdMs', 'passengers'].sort());
   });
 
-  it('are not for a caller with too long a name, who is refused as ever', () => {
+  it('are not used for a caller whose name is too long, which is refused as before', () => {
     const command = { requestId: 'r', notAfterMs: T0, purchase: { run: RUN, class: 'second' } };
     const entry = new CommandEntry(COLUMNS_ENTRY_FORMAT, 1);
     entry.add({ caller: 'x'.repeat(129), seller: '' }, pb.Command.encode(command).finish(), false, command);
@@ -98,7 +98,7 @@ describe('purchases in columns', () => {
     expect(read?.commands.map((each) => each.command)).toEqual([undefined]);
   });
 
-  it('that do not fit together are no entry, and neither are a party of none, of one passenger twice, or of six', () => {
+  it('make the entry invalid if they are inconsistent, or a party is empty, too large or has a duplicate', () => {
     const good: pb.Purchases.$Properties = {
       rangeVersion: 1,
       buyers: [{ caller: 'ann' }],

@@ -205,6 +205,6 @@ function readJourney(of: pb.Purchase.$Properties): Journey {
 }
 
 function valid<T>(value: T | undefined): T {
-  if (value === undefined) throw new RangeError('the columns of an entry do not fit together');
+  if (value === undefined) throw new RangeError('the columns of an entry are inconsistent');
   return value;
 }

@@ -56,7 +56,7 @@ export class RecordRow {
       return row;
     }
     const { given, orders } = pb.OrdersRow.decode(value);
-    if (orders.length > given || given > ORDERS_A_ROW) throw damage('a row has more orders than fit in');
+    if (orders.length > given || given > ORDERS_A_ROW) throw damage('a shared row has too many orders');
     row.given = given;
     for (const bytes of orders) {
       const order = pb.SharedOrder.decode(bytes);

@@ -103,8 +103,8 @@ describe('two replicas of one log', () => {
   });
 });
 
-describe('a replica that nobody waits for', () => {
-  it('has the rows of one that answers', () => {
+describe('a replica on which no caller waits for answers', () => {
+  it('has the same rows as one that computes the answers', () => {
     fc.assert(
       fc.property(randomEntries, (entries) => {
         const rows = [true, false].map((tells) => {

@@ -159,6 +159,6 @@ function checkInventory({ classes, train, date }: Run, rows: Rows): void {
     if (row === undefined) throw damage(`run ${train} ${date} has no inventory row of class ${name}`);
     const { words } = decodeTaken(row, inventory.published, inventory.segments);
     if (words.some((word, at) => word !== inventory.taken.words[at]))
-      throw damage(`run ${train} ${date}: the orders of class ${name} are not its inventory`);
+      throw damage(`run ${train} ${date}: the orders of class ${name} do not match its inventory`);
   }
 }

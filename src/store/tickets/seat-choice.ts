@@ -46,7 +46,7 @@ export function chooseSeats(
   const kind = kindBit(party[0]);
   let seat = tightest(inventory, from, to, kind, fit.slack);
   if (seat < 0 && kind !== 0) seat = tightest(inventory, from, to, 0, fit.slack);
-  if (seat < 0) fail('the counts promise a free seat that no seat is');
+  if (seat < 0) fail('the counts show a free seat, but none was found');
   return [seat];
 }
 
@@ -59,13 +59,13 @@ function seatParty(
 ): number[] {
   const { gaps, layout } = inventory;
   const forced = [...seatsOf(gaps.around(from, to, 0, fit.slack - 1))]; // seats with a tighter fit are part of every best choice
-  if (forced.length !== fit.tighter) fail('the counts promise free seats that no seats are');
+  if (forced.length !== fit.tighter) fail('the counts show more free seats than were found');
   const equal = seatsOf(gaps.around(from, to, fit.slack, fit.slack));
   const seats =
     forced.length === 0
       ? nearest(layout, equal, party)
       : around(layout, forced, equal, party.length - forced.length);
-  if (seats.length !== party.length) fail('the counts promise free seats that no seats are');
+  if (seats.length !== party.length) fail('the counts show more free seats than were found');
   return assignSeats(layout, seats, party);
 }
 

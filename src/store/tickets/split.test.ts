@@ -54,7 +54,7 @@ describe('a split of a ticket group', () => {
     expect(sold(again.left, 'G1', DATES[2]!, 'a')).toBe('EPOCH_STALE');
   });
 
-  it('at a date from which on a train does not run yet keeps its row, and takes what is published later', () => {
+  it('before the first date of a train keeps its row, and the new half accepts later publications', () => {
     const { left, right } = cut(onSale(['G1']), runKey(RUN.line, 'G1', '2026-12-09'));
     expect(datesOf(left, 'G1')).toEqual(DATES);
     expect(right.machine.state.timeMs).toBe(T0);

@@ -65,7 +65,7 @@ describe('a stop where nobody may board', () => {
     ]);
   });
 
-  it('is told with the run', () => {
+  it('is reported in the plan of the run', () => {
     const replica = onSale(stops);
     replica.restart();
     const { stops: told } = pb.GetRunResponse.decode(replica.ask(runQuestion({ run: RUN })));
@@ -134,7 +134,7 @@ describe('the date of departure', () => {
     expect(dates(replica, 'JNK', march)).toEqual(['2026-03-30']);
   });
 
-  it('counts days as the stop times do where the zone is none', () => {
+  it('counts days by the stop times if the time zone is unknown', () => {
     const replica = onSale(STOPS, { timezone: 'Nowhere/Land' });
     expect(dates(replica, 'VNP', december)).toEqual(['2026-12-01']);
   });

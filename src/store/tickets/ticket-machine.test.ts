@@ -31,7 +31,7 @@ function onSale(): Replica {
 const BUCKET = runBucket(RUN.line, RUN.train, RUN.date);
 
 describe('publish', () => {
-  it('is done again by the same plan and refused by another', () => {
+  it('is idempotent for the same plan, and refuses a different one', () => {
     const replica = onSale();
     expect(reasonOf(replica.one(T0, publish()))).toBe('done');
     expect(reasonOf(replica.one(T0, publish({ coaches: COACHES.slice(1) })))).toBe('RUN_EXISTS');
@@ -195,7 +195,7 @@ describe('a refund', () => {
     expect(reasonOf(replica.one(T0, follow('refund', requestId)))).toBe('ALREADY_REFUNDED');
   });
 
-  it('belongs to who bought', () => {
+  it('is allowed only for the buyer', () => {
     const replica = onSale();
     const { requestId } = replica.one(T0, purchase(), 'ann');
     expect(reasonOf(replica.one(T0, follow('refund', requestId), 'eve'))).toBe('ORDER_NOT_FOUND');
@@ -360,7 +360,7 @@ describe('an entry', () => {
     expect(() => onSale().apply(data)).toThrow(/upgrade/);
   });
 
-  it('has no effect outside the range or by another route than its own', () => {
+  it('has no effect outside the range or with an outdated range version', () => {
     const range = { start: lineKey('k'), end: prefixEnd(lineKey('k')), confVersion: 1, rangeVersion: 2 };
     const replica = new Replica(7, undefined, range);
     const sent = (command: pb.Command.$Properties, rangeVersion: number) =>
@@ -465,7 +465,7 @@ describe('rows that contradict each other', () => {
       row[row.length - 1]! ^= 1;
     });
     const adopt = () => Array.from(replica.machine.adopt(BUCKET, replica.store.rowsOf(BUCKET)));
-    expect(adopt).toThrow(/not its inventory/);
+    expect(adopt).toThrow(/do not match its inventory/);
   });
 
   it('are damage when one cannot be read', () => {

@@ -64,7 +64,8 @@ function overlaps(line: string, start: string, end: string): boolean {
   return to > start && (end === '' || from < end);
 }
 
-const foreign = (): RailkvError => new RailkvError('EPOCH_STALE', 'another group holds what is asked for');
+const foreign = (): RailkvError =>
+  new RailkvError('EPOCH_STALE', 'the requested key belongs to another group: refresh the route and retry');
 
 export class TicketState {
   /** The group's time: the latest timestamp of any applied entry, in milliseconds since the epoch. Only `setBack` lowers it. */

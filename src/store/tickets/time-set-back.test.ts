@@ -52,7 +52,7 @@ const left = (replica: Replica): string =>
   Buffer.from(replica.machine.state.keys.value('left') ?? []).toString();
 
 describe('a group whose time is ahead of all clocks', () => {
-  it('sells again with the first command that comes in time by them', () => {
+  it('sells again from the first command that is valid by those clocks', () => {
     const replica = onSale();
     expect(one(replica, WRONG, buy('refused', RIGHT))).toBe('REQUEST_EXPIRED');
     expect(one(replica, RIGHT + MINUTE, buy('next', RIGHT + MINUTE))).toBe('done');
@@ -70,14 +70,14 @@ describe('a group whose time is ahead of all clocks', () => {
     expect(replica.machine.state.timeMs).toBe(WRONG);
   });
 
-  it('stays where it is when the sender’s clock agrees with it: then those of the nodes are behind', () => {
+  it('keeps its time if the clock of the sender agrees with it, because then the node clocks are behind', () => {
     const replica = onSale();
     one(replica, WRONG, buy('first', WRONG));
     expect(one(replica, RIGHT, buy('next', WRONG))).toBe('done');
     expect(replica.machine.state.timeMs).toBe(WRONG);
   });
 
-  it('stays where it is with entries of the format before, whose rows are the same to the byte', () => {
+  it('keeps its time with entries of the previous format, whose rows must not change', () => {
     const format = STOP_RULES_ENTRY_FORMAT;
     const replicas = [CLOCKS_APART_MS, 0].map((apartMs) => {
       const replica = new Replica();
@@ -115,7 +115,7 @@ describe('no id runs twice because the time was set back', () => {
     expect(left(replica)).toBe('5');
   });
 
-  it('nor is it done when it is sent again with a later notAfter', () => {
+  it('a request that was sent before is refused even with a later notAfter', () => {
     const replica = forgotten();
     const again = { command: count(RIGHT + 5 * MINUTE, 'x'), maybeDone: true };
     expect(reasonOf(agreed(replica, RIGHT, again)[0])).toBe('REQUEST_EXPIRED');
@@ -125,7 +125,7 @@ describe('no id runs twice because the time was set back', () => {
     expect(left(replica)).toBe('5');
   });
 
-  it('but what happens once however often it is asked for is done at once', () => {
+  it('commands that take effect only once are executed immediately', () => {
     const replica = forgotten();
     const later = RIGHT + 5 * MINUTE;
     expect(one(replica, RIGHT, buy('held', later, 10 * MINUTE))).toBe('done');
@@ -138,7 +138,7 @@ describe('no id runs twice because the time was set back', () => {
     expect(send('refund', later)).toBe('done');
   });
 
-  it('nobody is told that such an id never ran', () => {
+  it('GetOutcome never reports that a possibly forgotten request did not run', () => {
     const replica = forgotten();
     const ask = (askedNotAfterMs: number) => {
       const getOutcome = { key: 'left', askedRequestId: 'x', askedNotAfterMs };
@@ -150,7 +150,7 @@ describe('no id runs twice because the time was set back', () => {
     expect(left(replica)).toBe('6');
   });
 
-  it('what came too late by the time ahead stays refused, and what was told of it true', () => {
+  it('a request that was refused as expired stays refused', () => {
     const replica = onSale();
     expect(one(replica, WRONG, count(RIGHT, 'late'))).toBe('REQUEST_EXPIRED');
     const askedNotAfterMs = RIGHT + 2 * MINUTE;
@@ -176,7 +176,7 @@ describe('no id runs twice because the time was set back', () => {
     expect(one(replica, later, buy('p', later))).toBe('REQUEST_EXPIRED');
   });
 
-  it('nor in either half after a split, nor after a restart', () => {
+  it('neither in the halves of a split nor after a restart', () => {
     const parent = forgotten();
     parent.restart();
     const { left: plains, right: trains } = cut(parent, trainKey(RUN.line, RUN.train));
@@ -186,7 +186,7 @@ describe('no id runs twice because the time was set back', () => {
     }
   });
 
-  it('where entries of older formats did not say what was forgotten, for fifteen minutes', () => {
+  it('requests are refused for fifteen minutes if older entries did not track what was forgotten', () => {
     const replica = new Replica();
     const format = STOP_RULES_ENTRY_FORMAT;
     replica.apply(encodeEntry(T0, [{ command: publish() }], { format }));

@@ -111,7 +111,7 @@ describe.each([
     ]);
   });
 
-  it('shows what no checkpoint holds over what one does, and leaves memory as it was', async () => {
+  it('shows changes that are not checkpointed yet, and loads nothing into memory', async () => {
     await keys.put('a', 'b', 'c', 'd');
     await keys.checkpoint();
     keys.forget();
@@ -151,7 +151,7 @@ describe.each([
     expect(found).toEqual(all);
   });
 
-  it('ends a page early where its values weigh much', async () => {
+  it('ends a page early if its values are large', async () => {
     const value = new Uint8Array(PLAIN_VALUE_BYTES_MAX);
     for (let number = 100; number < 150; number += 1)
       await keys.change({ kvPut: { key: `${number}`, value } });
@@ -165,7 +165,7 @@ describe.each([
     expect(pages.flat()).toEqual(Array.from({ length: 50 }, (_, at) => `${100 + at}`));
   });
 
-  it('sees a value that is not what was written', async () => {
+  it('detects a corrupt value', async () => {
     await keys.put('a', 'b');
     await keys.checkpoint();
     keys.forget();
