@@ -61,9 +61,12 @@ export async function* decodeFrames(
 const damaged = (name: string, at: number, what: string): StoreError =>
   new StoreError('DAMAGED', `${name} is damaged at byte ${at}: ${what}`);
 
+/** Reads exact byte counts from a stream of pieces of any size. Each byte is copied once. */
 class Reader {
+  /** The offset of the next byte in the file. */
   at = 0;
-  #held: Buffer = Buffer.alloc(0);
+  /** The unread rest of the current piece. */
+  #rest: Uint8Array = new Uint8Array(0);
 
   constructor(
     private readonly name: string,
@@ -71,28 +74,27 @@ class Reader {
   ) {}
 
   async take(count: number): Promise<Buffer> {
-    while (this.#held.length < count)
-      if (!(await this.#pull()))
-        throw damaged(
-          this.name,
-          this.at + this.#held.length,
-          `the file is truncated by at least ${count - this.#held.length} bytes`,
-        );
-    const taken = this.#held.subarray(0, count);
-    this.#held = this.#held.subarray(count);
-    this.at += count;
-    return taken;
+    const parts: Uint8Array[] = [];
+    for (let missing = count; missing > 0; ) {
+      if (!(await this.more()))
+        throw damaged(this.name, this.at, `the file is truncated by at least ${missing} bytes`);
+      const part = this.#rest.subarray(0, missing);
+      parts.push(part);
+      this.#rest = this.#rest.subarray(part.length);
+      this.at += part.length;
+      missing -= part.length;
+    }
+    return Buffer.concat(parts);
   }
 
+  /** Whether any byte is left. */
   async more(): Promise<boolean> {
-    return this.#held.length > 0 || (await this.#pull());
-  }
-
-  async #pull(): Promise<boolean> {
-    const next = await this.source.next();
-    if (next.done === true) return false;
-    this.#held = Buffer.concat([this.#held, next.value]);
-    return next.value.length > 0 || this.#pull();
+    while (this.#rest.length === 0) {
+      const next = await this.source.next();
+      if (next.done === true) return false;
+      this.#rest = next.value;
+    }
+    return true;
   }
 }
 
