@@ -38,6 +38,8 @@ describe('a command', () => {
     ['request_id', purchase({}, { requestId: 'a b' })],
     ['not_after_ms', purchase({}, { notAfterMs: 0 })],
     ['body', plain({})],
+    ['run.line', purchase({ run: { ...RUN, line: '\ufeffjinghu' } })],
+    ['run.train', publish({ run: { ...RUN, train: '\ufeffG1' } })],
     ['run', plain({ purchase: { ...buy, run: null } })],
     ['run.date', plain({ purchase: { ...buy, run: { ...RUN, date: '2026-02-29' } } })],
     ['run.train', plain({ purchase: { ...buy, run: { ...RUN, train: 'G\u00071' } } })],

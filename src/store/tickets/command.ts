@@ -163,8 +163,18 @@ export function decodeCommand(bytes: Uint8Array): pb.Command.$Properties {
 
 /** @throws RailkvError INVALID_REQUEST, the field in its metadata */
 export function validateCommand(command: pb.Command.$Properties): void {
-  const problem = commandProblem(command);
+  const problem = commandProblem(command) ?? byteOrderMarkProblem(commandRun(command));
   if (problem !== undefined) throw invalid(problem);
+}
+
+/**
+ * Decoding a key drops a leading byte order mark, so the state machine would confuse such a line or train with another one and halt.
+ * Only the leader checks this, because replicas must apply an existing entry format exactly as older versions do.
+ */
+function byteOrderMarkProblem(run: pb.RunKey.$Properties | undefined): Problem | undefined {
+  const message = 'must not begin with a byte order mark (U+FEFF): remove that character';
+  if (run?.line?.startsWith('\ufeff')) return { field: 'run.line', message };
+  return run?.train?.startsWith('\ufeff') ? { field: 'run.train', message } : undefined;
 }
 
 /**
