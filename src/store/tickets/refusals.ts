@@ -1,6 +1,7 @@
-/** What a refused command is told: one message a reason, which names what to do next. */
+/** The reasons for which the state machine refuses a command, and their messages. */
 import type { Reason } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { ORDER_DEBTS_MAX } from './limits.js';
 
 export type RefusalReason = Extract<
   Reason,
@@ -39,7 +40,11 @@ export type RefusalReason = Extract<
   | 'BELOW_FLOOR'
 >;
 
-const MESSAGES: Readonly<Record<RefusalReason, string>> = {
+/**
+ * Never change these texts. A refusal is recorded with its message, and the record is a row in the digest that replicas compare, also
+ * with replicas on older versions. To reword a message for users, add it to `CLEARER_MESSAGES`.
+ */
+export const STORED_MESSAGES: Readonly<Record<RefusalReason, string>> = {
   EPOCH_STALE: 'this group no longer has that key: refresh the route and send it again',
   INVALID_REQUEST: 'the request is malformed',
   REQUEST_EXPIRED:
@@ -78,36 +83,68 @@ const MESSAGES: Readonly<Record<RefusalReason, string>> = {
   BELOW_FLOOR: 'the result would be below the floor',
 };
 
+/** The messages that callers get instead of the stored ones. */
+const CLEARER_MESSAGES: Readonly<Record<string, string>> = {
+  REQUEST_EXPIRED:
+    'the request arrived after its not_after_ms: check whether an earlier attempt succeeded, and otherwise send it with a new request id',
+  REQUEST_ID_REUSED: 'this request id was already used for a different command: use a new request id',
+  ABANDONED:
+    'the request was abandoned because its outcome was queried before it arrived. It has not run and never will: use a new request id',
+  RUN_EXISTS: 'this run is already published with a different plan',
+  STATION_MISMATCH: 'the stop index does not match the station: query the line again',
+  NOT_A_HOLD: 'the order is already sold and is no longer a hold: to cancel it, refund it',
+  ALREADY_REFUNDED: 'the ticket was already refunded',
+  PAYMENT_REQUIRED:
+    'the order has a price and cannot be confirmed: pay for it through the order service (railkv pay)',
+  QUOTE_REQUIRED:
+    'the tickets were paid for, so the order service must calculate the refund: refund them there (railkv refund)',
+  REFUND_TOO_HIGH: 'the refund is higher than the amount paid for these tickets',
+  DEBT_NOT_FOUND: 'the order has no refund record with that number: read the order again',
+  CHANGE_NOT_FOUND: 'the order has no such revision: read the order again',
+  TOO_MANY_DEBTS: `this order already has ${ORDER_DEBTS_MAX} refund records, the maximum: refund this payment manually at the provider`,
+} satisfies Partial<Record<RefusalReason, string>>;
+
+/** Replaces the stored message in an answer with the one for callers. Call it only after the answer has been recorded. */
+export function clarifyRefusal({ refusal: own, asked }: pb.Answer.$Properties): void {
+  const found = own ?? asked?.refusal;
+  if (!found) return;
+  const clearer = CLEARER_MESSAGES[found.reason ?? ''];
+  if (clearer !== undefined && found.message === STORED_MESSAGES[found.reason as RefusalReason])
+    found.message = clearer;
+}
+
 export function refusal(
   reason: RefusalReason,
   metadata: Record<string, string> = {},
 ): pb.Refusal.$Properties {
-  return { reason, message: MESSAGES[reason], metadata };
+  return { reason, message: STORED_MESSAGES[reason], metadata };
 }
 
-/** What a command came to, before it has an id and a position. */
+/** The result of a command: an answer that still lacks its request id and log position. */
 export type Result = Pick<pb.Answer.$Properties, 'refusal' | 'unrecorded' | 'order' | 'kv' | 'asked'>;
 
 export function refuse(reason: RefusalReason, metadata?: Record<string, string>): Result {
   return { refusal: refusal(reason, metadata) };
 }
 
-/** Of a stop that only serves the other way. To its passengers the train does not call there, and clients of every version
- *  know that reason. */
+/**
+ * Refuses a stop that does not allow boarding or alighting. It reuses STATION_NOT_FOUND, because clients of every version know that
+ * reason. The message is stored, so it must never change.
+ */
 export function refuseStopUse(station: string, name: string, may: 'board' | 'alight'): Result {
   const message = `nobody may ${may} at ${name || station}: query the line for what is on sale`;
   return { refusal: { reason: 'STATION_NOT_FOUND', message, metadata: { station, nobodyMay: may } } };
 }
 
-/** Refused, and the id stays unused: the same command may still be done later. */
+/** A refusal that is not recorded, so the same request id may still run later. */
 export function refuseUnrecorded(reason: RefusalReason, metadata?: Record<string, string>): Result {
   return { refusal: refusal(reason, metadata), unrecorded: true };
 }
 
-/** The group's time was ahead and is set back: whether the command was done is forgotten, should it be a copy. */
+/** Refuses a request that may already have run before the group's time was set back. See `TicketState.forgottenMs`. */
 export function refuseForgotten(forgottenMs: number): Result {
   const message =
-    'the clocks were set back, and what had such a not_after_ms may be done and forgotten: ask for the order, or send it under a new request id with a later not_after_ms';
+    'the cluster clock was set back, so this request may already have run and its result is no longer stored: check the order, or send it with a new request id and a later not_after_ms';
   const metadata = { laterThanMs: String(forgottenMs) };
   return { refusal: { reason: 'REQUEST_EXPIRED', message, metadata }, unrecorded: true };
 }

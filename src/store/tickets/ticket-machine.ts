@@ -29,7 +29,7 @@ import { EntryEvents } from './entry-events.js';
 import { expireDue } from './holds.js';
 import { COMMANDS_A_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
 import { heldUntilMs } from './order.js';
-import { refusal } from './refusals.js';
+import { clarifyRefusal, refusal } from './refusals.js';
 import { mayTravel } from './run-plan.js';
 import { type SplitRows, TicketState, type TicketStateParts } from './ticket-state.js';
 
@@ -125,6 +125,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     };
     if (!ahead) expireDue(at); // after a set-back, other runs are due than those that `missing` opened
     const answers = entry.commands.map((command) => applyCommand(at, command));
+    for (const answer of answers) clarifyRefusal(answer);
     this.#sweepKeys(Math.ceil(answers.length / COMMANDS_A_LEAF_SWEEP));
     state.entryApplied(context.index, answers.length, events);
     if (context.hurries !== true) state.flushWhatIsDue();
