@@ -118,7 +118,7 @@ export function addLedger(payments: Command, cli: Cli): void {
     .command('ledger')
     .description("List every payment in a sandbox bank's ledger. The bank does not have to be running.")
     .argument('[dir]', "the bank's directory", BANK_DIRECTORY);
-  outputOption(aliasOption(command, '--trouble', '--fault-rate'))
+  outputOption(command)
     .addHelpText('after', examples(['railkv payments ledger', 'railkv payments ledger -o json']))
     .action((directory: string) =>
       cli.run(command, 'reads', async (invocation) => {
