@@ -1,9 +1,14 @@
-/** Finds arguments that are not UTF-8. Node replaces each wrong byte by U+FFFD, so that two different keys would become one. */
+/**
+ * Detects command-line arguments that are not valid UTF-8. Node replaces each invalid byte with U+FFFD, so two different keys
+ * could otherwise become the same key.
+ */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 
-/** @param bytes the command line as the system has it; undefined where it does not say
- *  @returns the first word that was no text; one that holds a real U+FFFD is none */
+/**
+ * @param bytes Reads the raw command line, or returns undefined if the system does not provide it.
+ * @returns The first argument that was not valid UTF-8. An argument that contains a properly encoded U+FFFD is valid.
+ */
 export function garbledWord(
   words: readonly string[],
   bytes: () => Uint8Array | undefined = commandLine,

@@ -1,4 +1,4 @@
-/** What a command file needs to add itself to the program. */
+/** The interface through which a command registers itself and runs, and the formatting of examples in its help. */
 import type { Command } from 'commander';
 import type { ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
@@ -8,8 +8,11 @@ import { wrap } from './output/table.js';
 
 export interface Cli {
   readonly host: CliHost;
-  /** Runs the work of `command` and keeps its exit code.
-   *  @param kind whether it may change something in the cluster; what `serves` suggests other commands only when it fails */
+  /**
+   * Runs the work of `command` and records its exit code.
+   * @param kind Whether the command may change the cluster. A command of kind `serves` suggests other commands only when it
+   *   fails, so their code is loaded only then.
+   */
   run(
     command: Command,
     kind: 'reads' | 'changes' | 'serves',
@@ -19,7 +22,7 @@ export interface Cli {
   finish(code: ExitCode): void;
 }
 
-/** @param addOthers loads the commands that were not asked for */
+/** @param addOthers Loads the commands other than the one being run. Suggestions need them to know which options they accept. */
 export function makeCli(
   host: CliHost,
   finish: (code: ExitCode) => void,
@@ -35,7 +38,7 @@ export function makeCli(
         try {
           return await work(invocation);
         } catch (error) {
-          if (needsOthers) await addOthers().catch(() => {}); // railkv may have been replaced on disk meanwhile
+          if (needsOthers) await addOthers().catch(() => {}); // an upgrade may have replaced the files since this process started
           throw error;
         }
       };
@@ -44,7 +47,7 @@ export function makeCli(
   };
 }
 
-/** Text under a command's help: what people type, and notes whose long lines are broken. Made when the help is shown. */
+/** Builds the text below a command's help: example command lines, then wrapped notes. It is computed only when the help is shown. */
 export function examples(lines: readonly string[], more = ''): () => string {
   return () =>
     `\nExamples:\n${lines.map((line) => `  $ ${line}\n`).join('')}${more === '' ? '' : `\n${flowing(more)}\n`}`;
@@ -52,7 +55,7 @@ export function examples(lines: readonly string[], more = ''): () => string {
 
 const NOTE_WIDTH = 80;
 
-/** A line that is too long flows into the next, unless that is indented. */
+/** Wraps notes to `NOTE_WIDTH`. An overlong line is joined with the next line first, unless either is indented. */
 function flowing(text: string): string {
   const lines: string[] = [];
   for (const line of text.split('\n')) {

@@ -1,5 +1,7 @@
-/** Every command by its name, in the order of the help. A command's code is loaded when it is asked for: whoever buys a ticket
- *  does not wait for the code of a node. */
+/**
+ * Lists every command by name, in the order of the help. Each command is imported on demand, so that `railkv buy` does not have
+ * to load the server's code.
+ */
 import type { Command } from 'commander';
 import type { Cli } from './cli.js';
 
@@ -43,7 +45,10 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   kv: async () => (await import('./commands/kv.js')).addKv,
 };
 
-/** Adds the command of that name. For any other word all that are not there yet: help, completion and "did you mean" need each. */
+/**
+ * Adds the command named `only`. If there is no such command, adds all of them, because help, completion and "did you mean" need
+ * the full list.
+ */
 export async function addCommands(program: Command, cli: Cli, only = ''): Promise<void> {
   const completion = async () => (await import('./commands/completion.js')).addCompletion;
   const wanted = Object.entries({ ...COMMANDS, completion })

@@ -1,9 +1,12 @@
-/** Asks a person before something that gets worse or cannot be undone. */
+/** Asks the user for confirmation before a change that is risky or cannot be undone. */
 import type { Invocation } from './invocation.js';
 import { CommandFailed } from './output/errors.js';
 
-/** @param what is about to happen  @param more than to add --yes: what else to do where nobody can be asked
- *  @throws CommandFailed CONFIRMATION_NEEDED where nobody can be asked, NOT_CONFIRMED */
+/**
+ * @param what Describes the change.
+ * @param more Further advice, appended to the hint to add --yes.
+ * @throws CommandFailed CONFIRMATION_NEEDED without a terminal or with JSON output, and NOT_CONFIRMED if the user declines.
+ */
 export async function confirm(
   { terminal, json }: Invocation,
   what: string,
@@ -19,7 +22,7 @@ export async function confirm(
     throw new CommandFailed('NOT_CONFIRMED', 'nothing was changed', { next: 'answer y, or add --yes' });
 }
 
-/** @param worse what gets worse; nothing: nobody is asked */
+/** @param worse The ways in which the change weakens the cluster. If there are none, no confirmation is needed. */
 export async function confirmWorse(
   invocation: Invocation,
   worse: readonly string[],

@@ -1,16 +1,16 @@
-/** Where the nodes of a cluster file keep their data and logs, and the marks that a first start or a restore leaves there. */
+/** The data and log directories of the nodes in a cluster file, and the marker files that a first start or a restore writes there. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 export interface Places {
-  /** Holds a folder for each node. */
+  /** Contains one directory for each node. */
   readonly data: string;
   readonly logs: string;
   directoryOf(node: string): string;
   logOf(node: string): string;
 }
 
-/** @param configPath of the cluster file: a relative data directory counts from there */
+/** @param configPath The path of the cluster file, against which a relative data directory is resolved. */
 export function placesOf(configPath: string, dataDirectory: string): Places {
   const data = resolve(dirname(resolve(configPath)), dataDirectory);
   const logs = join(dirname(data), 'logs');
@@ -22,7 +22,7 @@ export function placesOf(configPath: string, dataDirectory: string): Places {
   };
 }
 
-/** Stands there until the sample timetable of a first start is published, and holds its first date. */
+/** This marker file exists until the first start has published the sample timetable. It contains the timetable's first date. */
 const SAMPLE_PENDING = '.sample-pending';
 
 export const markSamplePending = (data: string, firstDate: string): void =>
@@ -30,13 +30,13 @@ export const markSamplePending = (data: string, firstDate: string): void =>
 export const unmarkSamplePending = (data: string): void =>
   rmSync(join(data, SAMPLE_PENDING), { force: true });
 
-/** Stands in what a snapshot was restored into, and holds the id of the cluster that it was saved from, and of the copy. */
+/** This marker file exists in a restored data directory. It contains the ids of the original cluster and of the restored one. */
 const RESTORED = '.restored';
 export const markRestored = (data: string, from: string, copy: string): void =>
   writeFileSync(join(data, RESTORED), `${from}\n${copy}\n`, { flush: true });
 export const unmarkRestored = (data: string): void => rmSync(join(data, RESTORED), { force: true });
 
-/** @returns undefined: the cluster is no copy of another one */
+/** @returns The id of the original cluster, or undefined if `cluster` was not restored from a snapshot. */
 export function restoredFrom(data: string, cluster: string): string | undefined {
   const path = join(data, RESTORED);
   if (!existsSync(path)) return undefined;
@@ -44,7 +44,7 @@ export function restoredFrom(data: string, cluster: string): string | undefined 
   return copy === cluster ? from : undefined;
 }
 
-/** @returns the first date of the sample timetable that is still to be published. */
+/** @returns The first date of the sample timetable, or undefined if none is waiting to be published. */
 export function pendingSample(data: string): string | undefined {
   const path = join(data, SAMPLE_PENDING);
   return existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined;

@@ -1,4 +1,4 @@
-/** Dates on the command line (`2026-12-01`, `today`, `+28d`) and times of day in answers. */
+/** Parses dates (`2026-12-01`, `today`, `+28d`), times of day, time zones and durations on the command line. */
 
 import { addDays } from '../proto/dates.js';
 import { dateIn, isoIn, isTimezone, timeIn } from '../text/clocks.js';
@@ -7,12 +7,15 @@ import { UsageError } from './usage-error.js';
 
 export { dateIn, isoIn, timeIn };
 
-/** The zone of the sample timetable, by which a day is told unless RAILKV_TIMEZONE or --timezone name another. */
+/** The time zone of the sample timetable. It defines "today" unless --timezone or RAILKV_TIMEZONE is set. */
 export const DEFAULT_TIMEZONE = 'Asia/Shanghai';
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** @returns the date that `text` means. @throws UsageError when it means none. */
+/**
+ * @returns The date as YYYY-MM-DD.
+ * @throws UsageError if `text` is not a valid date.
+ */
 export function parseDate(text: string, today: string): string {
   if (text === 'today') return today;
   if (text === 'tomorrow') return addDays(today, 1);
@@ -20,21 +23,27 @@ export function parseDate(text: string, today: string): string {
   if (relative !== null) return addDays(today, Number(relative[1]) * (relative[2] === 'w' ? 7 : 1));
   if (/^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDate(text)) return text;
   throw new UsageError(
-    `'${text}' is no date`,
+    `'${text}' is not a valid date`,
     'write a date as 2026-12-01, today, tomorrow, or days from today as +28d',
   );
 }
 
-/** Checks a date before the cluster is asked. */
+/** Validates a date, so that a typing error is reported before the command connects to the cluster. */
 export function checkDate(text: string): void {
   parseDate(text, '2000-01-01');
 }
 
-/** @returns `08:15`. @throws UsageError when `text` is no time of day. */
+/**
+ * @returns The time as HH:MM.
+ * @throws UsageError if `text` is not a valid time of day.
+ */
 export function parseTime(text: string): string {
   const parts = /^(\d{1,2}):([0-5]\d)$/.exec(text);
   if (parts === null || Number(parts[1]) > 23)
-    throw new UsageError(`'${text}' is no time of day`, 'write it as 08:15, in the time of the station');
+    throw new UsageError(
+      `'${text}' is not a valid time of day`,
+      "write it as 08:15, in the station's local time",
+    );
   return `${two(Number(parts[1]))}:${parts[2]}`;
 }
 
@@ -46,7 +55,10 @@ function isCalendarDate(text: string): boolean {
 /** @throws UsageError unless this machine knows the zone. */
 export function checkTimezone(timezone: string): string {
   if (isTimezone(timezone)) return timezone;
-  throw new UsageError(`'${timezone}' is no time zone`, 'name one as Asia/Shanghai or Europe/Berlin');
+  throw new UsageError(
+    `'${timezone}' is not a known time zone`,
+    'use an IANA name, such as Asia/Shanghai or Europe/Berlin',
+  );
 }
 
 /**

@@ -1,28 +1,28 @@
-/** What the command's exit code means. Documented in docs/cli.md; scripts depend on it, so a number never changes its meaning. */
+/** The exit codes, as documented in docs/cli.md. Scripts depend on them, so a number never changes its meaning. */
 import { ERRORS, type Reason } from '../proto/errors.js';
 
 export const EXIT = {
-  /** Done. */
+  /** Success. */
   ok: 0,
-  /** Refused or failed for good: the same command gets the same answer. */
+  /** The request was refused or failed permanently. Retrying gives the same result. */
   refused: 1,
-  /** The command line, a file it names, or the configuration is wrong; nothing was asked of the cluster. */
+  /** The command line, an input file or the configuration is invalid. No request was sent to the cluster. */
   usage: 2,
-  /** It may or may not have been done: only the same request id settles it. */
+  /** The change may or may not have been applied. It is safe to retry only with the same request id. */
   unknown: 3,
-  /** Not done, because the cluster could not be reached or could not serve now: try again later. */
+  /** Nothing was changed, because the cluster was unreachable or temporarily unavailable. Retry later. */
   unavailable: 4,
-  /** `status`, `config diff` and `store audit`: the answer is there, and something in it needs attention. */
+  /** A check such as `status`, `config diff` or `store audit` completed and found a problem. */
   attention: 5,
   /** `serve`: this node was removed from its cluster, and must not be started again. */
   removed: 6,
-  /** A fault of railkv itself. */
+  /** A bug in railkv. */
   internal: 70,
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** @param changes whether the command may have changed something: a read has no unknown outcome. */
+/** @param changes Whether the command may have changed something. A read never has an unknown outcome. */
 export function exitCodeOfReason(reason: Reason, changes: boolean): ExitCode {
   if (reason === 'DEADLINE_EXCEEDED') return EXIT.unavailable;
   switch (ERRORS[reason].retry) {

@@ -1,4 +1,4 @@
-/** Finds a run by train number and date of origin: on the line that is named, or by asking every line. */
+/** Finds a run by its train number and origin date, either on a given line or by searching every line. */
 
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { compareText } from '../env/sorted.js';
@@ -10,16 +10,19 @@ import { CommandFailed } from './output/errors.js';
 import { shellWord } from './output/shell-word.js';
 import { UsageError } from './usage-error.js';
 
-const LINES_AT_ONCE = 16;
+const LINE_CONCURRENCY = 16;
 
 interface Asked {
   readonly train: string;
-  /** As typed: which day `tomorrow` is depends on the clocks where the train begins its journey. */
+  /** The date as typed, because the meaning of `tomorrow` depends on the time zone of the train's first station. */
   readonly date: string;
   readonly line?: string | undefined;
 }
 
-/** @throws CommandFailed RUN_NOT_FOUND @throws UsageError when several trains are called so */
+/**
+ * @throws CommandFailed RUN_NOT_FOUND if no train matches.
+ * @throws UsageError if several trains match.
+ */
 export async function findRun(
   client: RailkvClient,
   { train, date: text, line }: Asked,
@@ -29,7 +32,7 @@ export async function findRun(
   const lines = line === undefined ? (await client.tickets.lines(call)).map((each) => each.line) : [line];
   const ask = async (date: string): Promise<readonly RunSummary[]> => {
     const called: RunSummary[] = [];
-    await inParallel(lines, LINES_AT_ONCE, async (each) => {
+    await inParallel(lines, LINE_CONCURRENCY, async (each) => {
       for await (const summary of client.tickets.runs(each, { ...call, date }))
         if (isNearlyCalled(summary.run.train, train)) called.push(summary);
     });
@@ -55,14 +58,14 @@ export async function findRun(
   if (second?.line === first.line) {
     const names = meant.map((run) => run.train);
     throw new UsageError(
-      `${names.length} trains are called ${train} on ${date}: ${names.join(', ')}`,
-      `name one as it is listed: ${shellWord(first.train)}`,
+      `${names.length} trains have the number ${train} on ${date}: ${names.join(', ')}`,
+      `use the full name of one, such as ${shellWord(first.train)}`,
     );
   }
   if (second !== undefined) {
     throw new UsageError(
       `train ${train} runs on line ${first.line} and on line ${second.line}`,
-      `say which: --line ${shellWord(first.line)}`,
+      `choose one: --line ${shellWord(first.line)}`,
     );
   }
   return first;

@@ -1,9 +1,9 @@
-/** What a group holds, in words: `placement`, or all or part of a line or of the plain keys. */
+/** Describes the data of a group: `placement`, or all or part of a line or of the plain keys. */
 import { describeRange } from '../proto/boundary.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import type { KeyRange } from '../proto/range-map.js';
 
-/** Holds the first plain keys, also when its range is not known. */
+/** This group always holds the first plain keys, so it can be described even when its range is unknown. */
 const PLAIN_GROUP = 1;
 
 export function contentOf(group: number, range: KeyRange | undefined): string {

@@ -1,4 +1,4 @@
-/** A group as a person names it on the command line. */
+/** Parses group numbers on the command line. */
 import { CommandFailed } from './output/errors.js';
 import { UsageError } from './usage-error.js';
 
@@ -6,12 +6,12 @@ import { UsageError } from './usage-error.js';
 export function groupNumber(text: string): number {
   if (!/^\d{1,15}$/.test(text))
     throw new UsageError(
-      `'${text}' is no group`,
-      'give its number: railkv group list, or railkv group locate KEY',
+      `'${text}' is not a valid group number`,
+      'find the number with railkv group list, or railkv group locate KEY',
     );
   return Number(text);
 }
 
-/** For a group that a person named. Unlike GROUP_NOT_FOUND it is not worth asking again. */
+/** The error for a group number that the user gave and that does not exist. Unlike GROUP_NOT_FOUND, it is not retryable. */
 export const unknownGroup = (group: number): CommandFailed =>
   new CommandFailed('NO_SUCH_GROUP', `the cluster has no group ${group}`);

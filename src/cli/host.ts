@@ -1,5 +1,4 @@
-/** What the command line as a whole is given: a terminal, a way to reach a cluster, and a default identity. Tests pass a
- *  terminal that remembers and a client that answers from a script. */
+/** The CLI's dependencies: a terminal, a way to connect to a cluster, and a default identity. Tests replace them with fakes. */
 import type { ConnectOptions, RailkvClient, SecurityOptions } from '../client/index.js';
 import type { Terminal } from './terminal.js';
 
@@ -8,11 +7,11 @@ export type Connect = (options: ConnectOptions & SecurityOptions) => Promise<Rai
 export interface CliHost {
   readonly terminal: Terminal;
   readonly connect: Connect;
-  /** Who calls when neither --as nor RAILKV_CALLER says so: the user of this machine. */
+  /** The caller's name if neither --as nor RAILKV_CALLER is set: the operating system's user name. */
   readonly defaultCaller: () => string;
-  /** An argument that was not UTF-8, as Node decoded it. */
+  /** An argument that was not valid UTF-8, as Node decoded it. */
   readonly garbled?: string | undefined;
   readonly version: string;
-  /** This program's own file: what `start` runs again for each node. */
+  /** The path of this program's entry point, which `start` runs again for each node. */
   readonly main: string;
 }

@@ -1,7 +1,9 @@
-/** A bounded number of things at once. Pure. */
+/** Runs asynchronous work with bounded concurrency. */
 
-/** Calls `work` for each item, at most `limit` at a time, in order of beginning. The first failure is thrown once those under
- *  way have ended. */
+/**
+ * Calls `work` for each item in order, with at most `limit` calls in progress. After a failure it starts no more calls, waits for
+ * those in progress, and throws the error.
+ */
 export async function inParallel<T>(
   items: Iterable<T>,
   limit: number,

@@ -1,5 +1,7 @@
-/** One run of one command: its common options made ready, a client connected when first asked for and closed at the end,
- *  its result written, its failure said, and the exit code that follows from either. */
+/**
+ * Runs one command: parses the common options, connects to the cluster on first use, prints the result or the error, sets the
+ * exit code and closes the connection.
+ */
 import type { Command } from 'commander';
 import type { RailkvClient } from '../client/index.js';
 import { checkTimezone, DEFAULT_TIMEZONE, dateIn } from './dates.js';
@@ -16,13 +18,13 @@ import { findSeeds } from './seeds.js';
 import { OutputLost, type Terminal } from './terminal.js';
 import { UsageError } from './usage-error.js';
 
-/** What a command has to say in the end, for both readers. */
+/** The result of a command, in both text and JSON form. */
 export interface Result {
-  /** For people; ends with a line break. Bytes are written as they are. */
+  /** The text output, ending with a line break. Bytes are written unchanged. */
   readonly human: string | Uint8Array;
-  /** For people, on standard error after the answer: how many rows there were, what is missing, that there is nothing. */
+  /** Remarks printed to standard error after the text output, such as the number of rows or a warning that some are missing. */
   readonly aside?: string;
-  /** What to do next, said last of all, on standard error too. */
+  /** The suggested next step, printed last to standard error. */
   readonly next?: string;
   /** Undefined when the command has written its JSON already, one document a line. */
   readonly json: Json | undefined;
@@ -32,13 +34,13 @@ export interface Result {
 export interface Invocation {
   readonly host: CliHost;
   readonly terminal: Terminal;
-  /** For the answer. */
+  /** Colours for standard output. */
   readonly colours: Colours;
-  /** For what is said aside. */
+  /** Colours for standard error. */
   readonly asideColours: Colours;
   readonly json: boolean;
   readonly timezone: string;
-  /** By --timezone or RAILKV_TIMEZONE, rather than by where the trains run. */
+  /** Whether --timezone or RAILKV_TIMEZONE is set. If not, relative dates use the time zone of the trains. */
   readonly isZoneNamed: boolean;
   /** The date now, in `timezone`. */
   readonly today: string;
@@ -46,15 +48,18 @@ export interface Invocation {
   /** To spread into the options of a call. */
   readonly call: { readonly timeoutMs?: number };
   client(): Promise<RailkvClient>;
-  /** Says something aside, on standard error, unless the answer is for a program. */
+  /** Prints a remark to standard error, unless the output format is JSON. */
   note(text: string): void;
-  /** Commands that the answer itself suggests, with the options that name the cluster and the caller. */
+  /** Adds this command's cluster and caller options to every railkv command that `text` suggests. */
   pasteable(text: string): string;
 }
 
-/** Runs one command's work and reports its end.
- *  @param changes whether it may change something in the cluster: only then can an outcome be unknown
- *  @param ending told the exit code before the answer is written: whoever reads it may be gone */
+/**
+ * Runs a command's work and prints its result or error.
+ * @param changes Whether the command may change the cluster. Only then can its outcome be unknown.
+ * @param ending Receives the exit code before the output is written, because the process exits early if the output pipe is
+ *   closed.
+ */
 export async function invoke(
   host: CliHost,
   command: Command,
@@ -83,7 +88,7 @@ export async function invoke(
     if (host.garbled !== undefined)
       throw new UsageError(
         `'${host.garbled}' on the command line is not UTF-8`,
-        'write it in UTF-8: bytes that are no text would make one key of two',
+        'encode it in UTF-8, because different invalid bytes would be read as the same key',
       );
     const named = options.timezone ?? terminal.env['RAILKV_TIMEZONE'];
     const timezone = checkTimezone(named ?? DEFAULT_TIMEZONE);
@@ -123,7 +128,7 @@ export async function invoke(
   }
 }
 
-/** `timetable import` has --caller for this, because its --as is a date. */
+/** Determines the caller's name. `timetable import` uses --caller for it, because its --as option is a date. */
 function callerOf(command: Command, { terminal, defaultCaller }: CliHost): string {
   const { as, caller: named } = command.opts<CommonValues>();
   const hasCaller = command.options.some((option) => option.attributeName() === 'caller');
@@ -131,7 +136,7 @@ function callerOf(command: Command, { terminal, defaultCaller }: CliHost): strin
   const caller =
     (hasCaller ? named : as) ?? (fromEnv === undefined || fromEnv === '' ? defaultCaller() : fromEnv);
   if (caller === '')
-    throw new UsageError('the caller has no name', 'say who you are: --as CALLER, or set RAILKV_CALLER');
+    throw new UsageError('the caller name is empty', 'pass --as CALLER, or set RAILKV_CALLER');
   return caller;
 }
 

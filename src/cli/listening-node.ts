@@ -1,4 +1,4 @@
-/** A node by the addresses that it listens on. */
+/** A node's id and listen addresses. */
 export interface ListeningNode {
   readonly id: string;
   readonly peer: string;

@@ -1,6 +1,8 @@
 #!/usr/bin/env node
-/** The entry of the railkv command. As process 1, as in most containers, it would ignore a signal that nobody listens for; so
- *  it listens from the start, until a command does. Everything else is loaded after that, since it takes a while. */
+/**
+ * The entry point of the railkv command. As process 1, which is usual in a container, it would ignore signals that have no
+ * handler. It therefore installs handlers first, and only then loads the rest of the program, which takes a while.
+ */
 import { fileURLToPath } from 'node:url';
 
 if (process.pid === 1) {

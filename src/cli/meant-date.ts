@@ -1,5 +1,7 @@
-/** Dates given as words. `tomorrow` is another date in Honolulu than in Tokyo. The clocks where the train leaves decide, and
- *  only an answer shows those, unless --timezone or RAILKV_TIMEZONE name a zone. */
+/**
+ * Resolves relative dates. `tomorrow` is a different date in Honolulu than in Tokyo. Unless --timezone or RAILKV_TIMEZONE is set,
+ * the time zone of the departure station decides, and that zone is only known from a search result.
+ */
 import type { SearchResult } from '../client/index.js';
 import { dateIn, parseDate } from './dates.js';
 import type { Invocation } from './invocation.js';
@@ -8,9 +10,11 @@ import type { Invocation } from './invocation.js';
 const EARLIEST = 'Etc/GMT+12';
 const LATEST = 'Pacific/Kiritimati';
 
-/** Asks for what `text` means where the trains run.
- *  @param zoneOf of the trains of an answer; undefined: there are none
- *  @throws UsageError when `text` is no date */
+/**
+ * Calls `ask` for the date that `text` means in the trains' time zone. It may try neighbouring dates to discover that zone.
+ * @param zoneOf Returns the time zone of the trains in a result, or undefined if the result has none.
+ * @throws UsageError if `text` is not a valid date.
+ */
 export async function onMeantDate<Answer>(
   text: string,
   invocation: Pick<Invocation, 'today' | 'isZoneNamed' | 'terminal'>,
@@ -33,7 +37,7 @@ export async function onMeantDate<Answer>(
   return { date, answer };
 }
 
-/** Of the clocks where the found trains leave. */
+/** Returns the time zone of the first offer's departure station. */
 export function zoneOfOffers({ offers: [offer] }: SearchResult): string | undefined {
   return offer?.from.timezone ?? offer?.timezone;
 }

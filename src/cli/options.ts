@@ -5,7 +5,7 @@ import { UsageError } from './usage-error.js';
 
 const COMMON = 'Common options:';
 
-/** What `commonOptions` and `clusterOptions` give. */
+/** The parsed values of the common options. */
 export interface CommonValues {
   readonly output?: 'table' | 'json';
   readonly timezone?: string;
@@ -20,30 +20,32 @@ export interface CommonValues {
   readonly token?: string;
 }
 
-/** How the answer is written. */
+/** Adds `--output`. */
 export function outputOption(command: Command): Command {
   return command.addOption(
-    new Option('-o, --output <format>', 'how the answer is written')
+    new Option('-o, --output <format>', 'output format')
       .choices(['table', 'json'])
       .default('table')
       .helpGroup(COMMON),
   );
 }
 
-/** Which cluster is asked, as whom, and for how long.
- *  @param callerFlags `--as` means something else to `timetable import`. */
+/**
+ * Adds the options for the cluster's address, the caller's identity, the timeout and the output format.
+ * @param callerFlags Overridden by `timetable import`, where `--as` has another meaning.
+ */
 export function clusterOptions(command: Command, callerFlags = '--as <caller>'): Command {
   const options = [
     new Option(
       '--cluster <host:port,...>',
-      'client addresses of the cluster; one that answers is enough (env RAILKV_CLUSTER)',
+      'client addresses of the cluster; one reachable node is enough (env RAILKV_CLUSTER)',
     ),
     new Option('--config <file>', 'read the addresses from this cluster file (default: cluster.yaml here)'),
     new Option(
       callerFlags,
-      'who asks: orders belong to this name (env RAILKV_CALLER; default: your user name)',
+      'caller name, which owns the orders (env RAILKV_CALLER; default: your user name)',
     ),
-    new Option('--timeout <span>', 'how long the call may last in all, such as 500ms or 30s'),
+    new Option('--timeout <duration>', 'total timeout, including retries, such as 500ms or 30s'),
     ...securityOptions(),
   ];
   for (const option of options) command.addOption(option.helpGroup(COMMON));
@@ -57,9 +59,9 @@ export function securityOptions(): Option[] {
       '--ca <file>',
       "the cluster's CA for clients (env RAILKV_CA; default: that of the cluster file)",
     ),
-    new Option('--cert <file>', 'who asks: a certificate of railkv cert client (env RAILKV_CERT)'),
-    new Option('--key <file>', 'its key (env RAILKV_KEY; default: .key instead of .crt)'),
-    new Option('--token <file>', 'who asks: a token of railkv cert token, in a file (env RAILKV_TOKEN)'),
+    new Option('--cert <file>', 'client certificate from railkv cert client (env RAILKV_CERT)'),
+    new Option('--key <file>', 'private key of --cert (env RAILKV_KEY; default: .key instead of .crt)'),
+    new Option('--token <file>', 'file with a token from railkv cert token (env RAILKV_TOKEN)'),
   ];
 }
 
@@ -78,7 +80,7 @@ export function timezoneOption(command: Command): Command {
   return command.addOption(
     new Option(
       '--timezone <zone>',
-      'where "today" is (env RAILKV_TIMEZONE; default: where the trains run)',
+      'time zone of relative dates such as "today" (env RAILKV_TIMEZONE; default: that of the trains)',
     ).helpGroup(COMMON),
   );
 }
@@ -87,16 +89,16 @@ export function readOption(command: Command, standard: string): Command {
   return command.addOption(
     new Option(
       '--read <level>',
-      `how fresh the answer has to be: stale (any replica), session (not older than what this call saw), linearizable (not older than anything acknowledged); default ${standard}`,
+      `read consistency: stale (any replica), session (not older than anything this command has seen), linearizable (includes every acknowledged write); default ${standard}`,
     ).choices(['stale', 'session', 'linearizable']),
   );
 }
 
-/** For sellers. */
+/** Adds `--buyer`, with which a seller acts on behalf of a buyer. */
 export function buyerOption(command: Command): Command {
   return command.option(
     '--buyer <caller>',
-    'for sellers: whose order it is; it belongs to that buyer, and the audit log says who sold',
+    'for sellers: act on behalf of this buyer, who owns the order; the audit log records the seller',
   );
 }
 
@@ -114,16 +116,16 @@ export const requestIdOf = ({
 export function requestIdOption(command: Command): Command {
   return command.option(
     '--request-id <id>',
-    'identity of this request: the same id with the same request is done once, however often it is sent',
+    'idempotency key: a request that is repeated with the same id is applied at most once',
   );
 }
 
-/** @returns ms, or undefined for the default. */
+/** Parses `--timeout` into milliseconds. Undefined means the SDK's default. */
 export function timeoutMs(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const ms = parseSpan(text);
   if (ms === 0)
-    throw new UsageError('--timeout 0 leaves no time to answer', 'allow some time, such as --timeout 5s');
+    throw new UsageError('--timeout must be greater than 0', 'give a duration, such as --timeout 5s');
   return ms;
 }
 
@@ -132,8 +134,8 @@ export function parseCount(text: string, name: string, min: number, max: number)
   const value = Number(text);
   if (!/^\d{1,15}$/.test(text) || value < min || value > max) {
     throw new UsageError(
-      `${name} '${text}' is no whole number from ${min} to ${max}`,
-      `give ${name} such a number`,
+      `${name} '${text}' is not a whole number from ${min} to ${max}`,
+      `give ${name} a value in that range`,
     );
   }
   return value;

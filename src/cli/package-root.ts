@@ -1,8 +1,8 @@
-/** Finds the folder of railkv's package.json, from which examples and the version are read, wherever the compiled file lies. */
+/** Finds the directory of railkv's package.json, from which the examples and the version are read. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** @param file of this package @returns the nearest folder above with a package.json, or the topmost one */
+/** Returns the nearest directory above `file` that has a package.json, or the root directory if none has. */
 export function packageRoot(file: string): string {
   let folder = dirname(file);
   while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) folder = dirname(folder);

@@ -1,4 +1,7 @@
-/** Tells a node that `start` is gone, however it ended: the node's standard input is a pipe that ends with `start`. */
+/**
+ * Lets a node detect that its parent `railkv start` has exited or was killed. The node's standard input is a pipe from the
+ * parent, which then closes.
+ */
 
 export const PARENT_PIPE_ENV = 'RAILKV_PARENT_PIPE';
 

@@ -7,7 +7,7 @@ const PASSENGERS_MAX = 5;
 export function parsePassengers(texts: readonly string[]): Passenger[] {
   if (texts.length === 0 || texts.length > PASSENGERS_MAX) {
     throw new UsageError(
-      texts.length === 0 ? 'nobody is to travel' : `${texts.length} passengers are too many for one order`,
+      texts.length === 0 ? 'no passenger was given' : `${texts.length} passengers are too many for one order`,
       `give --passenger ID once for each, at most ${PASSENGERS_MAX} times`,
     );
   }
@@ -25,10 +25,11 @@ function parsePassenger(text: string): Passenger {
   const [id = '', preference, ...rest] = text.split(':');
   const wrong = (what: string): UsageError =>
     new UsageError(what, 'write --passenger ID, --passenger ID:window or --passenger ID:aisle');
-  if (id === '' || [...id].length > 64) throw wrong(`passenger '${text}' has no id of 1 to 64 characters`);
+  if (id === '' || [...id].length > 64)
+    throw wrong(`the id of passenger '${text}' must have 1 to 64 characters`);
   if (preference === undefined) return { id };
   if ((preference !== 'window' && preference !== 'aisle') || rest.length > 0) {
-    throw wrong(`'${[preference, ...rest].join(':')}' of passenger '${text}' is no preference`);
+    throw wrong(`'${[preference, ...rest].join(':')}' of passenger '${text}' is not a valid seat preference`);
   }
   return { id, preference };
 }

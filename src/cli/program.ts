@@ -1,4 +1,4 @@
-/** The whole command line: every command, its help and what happens to a wrong one. Runs nothing by itself. */
+/** Builds the commander program with its commands and help, and maps parse errors to exit codes. */
 import { Command, CommanderError } from 'commander';
 import { type Cli, makeCli } from './cli.js';
 import { addCommands } from './command-table.js';
@@ -10,15 +10,17 @@ import { OutputLost } from './terminal.js';
 
 const OVERVIEW = `
 Begin here:
-  $ railkv start                                                    a whole cluster on this machine
+  $ railkv start                                                    run a cluster on this machine
   $ railkv query --from 北京南 --to 上海虹桥 --date tomorrow        in another terminal
-  $ railkv buy --help                                               every command teaches itself
+  $ railkv buy --help                                               every command has examples
 
-Exit codes: 0 ok, 1 refused, 2 wrong usage, 3 unknown outcome, 4 unavailable, 5 needs attention, 6 removed, 70 a fault of railkv.
+Exit codes: 0 ok, 1 refused, 2 wrong usage, 3 unknown outcome, 4 unavailable, 5 needs attention, 6 node removed, 70 internal error.
 `;
 
-/** @param ending told the exit code as soon as it is known, before the answer is written
- *  @returns the exit code of the command that was run. */
+/**
+ * Runs one command line and returns its exit code.
+ * @param ending Receives the exit code as soon as it is known, before the output is written.
+ */
 export async function runCli(
   args: readonly string[],
   host: CliHost,
@@ -39,7 +41,7 @@ export async function runCli(
       return code === EXIT.ok ? EXIT.refused : code;
     }
     if (!(error instanceof CommanderError)) throw error;
-    return error.exitCode === 0 ? EXIT.ok : EXIT.usage; // commander has said what is wrong
+    return error.exitCode === 0 ? EXIT.ok : EXIT.usage; // commander has already printed the error
   }
 }
 
@@ -59,7 +61,7 @@ function helpOfKnown(program: Command, args: readonly string[]): readonly string
   return args;
 }
 
-/** @param only the one command that is needed */
+/** @param only The name of the command to load. Without it, all commands are loaded. */
 export async function buildProgram(
   host: CliHost,
   finish: (code: ExitCode) => void,

@@ -1,5 +1,7 @@
-/** What `buy` and `hold` share: finding the train between two stations, and saying how to settle a purchase whose outcome
- *  stayed unknown. */
+/**
+ * Code shared by the ticket commands: finds a train between two stations, and explains how to resolve a purchase whose outcome is
+ * unknown.
+ */
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
 import { timeIn } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
@@ -11,7 +13,7 @@ import { UsageError } from './usage-error.js';
 
 export interface TrainChoice {
   readonly train: string;
-  /** As typed: which day `tomorrow` is depends on the clocks at `from`. */
+  /** The date as typed, because the meaning of `tomorrow` depends on the time zone of the station `from`. */
   readonly date: string;
   readonly from: string;
   readonly to: string;
@@ -20,7 +22,7 @@ export interface TrainChoice {
   readonly departs: string | undefined;
 }
 
-/** Finds the train that the passenger means by its number. Of a train that calls twice, the first departure is taken. */
+/** Finds the offer for a train number. If the train stops at `from` twice, the first departure is chosen. */
 export async function findOffer(
   client: RailkvClient,
   choice: TrainChoice,
@@ -45,14 +47,16 @@ export async function findOffer(
       throw new CommandFailed('NO_LEADER', `line ${silent.line} did not answer: ${silent.message}`);
     }
     const nearby =
-      found.offers.length > 0 ? undefined : await nextDoor(client, { ...choice, date }, invocation.call);
+      found.offers.length > 0
+        ? undefined
+        : await findNearbyOffer(client, { ...choice, date }, invocation.call);
     throw new CommandFailed(
       'RUN_NOT_FOUND',
       `train ${train} does not run from ${from} to ${to} on ${date}${departs === undefined ? '' : ` at ${departs}`}${line === undefined ? '' : ` on line ${line}`}`,
       {
         next:
           nearby === undefined
-            ? `see what does: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`
+            ? `list the trains: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`
             : `it runs from ${nearby.from.name} to ${nearby.to.name}: --from ${shellWord(nearby.from.station)} --to ${shellWord(nearby.to.station)}`,
       },
     );
@@ -61,7 +65,7 @@ export async function findOffer(
   if (elsewhere !== undefined) {
     throw new UsageError(
       `train ${train} runs on line ${first.run.line} and on line ${elsewhere.run.line}`,
-      `say which: --line ${shellWord(first.run.line)}`,
+      `choose one: --line ${shellWord(first.run.line)}`,
     );
   }
   const named = new Map([first, ...others].map((offer) => [offer.run.train, offer]));
@@ -69,8 +73,8 @@ export async function findOffer(
     const times = [...named.values()].map(departureTime);
     const trains = [...named.keys()].map((name, at) => `${name} at ${times[at]}`).join(', ');
     throw new UsageError(
-      `${named.size} trains are called ${train}: ${trains}`,
-      `say which: --departs ${times[0]}, or --train ${shellWord(first.run.train)}`,
+      `${named.size} trains have the number ${train}: ${trains}`,
+      `choose one: --departs ${times[0]}, or --train ${shellWord(first.run.train)}`,
     );
   }
   return first;
@@ -79,9 +83,11 @@ export async function findOffer(
 const departureTime = ({ from, timezone, departureMs }: Offer): string =>
   timeIn(from.timezone ?? timezone, departureMs);
 
-/** The train between other stations whose names begin alike. It is only suggested: nobody is sold a ticket from another station
- *  unasked. */
-async function nextDoor(
+/**
+ * Finds the train between other stations whose names have the same prefix. The result is only a suggestion, because a buyer must
+ * never get a ticket from a station that they did not ask for.
+ */
+async function findNearbyOffer(
   client: RailkvClient,
   { train, date, from, to, line }: TrainChoice,
   call: { timeoutMs?: number },
@@ -90,8 +96,10 @@ async function nextDoor(
   return offers.find((offer) => line === undefined || offer.run.line === line);
 }
 
-/** Awaits a command on an order; says how to settle it when its outcome stays unknown.
- *  @param buyer for whom it was sent */
+/**
+ * Awaits a write. If its outcome is unknown, throws an error that explains how to find out.
+ * @param buyer The buyer on whose behalf the request was sent.
+ */
 export async function settled<T>(work: Promise<T>, buyer?: string): Promise<T> {
   try {
     return await work;
@@ -106,24 +114,22 @@ function howToSettle(error: RailkvError, buyer: string | undefined): CommandFail
   const steps: string[] = [];
   if (reference !== undefined)
     steps.push(
-      `find out what became of it: railkv order ${shellWord(reference)} --settle${buyer === undefined ? '' : ` --buyer ${shellWord(buyer)}`}`,
+      `find out whether it succeeded: railkv order ${shellWord(reference)} --settle${buyer === undefined ? '' : ` --buyer ${shellWord(buyer)}`}`,
     );
   else if (key !== undefined && requestId !== undefined) {
-    steps.push(`find out what became of it: railkv kv settle ${shellWord(key)} ${requestId}`);
+    steps.push(`find out whether it succeeded: railkv kv settle ${shellWord(key)} ${requestId}`);
   }
   if (requestId !== undefined) {
-    steps.push(
-      `repeat the very same command with --request-id ${requestId}: it is done once, however often it is sent`,
-    );
+    steps.push(`repeat the same command with --request-id ${requestId}: it is applied at most once`);
   }
-  return new CommandFailed(error.reason, `it may or may not have been done: ${error.message}`, {
+  return new CommandFailed(error.reason, `the request may or may not have been applied: ${error.message}`, {
     ...(steps.length === 0 ? {} : { next: steps.join(', or ') }),
     metadata: error.metadata,
     cause: error,
   });
 }
 
-/** @param buyer for whom it was asked */
+/** @param buyer The buyer on whose behalf the request was sent. */
 export function orderResult(order: Order, timezone: string, invocation: Invocation, buyer?: string): Result {
   const next = nextOfOrder(order, timezone, invocation.terminal.now(), buyer);
   return {
@@ -133,7 +139,7 @@ export function orderResult(order: Order, timezone: string, invocation: Invocati
   };
 }
 
-/** Where the order exists and does not have the passenger that was named, says whom it has. */
+/** Rethrows `error`. If it reports a passenger who is not in the order, the new message lists the order's passengers. */
 export async function whoIsInIt(error: unknown, look: () => Promise<Order>): Promise<never> {
   if (!(error instanceof RailkvError) || error.reason !== 'ORDER_NOT_FOUND') throw error;
   const { passenger } = error.metadata;
@@ -145,7 +151,7 @@ export async function whoIsInIt(error: unknown, look: () => Promise<Order>): Pro
   const names = order?.tickets.map(({ passengerId }) => passengerId) ?? [];
   throw new CommandFailed(
     error.reason,
-    `this order has no passenger ${passenger}${names.length === 0 ? '' : `: in it ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`}`,
+    `this order has no passenger ${passenger}${names.length === 0 ? '' : `: it is for ${names.join(', ')}`}`,
     {
       next: 'name passengers of the order (--passenger), or leave --passenger out for all; nothing was refunded',
       metadata: error.metadata,

@@ -1,12 +1,15 @@
-/** Order references as arguments. */
+/** Validates order references on the command line. */
 import { parseOrderReference } from '../client/index.js';
 import { UsageError } from './usage-error.js';
 
-/** @returns the reference as it is. @throws UsageError when it is none. */
+/**
+ * @returns `text` unchanged.
+ * @throws UsageError if it is not a valid order reference.
+ */
 export function checkReference(text: string): string {
   if (parseOrderReference(text) === undefined) {
     throw new UsageError(
-      `'${text}' is no order reference`,
+      `'${text}' is not a valid order reference`,
       'give the reference as buy and hold printed it: LINE/TRAIN/DATE/ID',
     );
   }

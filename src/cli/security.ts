@@ -1,6 +1,8 @@
-/** The credentials of a command for a secure cluster: the cluster's CA, and a certificate or token. Options come before
- *  environment variables; the CA alone may come from the cluster file. Keys and tokens are read from files, because arguments
- *  are visible in every list of processes. */
+/**
+ * Loads the credentials for a secure cluster: the cluster's CA, and a certificate or token. Options override environment
+ * variables. Only the CA may also come from the cluster file. Keys and tokens are read from files, because arguments are visible
+ * in the process list.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
@@ -20,7 +22,7 @@ export interface SecuritySource {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** @throws UsageError when a file cannot be read, or what is given cannot be used */
+/** @throws UsageError if a file cannot be read, or if a certificate or token is given without a CA. */
 export function findSecurity(source: SecuritySource): SecurityOptions {
   const ca = named(source, 'ca') ?? caOfFile(source);
   const cert = named(source, 'cert');
@@ -29,7 +31,7 @@ export function findSecurity(source: SecuritySource): SecurityOptions {
     const given = cert === undefined ? token && '--token' : '--cert';
     if (given === undefined) return {};
     throw new UsageError(
-      `${given} is of no use without the CA of the cluster`,
+      `${given} requires the CA of the cluster`,
       'name it with --ca FILE (client-ca.crt of railkv cert ca), or set RAILKV_CA',
     );
   }
@@ -50,7 +52,7 @@ function named(source: SecuritySource, name: 'ca' | 'cert' | 'key' | 'token'): s
   return source[name] ?? (fromEnv === '' ? undefined : fromEnv);
 }
 
-/** The CA of the cluster file, if the addresses come from that file too: another cluster has another CA. */
+/** Returns the CA in the cluster file, but only if the addresses come from that file too, because another cluster has another CA. */
 function caOfFile({ cluster, config, env }: SecuritySource): string | undefined {
   if (cluster !== undefined || (config === undefined && (env['RAILKV_CLUSTER'] ?? '') !== ''))
     return undefined;
@@ -68,7 +70,7 @@ export function readCredential(path: string, option: string): string {
   } catch (error) {
     throw new UsageError(
       `cannot read ${option} ${path}: ${whyUnreadable(error)}`,
-      'name a file that railkv cert made',
+      'pass a file that railkv cert created',
     );
   }
 }

@@ -1,5 +1,7 @@
-/** Which nodes to ask first: from --cluster, RAILKV_CLUSTER, or the cluster file. Only the client addresses are read here;
- *  `serve` and `start` read the whole file with every check. */
+/**
+ * Finds the seed addresses, which the client contacts first, in --cluster, RAILKV_CLUSTER or the cluster file. Only the file's
+ * client addresses are read here. `serve` and `start` validate the whole file.
+ */
 import { existsSync } from 'node:fs';
 import { parse, YAMLParseError } from 'yaml';
 import { readTextFile, TextFileError } from '../text/text-file.js';
@@ -13,7 +15,10 @@ export interface SeedSource {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** @returns client addresses, host:port. @throws UsageError when nothing names any. */
+/**
+ * @returns Client addresses as host:port.
+ * @throws UsageError if no source provides any.
+ */
 export function findSeeds(source: SeedSource): string[] {
   if (source.cluster !== undefined) return splitSeeds(source.cluster, '--cluster');
   if (source.config === undefined) {
@@ -24,7 +29,7 @@ export function findSeeds(source: SeedSource): string[] {
   if (!existsSync(path)) {
     throw new UsageError(
       source.config === undefined
-        ? `no cluster is named, and there is no ${DEFAULT_CONFIG} in this directory`
+        ? `no cluster address was given, and there is no ${DEFAULT_CONFIG} in this directory`
         : `there is no file ${path}`,
       'name the nodes with --cluster 127.0.0.1:7201,127.0.0.1:7202, or the cluster file with --config PATH',
     );
@@ -32,7 +37,10 @@ export function findSeeds(source: SeedSource): string[] {
   return seedsOfFile(path);
 }
 
-/** @param where it was said, for the complaint. @throws UsageError */
+/**
+ * @param where The option or variable that `text` came from, for the error message.
+ * @throws UsageError if an address is not host:port.
+ */
 export function splitSeeds(text: string, where: string): string[] {
   const seeds = text
     .split(',')
@@ -41,7 +49,7 @@ export function splitSeeds(text: string, where: string): string[] {
   const bad = seeds.find((seed) => !/^(\[[0-9a-fA-F:]+\]|[^\s:[\]]+):\d{1,5}$/.test(seed));
   if (seeds.length === 0 || bad !== undefined) {
     throw new UsageError(
-      `'${bad ?? text}' in ${where} is no host:port`,
+      `'${bad ?? text}' in ${where} is not a valid host:port`,
       `write client addresses as ${where.startsWith('--') ? `${where} ` : `${where}=`}127.0.0.1:7201,127.0.0.1:7202`,
     );
   }
@@ -49,7 +57,7 @@ export function splitSeeds(text: string, where: string): string[] {
 }
 
 function seedsOfFile(path: string): string[] {
-  const next = `look at the cluster file ${path}, or name the nodes with --cluster host:port,...`;
+  const next = `check the cluster file ${path}, or name the nodes with --cluster host:port,...`;
   let document: unknown;
   try {
     document = parse(readTextFile(path));

@@ -1,30 +1,33 @@
-/** Where a command writes and what it may know of the machine. The real one is made in main.ts; tests pass their own. */
+/** A command's access to its streams, environment and clock. Tests pass a fake in place of `processTerminal`. */
 import { fstatSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface Terminal {
-  /** Writes to standard output, as is. @throws OutputLost when a file does not take it; a pipe says so later */
+  /**
+   * Writes to standard output unchanged.
+   * @throws OutputLost if writing to a file fails. A pipe reports its errors asynchronously instead.
+   */
   out(text: string | Uint8Array): void;
   /** Writes to standard error, as is. */
   err(text: string): void;
   readonly outIsTty: boolean;
   readonly errIsTty: boolean;
-  /** Width of the terminal in columns; undefined when it is none. */
+  /** The terminal's width in columns, or undefined if the output is not a terminal. */
   readonly columns: number | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The wall clock, in ms since the epoch: for dates relative to today. */
   now(): number;
-  /** Between two looks at something that goes on. */
+  /** Waits between two polls. */
   pause(ms: number): Promise<void>;
-  /** Asks whoever sits at the terminal. @returns the answer; empty when standard input ends */
+  /** Prompts the user and returns the reply, which is empty if standard input ends. */
   ask(question: string): Promise<string>;
   readonly inIsTty: boolean;
   /** Reads standard input to its end, or until there are more than `enough` bytes. */
   readInput(enough: number): Promise<Uint8Array>;
 }
 
-/** Standard output could not be written: what was to be said is lost. */
+/** Standard output could not be written, so the command's output is lost. */
 export class OutputLost extends Error {
   override readonly name = 'OutputLost';
   constructor(readonly code: string) {

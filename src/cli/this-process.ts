@@ -1,4 +1,4 @@
-/** The railkv command. Only here does the command line meet this process: arguments, streams, exit code. */
+/** Connects the CLI to the real process: its arguments, streams and exit code. */
 import { readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -24,15 +24,15 @@ function defaultCaller(): string {
   }
 }
 
-/** @param main the file that the command was started with */
+/** @param main The path of the program's entry point. */
 export async function runThisProcess(main: string): Promise<void> {
-  // A reader that has seen enough (`railkv ... | head`) is no error: the command ends as it would have.
+  // A closed pipe (`railkv ... | head`) is not an error, so the command keeps its exit code.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit();
     process.stderr.write(`error: standard output could not be written (${error.code})\n`);
     process.exit(EXIT.refused);
   });
-  process.stderr.on('error', () => {}); // nobody is left to be told
+  process.stderr.on('error', () => {}); // there is nowhere left to report this error
 
   const words = process.argv.slice(2);
   const host = {
@@ -48,6 +48,6 @@ export async function runThisProcess(main: string): Promise<void> {
   };
   const exitCode = await runCli(words, host, ending);
 
-  // Ends the process once all output is written. Connections that are still being tried to dead machines would keep it alive.
+  // Exit once all output is flushed. Pending connection attempts to unreachable machines would otherwise keep the process alive.
   process.stdout.write('', () => process.stderr.write('', () => process.exit(exitCode)));
 }

@@ -1,4 +1,4 @@
-/** The command line, a file it names, or the configuration is wrong. Found before anything is asked of the cluster. */
+/** The command line, an input file or the configuration is invalid. It is thrown before any request is sent to the cluster. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
   constructor(

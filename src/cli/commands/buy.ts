@@ -1,4 +1,4 @@
-/** `railkv buy`: seats on a train, outright or (--hold) until a deadline. */
+/** `railkv buy` and `railkv hold`: buy seats on a train, or hold them until a deadline. */
 import type { Command } from 'commander';
 import {
   type BuyerOption,
@@ -25,7 +25,7 @@ import { findOffer, orderResult, settled } from '../purchase.js';
 import { UsageError } from '../usage-error.js';
 import { cardOption, checkCard, payOrder } from './payments/pay.js';
 
-/** The store's own limit, checked here so that the refusal names the option. */
+/** The store's limit. It is also checked here, so that the error can quote the duration as it was typed. */
 const HOLD_MAX_MS = 24 * 3_600_000;
 const DEFAULT_HOLD = '10m';
 
@@ -44,19 +44,19 @@ interface BuyValues {
   readonly card?: string;
 }
 
-const UNKNOWN_NOTE = `When the answer stays out (exit code 3) the seats may be yours. The message then names two ways to make sure:
-  railkv order REFERENCE --settle   tells what became of it
-  the same command with --request-id ID   does it at most once`;
+const UNKNOWN_NOTE = `Exit code 3 means that no response arrived: the purchase may or may not have succeeded. The error then offers two ways to resolve it:
+  railkv order REFERENCE --settle         reports the final outcome
+  the same command with --request-id ID   retries it, and buys at most once`;
 
 export function addBuy(parent: Command, cli: Cli): void {
   const command = parent
     .command('buy')
     .helpGroup('Tickets:')
     .description(
-      'Buy seats on a train, and pay for them where they have a price. One to five passengers, all or none.',
+      'Buy seats on a train, and pay if they have a price. All passengers (one to five) get a seat, or none does.',
     );
   cardOption(purchaseOptions(command))
-    .option('--hold [span]', `only hold the seats until they are confirmed (default ${DEFAULT_HOLD})`)
+    .option('--hold [duration]', `only hold the seats until they are confirmed (default ${DEFAULT_HOLD})`)
     .addHelpText(
       'after',
       examples(
@@ -80,10 +80,10 @@ export function addHold(parent: Command, cli: Cli): void {
     .command('hold')
     .helpGroup('Tickets:')
     .description(
-      'Hold seats until a deadline; `confirm` sells them (`pay`, where they have a price), `cancel` gives them back.',
+      'Hold seats until a deadline. Then `confirm` or `pay` completes the purchase, and `cancel` releases the seats.',
     );
   purchaseOptions(command)
-    .option('--for <span>', 'how long they wait to be confirmed', DEFAULT_HOLD)
+    .option('--for <duration>', 'how long to hold the seats', DEFAULT_HOLD)
     .addHelpText(
       'after',
       examples(
@@ -98,14 +98,18 @@ export function addHold(parent: Command, cli: Cli): void {
 
 function purchaseOptions(command: Command): Command {
   command
-    .requiredOption('--train <number>', 'train number; either one of C2909/C2912')
+    .requiredOption('--train <number>', 'train number; for a train with two, such as C2909/C2912, either one')
     .requiredOption('--date <date>', 'local date of departure: 2026-12-01, today, tomorrow, +28d')
     .requiredOption('--from <station>', 'station name or code')
     .requiredOption('--to <station>', 'station name or code')
-    .requiredOption('--class <class>', 'second, first, business, or what the train has')
-    .requiredOption('--passenger <id[:window|aisle]>', 'who travels; repeat it for each', collect)
-    .option('--departs <time>', 'when it leaves, as 08:15: for trains that share a number')
-    .option('--line <line>', 'the line, when two run a train of this number');
+    .requiredOption('--class <class>', 'seat class, such as second, first or business')
+    .requiredOption(
+      '--passenger <id[:window|aisle]>',
+      'passenger id and seat preference; repeat for each passenger',
+      collect,
+    )
+    .option('--departs <time>', 'departure time, such as 08:15, if several trains have this number')
+    .option('--line <line>', 'the line, if several lines have a train with this number');
   return clusterOptions(timezoneOption(requestIdOption(buyerOption(command))));
 }
 
@@ -118,7 +122,8 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
     checkDate(values.date);
     const departs = values.departs === undefined ? undefined : parseTime(values.departs);
     const holdMs = hold === undefined ? undefined : parseSpan(hold);
-    if (holdMs === 0) throw new UsageError('a hold of no time is none', 'hold for some time, such as 10m');
+    if (holdMs === 0)
+      throw new UsageError('the hold duration must be greater than 0', 'give a duration such as 10m');
     if (holdMs !== undefined && holdMs > HOLD_MAX_MS)
       throw new UsageError(`${hold} is longer than a hold may last`, 'hold for 24h at most');
     const client = await invocation.client();
@@ -138,7 +143,7 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
     if (placed !== undefined) {
       const { createdMs, holdUntilMs = createdMs } = placed;
       if (askedMs !== undefined && placed.state === 'held' && holdUntilMs - createdMs < askedMs)
-        invocation.note('the railway lets seats wait no longer than that for the money\n');
+        invocation.note("the hold was shortened to the railway's payment deadline\n");
       if (hold !== undefined) return orderResult(placed, offer.timezone, invocation, values.buyer);
       invocation.note(`ordered ${placed.reference}\n`);
       return await payOrder(client, placed.reference, values, invocation);
@@ -151,8 +156,12 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
   });
 }
 
-/** @param holdMs absent: as long as the railway says
- *  @returns undefined: nobody has to pay for it, since no order service is there, or it has no price and may be sold without */
+/**
+ * Places the order through the order service.
+ * @param holdMs Undefined means the railway's payment deadline.
+ * @returns Undefined if the ticket needs no payment: there is no order service, or the ticket has no fare and the sales mode is
+ *   not `paid`.
+ */
 async function placeOrder(
   client: RailkvClient,
   { requestId, ...request }: BuyRequest & CommandOptions & BuyerOption,

@@ -1,14 +1,16 @@
-/** `railkv completion`: scripts that let a shell complete commands, options and their choices. The shell asks
- *  `railkv complete -- WORDS...` at each tab, so what it offers is what this program really takes. */
+/**
+ * `railkv completion`: prints shell scripts that complete commands, options and their values. The script runs `railkv complete --
+ * WORDS...` on each Tab, so its suggestions always match the installed version.
+ */
 
 import completions from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
 import { examples } from '../cli.js';
 
-const NOTES = `For all shells to come, put the line into ~/.bashrc or ~/.zshrc. bash needs its package bash-completion. The script asks railkv
-at each tab: railkv has to be on the PATH, and the script need not be made again after an upgrade.`;
+const NOTES = `To enable completion permanently, add the line to ~/.bashrc or ~/.zshrc. bash needs the package bash-completion. The script runs railkv
+on each Tab, so railkv must be on the PATH, and you do not need to regenerate the script after an upgrade.`;
 
-/** Has to be added after all other commands, since it completes what the program has by then. */
+/** Must be called after all other commands are added, because it completes only the commands that exist by then. */
 export function addCompletion(program: Command): void {
   completions(program, { completionCommandName: 'completion' });
   for (const command of program.commands) {
@@ -29,7 +31,7 @@ export function addCompletion(program: Command): void {
         );
     if (command.name() === 'complete')
       command
-        .description('What may follow these words; asked by the scripts of railkv completion.')
+        .description('Print the completions of a partial command line. Used by the completion scripts.')
         .addHelpText('after', examples(['railkv complete -- group sh']));
   }
 }

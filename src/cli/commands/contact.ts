@@ -1,4 +1,4 @@
-/** `railkv contact`: where a buyer is told of its orders. */
+/** `railkv contact`: shows or sets the addresses to which a buyer's notifications are sent. */
 import type { Command } from 'commander';
 import { type OrderContact, RailkvError } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
@@ -20,11 +20,11 @@ export function addContact(parent: Command, cli: Cli): void {
   const command = parent
     .command('contact')
     .helpGroup('Tickets:')
-    .description('Say where you are told of your orders; without options, show it.')
-    .option('--email <address>', "where mail goes; '' for none")
-    .option('--webhook <address>', "an https address that gets signed events; '' for none")
-    .option('--language <zh|en>', 'of mail')
-    .option('--remove', 'forget all of it: nobody is told any more');
+    .description('Set where notifications about your orders are sent. Without options, show the settings.')
+    .option('--email <address>', "e-mail address; '' removes it")
+    .option('--webhook <address>', "https URL that receives signed events; '' removes it")
+    .option('--language <zh|en>', 'language of the e-mails')
+    .option('--remove', 'remove all contact details, which stops notifications');
   clusterOptions(timezoneOption(buyerOption(command)))
     .addHelpText(
       'after',
@@ -39,7 +39,10 @@ export function addContact(parent: Command, cli: Cli): void {
       const changes = [email, webhook, language].some((value) => value !== undefined);
       return cli.run(command, changes || remove ? 'changes' : 'reads', async (invocation) => {
         if (changes && remove)
-          throw new UsageError('--remove forgets everything', 'leave the other options out, or --remove');
+          throw new UsageError(
+            '--remove cannot be combined with --email, --webhook or --language',
+            'use either --remove or the other options',
+          );
         const client = await invocation.client();
         const call = { ...invocation.call, ...buyerOf(values) };
         if (remove) return shown(await client.orders.setContact({}, call), invocation);
@@ -49,12 +52,12 @@ export function addContact(parent: Command, cli: Cli): void {
           throw error;
         });
         if (!changes) return shown(known, invocation);
-        const wish = {
+        const contact = {
           email: email ?? known.email ?? '',
           webhook: webhook ?? known.webhook ?? '',
           language: language ?? known.language ?? '',
         };
-        return shown(await client.orders.setContact(wish, call), invocation);
+        return shown(await client.orders.setContact(contact, call), invocation);
       });
     });
 }
@@ -64,9 +67,9 @@ function shown(contact: OrderContact, { colours, terminal, timezone }: Invocatio
   const gone =
     goneMs === undefined
       ? ''
-      : `  switched off: it answered 410 at ${dateIn(timezone, goneMs)} ${timeIn(timezone, goneMs)}; set it again to switch it on`;
+      : `  disabled: it returned HTTP 410 at ${dateIn(timezone, goneMs)} ${timeIn(timezone, goneMs)}; set it again to enable it`;
   const facts: [string, string | undefined][] = [
-    ['e-mail', email && `${email}${mailWaits ? '  waits: the railway has no mail server yet' : ''}`],
+    ['e-mail', email && `${email}${mailWaits ? '  waiting: the railway has no mail server yet' : ''}`],
     ['webhook', webhook && `${webhook}${gone}`],
     ['secret', secret],
     ['language', language],
@@ -80,9 +83,12 @@ function shown(contact: OrderContact, { colours, terminal, timezone }: Invocatio
           colours,
           terminal.columns,
         ),
-    ...(isNobody && { aside: 'nobody is told\n', next: 'railkv contact --email ADDRESS' }),
+    ...(isNobody && {
+      aside: 'no contact is set, so no notifications are sent\n',
+      next: 'railkv contact --email ADDRESS',
+    }),
     ...(secret !== undefined && {
-      aside: "the secret is shown this once: the receiver checks the webhook's signatures with it\n",
+      aside: "the secret is shown only once: use it to verify the webhook's signatures\n",
     }),
     json: {
       email: email ?? null,

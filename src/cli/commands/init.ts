@@ -1,4 +1,4 @@
-/** `railkv init`: makes the directories of a new cluster's nodes, and with them the cluster's identity. Starts nothing. */
+/** `railkv init`: creates a new cluster's id and the data directories of its nodes. It starts no node. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../cli.js';
 import { outputOption } from '../options.js';
@@ -10,14 +10,14 @@ export function addInit(parent: Command, cli: Cli): void {
   const command = parent
     .command('init')
     .helpGroup('Cluster:')
-    .description("Make the nodes' directories of a new cluster. Refuses where one is already.")
+    .description('Create the node directories of a new cluster. Fails if they already hold a cluster.')
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
   outputOption(command)
     .addHelpText(
       'after',
       examples(
         ['railkv init', 'railkv init --config big.yaml && railkv serve --config big.yaml --node n1'],
-        '`railkv start` does this by itself on its first start.',
+        '`railkv start` does this automatically on its first run.',
       ),
     )
     .action((values: { readonly config?: string }) =>
@@ -28,10 +28,10 @@ export function addInit(parent: Command, cli: Cli): void {
         const directories = config.nodes.map(({ id }) => ({ node: id, directory: places.directoryOf(id) }));
         return {
           human: [
-            `cluster ${clusterId} initialised: ${config.cluster.replicas} copies of a line, a sale is answered once ${config.cluster.ackQuorum} hold it\n`,
+            `cluster ${clusterId} initialised: ${config.cluster.replicas} replicas per group, ack quorum ${config.cluster.ackQuorum}\n`,
             ...directories.map(({ node, directory }) => `  ${node}  ${directory}\n`),
           ].join(''),
-          next: `start all nodes (railkv start), or each one by itself (railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')})`,
+          next: `start all nodes (railkv start), or one at a time (railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')})`,
           json: { clusterId, directories },
         };
       }),

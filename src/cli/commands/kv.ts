@@ -1,4 +1,4 @@
-/** `railkv kv`: plain keys beside the tickets. */
+/** `railkv kv`: reads and writes plain keys, which are stored separately from tickets. */
 import type { Command } from 'commander';
 import type { KvScanOptions, KvSettlement, ReadLevel } from '../../client/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../proto/keys.js';
@@ -85,15 +85,15 @@ async function readValue({ terminal }: Invocation): Promise<Uint8Array> {
   const value = await terminal.readInput(PLAIN_VALUE_BYTES_MAX);
   if (value.length <= PLAIN_VALUE_BYTES_MAX) return value;
   throw new UsageError(
-    `standard input has more than the ${PLAIN_VALUE_BYTES_MAX} bytes (64 KiB) of a value`,
-    'split it over several keys, or keep it elsewhere and its address here; no limit of cluster.yaml changes this',
+    `standard input exceeds the value size limit of ${PLAIN_VALUE_BYTES_MAX} bytes (64 KiB)`,
+    'split the value over several keys, or store it elsewhere and put its address here; this limit is not configurable',
   );
 }
 
 function addDel(kv: Command, cli: Cli): void {
   const command = kv
     .command('del')
-    .description('Delete a key. One without a value is no error.')
+    .description('Delete a key. Succeeds even if the key does not exist.')
     .argument('<key>');
   writing(command)
     .addHelpText('after', examples(['railkv kv del seats']))
@@ -115,11 +115,11 @@ function addScan(kv: Command, cli: Cli): void {
   const command = kv
     .command('scan')
     .description('List keys and values in key order.')
-    .argument('[prefix]', 'only keys that begin so')
-    .option('--from <key>', 'from this key on, inclusive')
-    .option('--to <key>', 'up to this key, exclusive')
-    .option('--limit <n>', 'at most so many', '100')
-    .option('--keys', 'only the keys');
+    .argument('[prefix]', 'only keys with this prefix')
+    .option('--from <key>', 'start key, inclusive')
+    .option('--to <key>', 'end key, exclusive')
+    .option('--limit <n>', 'maximum number of keys', '100')
+    .option('--keys', 'print only the keys');
   reading(command)
     .addHelpText(
       'after',
@@ -154,7 +154,7 @@ function scanRange(
   prefix: string | undefined,
   values: ScanValues,
 ): KvScanOptions & { readonly limit: number } {
-  // One more than asked tells whether there are more.
+  // Fetch one extra key to find out whether there is another page.
   const limit = parseCount(values.limit, '--limit', 1, 1_000_000) + 1;
   const starts = [prefix, values.from].filter((key) => key !== undefined);
   const ends = [prefix && endOfPrefix(prefix), values.to].filter((key) => key !== undefined && key !== '');
@@ -163,10 +163,10 @@ function scanRange(
   return { limit, ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
 }
 
-/** Keys are in the order of their UTF-8. */
+/** Compares keys by their UTF-8 bytes, as the store does. */
 const byKey = (a = '', b = ''): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** No key that begins with `prefix` is above it: U+10FFFF is the last character there is. */
+/** Returns the end of a prefix scan. U+10FFFF is the highest code point. */
 const endOfPrefix = (prefix: string): string => `${prefix}\u{10FFFF}`;
 
 async function scan(
@@ -208,11 +208,11 @@ async function scan(
 function addCas(kv: Command, cli: Cli): void {
   const command = kv
     .command('cas')
-    .description('Compare and set: write a value only if the key holds what you expect.')
+    .description('Compare and set: write a value only if the key has the expected value.')
     .argument('<key>')
     .argument('<value>')
-    .option('--expect <value>', 'what it has to hold now')
-    .option('--absent', 'it must have no value now');
+    .option('--expect <value>', 'the expected current value')
+    .option('--absent', 'expect that the key does not exist');
   writing(command)
     .addHelpText('after', examples(['railkv kv cas lock me --absent', 'railkv kv cas seats 99 --expect 100']))
     .action(
@@ -224,7 +224,7 @@ function addCas(kv: Command, cli: Cli): void {
         cli.run(command, 'changes', async (invocation) => {
           if ((values.expect === undefined) !== (values.absent === true)) {
             throw new UsageError(
-              'what the key should hold now is not said, or said twice',
+              'exactly one expectation is required',
               'give either --expect VALUE or --absent',
             );
           }
@@ -250,7 +250,7 @@ function addDecr(kv: Command, cli: Cli): void {
     .command('decr')
     .description('Subtract from a counter, unless it would fall below a floor.')
     .argument('<key>')
-    .option('--by <n>', 'how much', '1')
+    .option('--by <n>', 'the amount to subtract', '1')
     .option('--floor <n>', 'the counter never goes below this', '0');
   writing(command)
     .addHelpText('after', examples(['railkv kv put seats 100', 'railkv kv decr seats --by 2']))
@@ -279,9 +279,11 @@ function parseFloor(text: string): number {
 function addSettle(kv: Command, cli: Cli): void {
   const command = kv
     .command('settle')
-    .description('Make certain what became of a write that ended unknown: one that never ran never will.')
+    .description(
+      'Resolve a write whose outcome is unknown: report its result, or ensure that it is never applied.',
+    )
     .argument('<key>')
-    .argument('<request-id>', 'as the failed command printed it');
+    .argument('<request-id>', 'the request id that the failed command printed');
   clusterOptions(command)
     .addHelpText('after', examples(['railkv kv settle seats 4711']))
     .action((key: string, requestId: string) =>
@@ -296,16 +298,16 @@ function settlementResult(settlement: KvSettlement, key: string, requestId: stri
   switch (settlement.outcome) {
     case 'done': {
       const value = settlement.value === undefined ? null : jsonBytes(settlement.value);
-      return { human: 'it was done\n', json: { outcome: 'done', key, value } };
+      return { human: 'the request was applied\n', json: { outcome: 'done', key, value } };
     }
     case 'refused':
-      throw new CommandFailed(settlement.reason, `it was refused: ${settlement.message}`, {
+      throw new CommandFailed(settlement.reason, `the request was refused: ${settlement.message}`, {
         metadata: { outcome: 'refused' },
       });
     case 'never':
       throw new CommandFailed(
         'ABANDONED',
-        `request ${requestId} on '${key}' was never done, and never will be`,
+        `request ${requestId} on '${key}' was not applied, and never will be`,
         {
           metadata: { outcome: 'never' },
         },
@@ -313,7 +315,7 @@ function settlementResult(settlement: KvSettlement, key: string, requestId: stri
   }
 }
 
-/** Text where it is text; otherwise what says that it is none. */
+/** Decodes valid UTF-8. Other bytes are shown as `base64:...`. */
 function textOf(bytes: Uint8Array): string {
   const shown = jsonBytes(bytes);
   return 'text' in shown ? shown.text : `base64:${shown.base64}`;

@@ -1,4 +1,4 @@
-/** `railkv line ...`: the rail lines of the cluster, and which groups carry each. */
+/** `railkv line ...`: lists the rail lines and the groups that store them. */
 
 import type { Command } from 'commander';
 import type { Line, Route } from '../../client/index.js';
@@ -18,28 +18,28 @@ export function addLine(parent: Command, cli: Cli): void {
   const line = parent
     .command('line')
     .helpGroup('Cluster:')
-    .description('The rail lines: each is carried by one group, or by several once it was split.');
+    .description('Show the rail lines. Each is stored in one group, or in several after a split.');
   const list = line
     .command('list')
-    .description('Every line, its groups, who leads them and who carries them.');
+    .description('List every line with its groups, their leaders and their nodes.');
   clusterOptions(list)
     .addHelpText('after', examples(['railkv line list', 'railkv line list -o json']))
     .action(() => cli.run(list, 'reads', listLines));
   const show = line
     .command('show')
-    .description('One line: each part of it, the group that holds it, and what that survives.')
-    .argument('<line>', 'its key, such as jinghu (railkv line list)');
+    .description('Show the groups of one line, with their key ranges, replicas and fault tolerance.')
+    .argument('<line>', 'line key or name, such as jinghu (see railkv line list)');
   clusterOptions(show)
     .addHelpText('after', examples(['railkv line show jinghu']))
     .action((name: string) => cli.run(show, 'reads', (invocation) => showLine(invocation, name)));
 }
 
-interface LinePicture extends Line {
-  /** That hold keys of it, in key order. */
+interface LineView extends Line {
+  /** The groups that store the line, in key order. */
   readonly parts: readonly Route[];
 }
 
-async function lines(invocation: Invocation): Promise<LinePicture[]> {
+async function lines(invocation: Invocation): Promise<LineView[]> {
   const client = await invocation.client();
   const [known, routes] = await Promise.all([
     client.tickets.lines(invocation.call),
@@ -71,7 +71,7 @@ async function listLines(invocation: Invocation): Promise<Result> {
     human: found.length === 0 ? '' : table,
     aside:
       found.length === 0
-        ? 'no line yet: railkv timetable import brings them\n'
+        ? 'no lines yet; import a timetable: railkv timetable import\n'
         : `${plural(found.length, 'line')}\n`,
     json: { lines: found.map(lineJson) },
   };
@@ -84,8 +84,8 @@ async function showLine(invocation: Invocation, name: string): Promise<Result> {
     throw new CommandFailed('LINE_NOT_FOUND', `the cluster has no line ${name}`, {
       next:
         found.length === 0
-          ? 'bring some: railkv timetable import'
-          : `see the lines: railkv line list (there are ${found
+          ? 'import a timetable: railkv timetable import'
+          : `list the lines: railkv line list (there are ${found
               .slice(0, 5)
               .map((each) => each.line)
               .join(', ')}${found.length > 5 ? ', ...' : ''})`,
@@ -102,12 +102,12 @@ async function showLine(invocation: Invocation, name: string): Promise<Result> {
   });
   return {
     human: `line ${colours.bold(line.line)} (${line.name}), ${plural(line.parts.length, 'group')}\n\n${parts.join('\n')}`,
-    next: `why a group is there: railkv group why ${line.parts[0]?.group ?? 'GROUP'}; its trains: railkv timetable list ${shellWord(line.line)}`,
+    next: `explain a group's placement: railkv group why ${line.parts[0]?.group ?? 'GROUP'}; list the trains: railkv timetable list ${shellWord(line.line)}`,
     json: lineJson(line),
   };
 }
 
-const lineJson = ({ line, name, parts }: LinePicture) => ({
+const lineJson = ({ line, name, parts }: LineView) => ({
   line,
   name,
   groups: parts.map((part) => ({

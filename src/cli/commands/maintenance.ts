@@ -1,4 +1,4 @@
-/** `railkv maintenance on|off`: the placement driver keeps still while people work on machines. */
+/** `railkv maintenance on|off`: pauses the placement driver during work on the machines. */
 import type { Command } from 'commander';
 import type { PlacementOperator } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
@@ -14,7 +14,7 @@ interface OnValues {
   readonly wait: boolean;
 }
 
-/** Kinds of operators that go on during maintenance: those that somebody asked for, and those that only hand leaders over. */
+/** The kinds of operators that may continue during maintenance, so that `maintenance on` does not wait for them. */
 const GOES_ON: ReadonlySet<string> = new Set(['admin', 'drain', 'repair']);
 
 export function addMaintenance(parent: Command, cli: Cli): void {
@@ -22,26 +22,24 @@ export function addMaintenance(parent: Command, cli: Cli): void {
     .command('maintenance')
     .helpGroup('Cluster:')
     .description(
-      'Keep copies where they are while machines are worked on. Sales, elections and drains go on.',
+      'Pause automatic replica moves during work on the machines. Sales, elections and drains continue.',
     );
   const on = maintenance
     .command('on')
-    .description(
-      'Begin nothing that moves, splits or repairs; wait until what is under way has come to rest.',
-    )
-    .option('--repairs', 'replace lost copies all the same')
-    .option('--reason <text>', 'for people: shown wherever something waits for it')
-    .option('--no-wait', 'return once it is written down');
+    .description('Stop starting moves, splits and repairs, and wait for the moves and splits in progress.')
+    .option('--repairs', 'still replace lost replicas')
+    .option('--reason <text>', 'a note that is shown wherever maintenance blocks something')
+    .option('--no-wait', 'return as soon as the setting is stored');
   clusterOptions(on)
     .addHelpText(
       'after',
       examples(
         ["railkv maintenance on --reason 'rack 7 gets new switches'", 'railkv maintenance on --repairs'],
-        'Safe to repeat; what is said anew counts. It stays on until railkv maintenance off: a node that dies meanwhile\nis not replaced without --repairs. railkv status says that it is on.',
+        'Safe to repeat; new options replace the previous ones. Maintenance stays on until you run railkv maintenance off. Without --repairs,\nthe replicas of a node that fails in the meantime are not replaced. railkv status shows whether maintenance is on.',
       ),
     )
     .action((values: OnValues) => cli.run(on, 'changes', (invocation) => turnOn(invocation, values)));
-  const off = maintenance.command('off').description('Let the placement driver move copies again.');
+  const off = maintenance.command('off').description('Let the placement driver move replicas again.');
   clusterOptions(off)
     .addHelpText('after', examples(['railkv maintenance off'], 'Safe to repeat.'))
     .action(() => cli.run(off, 'changes', turnOff));
@@ -50,7 +48,7 @@ export function addMaintenance(parent: Command, cli: Cli): void {
 async function turnOn(invocation: Invocation, values: OnValues): Promise<Result> {
   const client = await invocation.client();
   const before = (await client.operations.settings(invocation.call)).maintenance;
-  // Turned on again without options, it keeps its reason and whether repairs go on.
+  // Repeating the command without options keeps the previous reason and repair setting.
   const said = values.reason !== undefined || values.repairs !== undefined || !before?.on;
   const repairs = said ? (values.repairs ?? false) : (before.repairs ?? false);
   const reason = values.reason ?? (before?.on ? (before.reason ?? '') : '');
@@ -68,11 +66,11 @@ async function turnOn(invocation: Invocation, values: OnValues): Promise<Result>
     : moving((await client.operations.operators({}, invocation.call)).operators);
   const rest =
     left.length === 0
-      ? 'nothing moves'
-      : `${plural(left.length, 'operator')} still under way come to rest: railkv operator list`;
+      ? 'no moves are in progress'
+      : `${plural(left.length, 'operator')} still in progress: railkv operator list`;
   const done = changed ? invocation.colours.green('done') : 'nothing to do:';
   return {
-    human: `${done} maintenance is on${repairs ? ', lost copies are replaced all the same' : ', a lost copy is not replaced'}; ${rest}\n`,
+    human: `${done} maintenance is on${repairs ? ', lost replicas are still replaced' : ', lost replicas are not replaced'}; ${rest}\n`,
     next: 'when the work is over: railkv maintenance off',
     json: { maintenance: true, repairs, reason, changed, running: left.length },
   };
@@ -82,7 +80,7 @@ const moving = (operators: readonly PlacementOperator[]): PlacementOperator[] =>
   operators.filter((operator) => !isOfNode(operator) && !GOES_ON.has(kindOf(operator)));
 
 const sayMoving = (operators: readonly PlacementOperator[]): string =>
-  `${plural(operators.length, 'operator')} still under way: ${operators
+  `${plural(operators.length, 'operator')} still in progress: ${operators
     .slice(0, 3)
     .map((operator) => `${subjectOf(operator)}: ${describeProgress(operator)}`)
     .join('; ')}`;
@@ -94,7 +92,7 @@ async function turnOff(invocation: Invocation): Promise<Result> {
   if (!before?.on) return { human: 'nothing to do: maintenance is off\n', json };
   await client.operations.setMaintenance({ on: false }, invocation.call);
   return {
-    human: `${invocation.colours.green('done')} maintenance is off: copies move again by themselves\n`,
+    human: `${invocation.colours.green('done')} maintenance is off: replicas move automatically again\n`,
     next: 'watch it: railkv operator list',
     json,
   };

@@ -1,4 +1,4 @@
-/** `railkv messages`: what buyers were told of their orders, and what could not be told. */
+/** `railkv messages`: lists the notifications sent to buyers, and resends failed ones. */
 import type { Command } from 'commander';
 import type { OrderMessage } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
@@ -7,6 +7,7 @@ import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import type { Json } from '../output/json.js';
+import { DELIVERY_STATES } from '../output/order-story.js';
 import { plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { renderTable } from '../output/table.js';
@@ -23,7 +24,7 @@ export function addMessages(parent: Command, cli: Cli): void {
   const messages = parent
     .command('messages')
     .helpGroup('Tickets:')
-    .description('What buyers were told of their orders (without a subcommand), and what could not be told.');
+    .description('List the notifications sent to buyers (the default), or resend one.');
   addList(messages, cli);
   addResend(messages, cli);
 }
@@ -31,9 +32,11 @@ export function addMessages(parent: Command, cli: Cli): void {
 function addList(parent: Command, cli: Cli): void {
   const command = parent
     .command('list', { isDefault: true })
-    .description('Show what a buyer was told of an order; without one, all messages that wait for a person.')
+    .description(
+      "List an order's notifications. Without an order, list all that need an operator's attention.",
+    )
     .argument('[reference]', 'the order reference: LINE/TRAIN/DATE/ID')
-    .option('--limit <count>', `at most so many, up to ${LIMIT_MAX}`, '100');
+    .option('--limit <count>', `maximum number of messages, up to ${LIMIT_MAX}`, '100');
   clusterOptions(timezoneOption(buyerOption(command)))
     .addHelpText(
       'after',
@@ -62,8 +65,8 @@ function addList(parent: Command, cli: Cli): void {
 function addResend(parent: Command, cli: Cli): void {
   const command = parent
     .command('resend')
-    .description('Send a message again, now; whoever gets it twice can tell by its id.')
-    .argument('<id>', 'of the message, as railkv messages shows it; or REFERENCE#REVISION');
+    .description('Send a notification again now. The recipient can detect duplicates by the message id.')
+    .argument('<id>', 'the message id that railkv messages shows, or REFERENCE#REVISION');
   clusterOptions(timezoneOption(buyerOption(command)))
     .addHelpText('after', examples(["railkv messages resend 'jinghu/G1/2026-12-01/4711#2' --buyer alice"]))
     .action((id: string, values: { readonly buyer?: string }) =>
@@ -73,8 +76,8 @@ function addResend(parent: Command, cli: Cli): void {
         const hasArrived = message.state === 'told';
         return {
           human: hasArrived
-            ? `told  ${message.id}\n`
-            : `not told  ${message.id}  ${message.failure ?? message.state}\n`,
+            ? `notified  ${message.id}\n`
+            : `not notified  ${message.id}  ${message.failure ?? DELIVERY_STATES[message.state]}\n`,
           json: messageJson(message, invocation),
           ...(!hasArrived && { exitCode: EXIT.refused }),
         };
@@ -110,7 +113,7 @@ function listed(
               `${dateIn(timezone, atMs)} ${timeIn(timezone, atMs)}`,
               buyer,
               kind,
-              state === 'given up' ? colours.red(state) : state,
+              state === 'given up' ? colours.red(state) : DELIVERY_STATES[state],
               id,
               ...(hasWhy ? [state === 'given up' || state === 'waiting' ? failure : ''] : []),
             ]),
@@ -122,7 +125,7 @@ function listed(
         ? `${plural(givenUp.length, 'message')} given up${waitFor ?? ''}\n`
         : `${plural(messages.length, 'message')}\n`,
     ...(waiting && {
-      next: 'name a mail server: mail under services in the cluster file (docs/configuration.md)',
+      next: 'configure a mail server: services.mail in the cluster file (docs/configuration.md)',
     }),
     ...(first && {
       next: `railkv messages resend ${shellWord(first.id)} --buyer ${shellWord(first.buyer)}`,

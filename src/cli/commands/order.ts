@@ -1,4 +1,4 @@
-/** `railkv order`, `confirm`, `cancel`, `refund`: everything that takes an order reference. */
+/** `railkv order`, `confirm` and `cancel`: commands that act on one order reference. */
 import type { Command } from 'commander';
 import {
   type BuyerOption,
@@ -42,11 +42,11 @@ export function addOrder(parent: Command, cli: Cli): void {
   const command = parent
     .command('order')
     .helpGroup('Tickets:')
-    .description('Show an order and its tickets; or find out what became of a purchase (--settle).')
+    .description('Show an order and its tickets, or resolve a purchase whose outcome is unknown (--settle).')
     .argument('<reference>', REFERENCE)
     .option(
       '--settle',
-      'make certain what became of a command that ended unknown: one that never ran never will',
+      'resolve a request whose outcome is unknown: report its result, or ensure that it is never applied',
     );
   clusterOptions(timezoneOption(readOption(buyerOption(command), 'session')))
     .addHelpText(
@@ -60,7 +60,7 @@ export function addOrder(parent: Command, cli: Cli): void {
         const read = values.read === undefined ? {} : { read: values.read };
         const call = { ...invocation.call, ...read, ...buyerOf(values) };
         const look = (of: string): Promise<Order> => client.tickets.order(of, call);
-        if (values.settle !== true) return await wholeStory(client, reference, call, look, invocation);
+        if (values.settle !== true) return await showWithHistory(client, reference, call, look, invocation);
         const settlement = await client.tickets.settle(reference, { ...invocation.call, ...buyerOf(values) });
         return settlementResult(
           await asOfNow(settlement, look, invocation),
@@ -72,8 +72,11 @@ export function addOrder(parent: Command, cli: Cli): void {
     );
 }
 
-/** With what happened to it and what its buyer was told, where orders note that. An order service looks first whether money came. */
-async function wholeStory(
+/**
+ * Shows the order with its history and notifications, if it has any. While a payment is open, the order is read through the order
+ * service, which first checks whether the payment has arrived.
+ */
+async function showWithHistory(
   client: RailkvClient,
   reference: string,
   call: ReadCallOptions & BuyerOption,
@@ -90,14 +93,14 @@ async function wholeStory(
   const messages = await client.messages
     .list({ ...invocation.call, ...buyerOf(call), reference })
     .catch((error: unknown) => {
-      if (error instanceof RailkvError) return []; // the order is what was asked for
+      if (error instanceof RailkvError) return []; // still show the order if its notifications cannot be read
       throw error;
     });
   const story = renderStory(order, invocation.timezone, messages, invocation.colours);
   return { ...shown, human: `${String(shown.human)}${story}` };
 }
 
-/** The kept answer shows the order as it was then; it may have been cancelled or refunded since. */
+/** Reads the order again, because the stored response shows it as it was then. It may have been cancelled or refunded since. */
 async function asOfNow(
   settlement: Settlement,
   look: (reference: string) => Promise<Order>,
@@ -108,9 +111,9 @@ async function asOfNow(
     return { ...settlement, order: await look(settlement.order.reference) };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    // The outcome is known: it is told even though the order cannot be read now.
+    // The outcome is known, so report it even though the order cannot be read now.
     invocation.note(
-      `the order as it was then: it cannot be read now (${error.reason}: ${error.message})\n next: railkv order ${shellWord(settlement.order.reference)}\n`,
+      `showing the order as it was then, because it cannot be read now (${error.reason}: ${error.message})\n next: railkv order ${shellWord(settlement.order.reference)}\n`,
     );
     return settlement;
   }
@@ -125,19 +128,23 @@ function settlementResult(
   switch (settlement.outcome) {
     case 'done': {
       const { order } = settlement;
-      if (order === undefined) return { human: 'it was done\n', json: { outcome: 'done' } };
+      if (order === undefined) return { human: 'the request was applied\n', json: { outcome: 'done' } };
       const shown = showOrder(order, invocation, buyer);
       return { ...shown, json: { outcome: 'done', order: orderJson(order, invocation.timezone) } };
     }
     case 'refused':
-      throw new CommandFailed(settlement.reason, `it was refused: ${settlement.message}`, {
+      throw new CommandFailed(settlement.reason, `the request was refused: ${settlement.message}`, {
         metadata: { outcome: 'refused' },
       });
     case 'never':
-      throw new CommandFailed('ABANDONED', `${reference} was never done, and never will be`, {
-        next: 'send it again with a new request id (leave --request-id out)',
-        metadata: { outcome: 'never' },
-      });
+      throw new CommandFailed(
+        'ABANDONED',
+        `the request for ${reference} was not applied, and never will be`,
+        {
+          next: 'send it again with a new request id (leave --request-id out)',
+          metadata: { outcome: 'never' },
+        },
+      );
   }
 }
 
@@ -177,7 +184,7 @@ function addStep(
           );
           return showOrder(order, invocation, values.buyer);
         } catch (error) {
-          // What has a price is confirmed by paying for it.
+          // An order that has a price is confirmed by paying for it.
           if (error instanceof RailkvError && error.reason === 'PAYMENT_REQUIRED')
             return await payOrder(client, reference, values, invocation);
           return await whoIsInIt(error, () => client.tickets.order(reference, call));
@@ -187,13 +194,17 @@ function addStep(
 }
 
 export function addConfirm(parent: Command, cli: Cli): void {
-  addStep(parent, cli, 'confirm', 'Sell what a hold keeps.', (client, reference, options) =>
-    client.tickets.confirm(reference, options),
+  addStep(
+    parent,
+    cli,
+    'confirm',
+    'Confirm a hold, which completes the purchase.',
+    (client, reference, options) => client.tickets.confirm(reference, options),
   );
 }
 
 export function addCancel(parent: Command, cli: Cli): void {
-  addStep(parent, cli, 'cancel', 'End a hold; its seats are free again.', (client, reference, options) =>
+  addStep(parent, cli, 'cancel', 'Cancel a hold and release its seats.', (client, reference, options) =>
     client.tickets.cancel(reference, options),
   );
 }

@@ -1,4 +1,4 @@
-/** `railkv orders`: what somebody has ordered through the order service. */
+/** `railkv orders`: lists the orders that a buyer placed through the order service. */
 import type { Command } from 'commander';
 import { formatAmount, type PlacedOrder } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
@@ -22,9 +22,9 @@ export function addOrders(parent: Command, cli: Cli): void {
   const command = parent
     .command('orders')
     .helpGroup('Tickets:')
-    .description('Your orders, the newest first, where tickets are paid for.')
-    .option('--limit <count>', `at most so many, up to ${LIMIT_MAX}`, '20')
-    .option('--before <number>', 'older ones: the number that the page before ended with');
+    .description('List your orders, newest first. Needs an order service.')
+    .option('--limit <count>', `maximum number of orders, up to ${LIMIT_MAX}`, '20')
+    .option('--before <number>', 'show the next page: the number that the previous page printed');
   clusterOptions(timezoneOption(buyerOption(command)))
     .addHelpText('after', examples(['railkv orders', 'railkv orders --as kiosk-7 --buyer alice -o json']))
     .action((values: OrdersValues) =>
@@ -60,7 +60,7 @@ function table(orders: readonly PlacedOrder[], { timezone, colours, terminal }: 
   return renderTable(
     [
       'STATE',
-      // The reference begins with line, train and date.
+      // TRAIN is the first column to drop, because the reference also contains the train.
       { title: 'TRAIN', spare: 4 },
       { title: 'DEPARTS', spare: 2 },
       { title: 'FROM', spare: 3 },

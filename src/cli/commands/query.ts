@@ -33,7 +33,7 @@ export function addQuery(parent: Command, cli: Cli): void {
   const command = parent
     .command('query')
     .helpGroup('Tickets:')
-    .description('Trains between two stations on a day, with the seats each class has left.')
+    .description('List the trains between two stations on a day, with the seats left in each class.')
     .requiredOption('--from <station>', 'station name or code')
     .requiredOption('--to <station>', 'station name or code')
     .requiredOption('--date <date>', 'local date of departure: 2026-12-01, today, tomorrow, +28d')
@@ -47,7 +47,7 @@ export function addQuery(parent: Command, cli: Cli): void {
           'railkv query --from 北京南 --to 上海虹桥 --date tomorrow',
           'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
         ],
-        'A stale answer may count seats that are gone by the time you buy; its age is told below the table.',
+        'A stale read may count seats that are already sold. The age of the data is shown below the table.',
       ),
     )
     .action((values: QueryValues) =>
@@ -88,9 +88,9 @@ interface Answer {
   readonly to: string;
   readonly date: string;
   readonly read: ReadLevel;
-  /** Other conditions than stations and date: without them there may be more trains. */
+  /** The filters other than stations and date, which may hide some trains. */
   readonly only: readonly string[];
-  /** Of each offer; a text says why they are missing, undefined that tickets have no price here. */
+  /** The fares of each offer. A string explains why they are missing. Undefined means that there is no order service. */
   readonly fares: readonly TripFares[] | string | undefined;
 }
 
@@ -139,7 +139,7 @@ function offerJson(offer: Offer, fares: TripFares | undefined) {
   };
 }
 
-/** What belongs beside the table: how old the answer is, what is missing, what has to be requested. */
+/** Builds the remarks below the table: the age of the data, missing lines, and request stops. */
 function sayBeside(answer: Answer, colours: Colours): string {
   const { found, from, to, date, read, only } = answer;
   const silent = found.unanswered
@@ -152,7 +152,7 @@ function sayBeside(answer: Answer, colours: Colours): string {
   const others =
     tooMany.length === 0
       ? ''
-      : `${colours.yellow('not searched:')} ${plural(tooMany.length, 'more station')} of such a name, as ${nameSome(tooMany)}; name one to see its trains\n`;
+      : `${colours.yellow('not searched:')} ${plural(tooMany.length, 'more station')} with a similar name, such as ${nameSome(tooMany)}; name one to see its trains\n`;
   if (found.offers.length === 0) {
     const narrowed = only.length === 0 ? '' : ` with ${only.join(' and ')}; without it there may be others`;
     return `no train from ${from} to ${to} on ${date}${narrowed}\n${others}${silent}`;
@@ -171,7 +171,7 @@ function renderOffers(
   { colours, terminal }: Invocation,
 ): string {
   const stops = offers.map(({ from, to }) => `${from.station} ${to.station}`);
-  // Stations that are the same for all trains are those that were asked for.
+  // If all trains use the same two stations, those columns only repeat the query and may be dropped.
   const station = new Set(stops).size === 1 ? { spare: 2 } : {};
   const classes = [...new Set(offers.flatMap((offer) => offer.classes.map((each) => each.class)))];
   return renderTable(
@@ -203,7 +203,7 @@ const nameSome = (stations: readonly Station[]): string =>
 const fareOf = ({ classes }: TripFares, name: string): number | undefined =>
   classes.find((each) => each.class === name)?.amount;
 
-/** Without the currency, which the heading names. */
+/** Formats a price without its currency, which is in the column heading. */
 function priceText(fares: TripFares, name: string, colours: Colours): string {
   const amount = fareOf(fares, name);
   return amount === undefined

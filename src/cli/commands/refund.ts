@@ -1,4 +1,4 @@
-/** `railkv refund`: gives sold tickets back. Where they were paid for, it says first what comes back. */
+/** `railkv refund`: refunds sold tickets. For paid tickets, it first shows the amount to be refunded. */
 import type { Command } from 'commander';
 import {
   formatAmount,
@@ -33,10 +33,10 @@ export function addRefund(parent: Command, cli: Cli): void {
   const command = parent
     .command('refund')
     .helpGroup('Tickets:')
-    .description('Give sold tickets back: all of an order, or those of some passengers.')
+    .description('Refund the tickets of a whole order, or of some of its passengers.')
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID')
     .option('--passenger <id...>', 'only the tickets of these passengers')
-    .option('--yes', 'give them back for what comes back now, without asking');
+    .option('--yes', 'accept the quoted refund amount without asking');
   clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
     .addHelpText('after', examples(['railkv refund jinghu/G1/2026-12-01/4711']))
     .action((reference: string, values: RefundValues) =>
@@ -50,16 +50,16 @@ export function addRefund(parent: Command, cli: Cli): void {
           const order = await settled(refund, values.buyer);
           return orderResult(order, invocation.timezone, invocation, values.buyer);
         } catch (error) {
-          // What was paid for is given back for a quote.
+          // Paid tickets are refunded through the order service, which quotes the amount.
           if (error instanceof RailkvError && error.reason === 'QUOTE_REQUIRED')
-            return await payBack(client, reference, which, values, invocation);
+            return await refundPaid(client, reference, which, values, invocation);
           return await whoIsInIt(error, () => client.tickets.order(reference, call));
         }
       }),
     );
 }
 
-async function payBack(
+async function refundPaid(
   client: RailkvClient,
   reference: string,
   which: RefundOptions,
@@ -77,24 +77,24 @@ async function payBack(
   } catch (error) {
     const isDone = error instanceof RailkvError && error.reason === 'ALREADY_REFUNDED';
     if (!isDone || values.requestId === undefined) throw error;
-    // The store asked for a quote, as it did when this id came first: it is the same request again, and is done.
-    invocation.note('given back already: nothing more comes back\n');
+    // The store answered QUOTE_REQUIRED for this id, as it did the first time. So this is a retry of a refund that succeeded.
+    invocation.note('already refunded: no further amount is due\n');
     return result(await client.tickets.order(reference, which));
   }
 }
 
-/** Paid tickets cannot be given back around the order service. */
+/** Explains a failed quote: paid tickets cannot be refunded without the order service. */
 function unquoted(error: unknown): unknown {
   if (!(error instanceof RailkvError) || error.reason !== 'SERVICES_AWAY') return error;
   const why =
-    'nothing was given back: the tickets were paid for, and no order service answers that says what goes back';
+    'nothing was refunded: the tickets were paid for, and no order service is available to quote the refund';
   return new RailkvError('SERVICES_AWAY', why, { metadata: error.metadata, cause: error });
 }
 
-/** Whoever sits there is asked. A script said what it wants when it asked for a refund. */
+/** Asks for confirmation on a terminal. A script is not asked, because running the command already states its intent. */
 async function agree(quote: RefundQuote, { yes }: RefundValues, invocation: Invocation): Promise<void> {
   const { back, paid, currency, rule } = quote;
-  const text = `back: ${formatAmount(back, currency)} of ${formatAmount(paid, currency)} (${rule})`;
+  const text = `refund: ${formatAmount(back, currency)} of ${formatAmount(paid, currency)} (${rule})`;
   if (yes !== true && invocation.terminal.inIsTty && !invocation.json) await confirm(invocation, text);
   else invocation.note(`${text}\n`);
 }

@@ -1,4 +1,4 @@
-/** `railkv sale open|close`: whether a run is on sale. */
+/** `railkv sale open|close`: puts a run on sale or takes it off sale. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';
@@ -17,13 +17,13 @@ export function addSale(parent: Command, cli: Cli): void {
   const sale = parent
     .command('sale')
     .helpGroup('Timetable:')
-    .description('Open or close the sale of a train on a date. Orders that exist stay as they are.');
+    .description('Open or close the sale of a train on a date. Existing orders are not changed.');
   addSetSale(sale, cli, 'open', 'Put a run on sale again.', true);
   addSetSale(
     sale,
     cli,
     'close',
-    'Take a run off sale; holds can still be confirmed, tickets refunded.',
+    'Take a run off sale. Holds can still be confirmed, and tickets can still be refunded.',
     false,
   );
 }
@@ -34,7 +34,7 @@ function addSetSale(sale: Command, cli: Cli, name: string, description: string, 
     .description(description)
     .requiredOption('--train <number>', 'train number')
     .requiredOption('--date <date>', 'date on which the train begins its journey')
-    .option('--line <line>', 'the line; without it every line is asked');
+    .option('--line <line>', 'the line (default: search all lines)');
   clusterOptions(timezoneOption(requestIdOption(command)))
     .addHelpText('after', examples([`railkv sale ${name} --train G1 --date +14d`]))
     .action((values: SaleValues) =>

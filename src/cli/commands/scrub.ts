@@ -1,4 +1,4 @@
-/** `railkv scrub`: has running nodes read and check everything they keep, and compares what they read. */
+/** `railkv scrub`: makes running nodes verify all their stored rows, and compares the digests of the replicas. */
 import type { Command } from 'commander';
 import { type RailkvClient, RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
@@ -14,8 +14,8 @@ import { shellWord } from '../output/shell-word.js';
 import { renderTable, right } from '../output/table.js';
 import { throwWhereAllRefuse } from '../status/caller-refused.js';
 
-const NOTES = `The cluster does the same by itself, slowly. A replica that is damaged stops, keeps its bytes, and its group goes on with the
-others. Logs are checked at every start of a node, and by railkv store audit on nodes that do not run.`;
+const NOTES = `The cluster also scrubs itself slowly in the background. A corrupt replica stops and keeps its files, and its group continues with the
+other replicas. Raft logs are verified whenever a node starts, and by railkv store audit on stopped nodes.`;
 
 interface ScrubValues {
   readonly node?: readonly string[];
@@ -25,7 +25,7 @@ interface ScrubValues {
 interface NodeScrub {
   readonly nodeId: string;
   readonly done: readonly ScrubProgress[];
-  /** Why it was not read to the end. */
+  /** The error that interrupted the node's scrub, if any. */
   readonly error: RailkvError | undefined;
 }
 
@@ -42,7 +42,7 @@ export function addScrub(parent: Command, cli: Cli): void {
   const command = parent
     .command('scrub')
     .helpGroup('Cluster:')
-    .description('Have the nodes read and check every row they keep, and compare their replicas.')
+    .description('Verify every stored row on the running nodes, and compare the replicas.')
     .option('--node <id...>', 'only these nodes')
     .option('--group <group...>', 'only these groups');
   clusterOptions(command)
@@ -98,7 +98,7 @@ async function scrub(invocation: Invocation, values: ScrubValues): Promise<Resul
   };
 }
 
-/** How many copies will be read, for the progress bar. */
+/** Counts the replicas to be read, for the progress bar. */
 function countCopies(routes: readonly Route[], nodes: readonly string[], groups: readonly number[]): number {
   return routes
     .filter(({ group }) => groups.length === 0 || groups.includes(group))
@@ -110,12 +110,12 @@ async function scrubNode(
   nodeId: string,
   groups: readonly number[],
   { call }: Invocation,
-  told: (progress: ScrubProgress) => void,
+  onProgress: (progress: ScrubProgress) => void,
 ): Promise<NodeScrub> {
   const done: ScrubProgress[] = [];
   try {
     for await (const progress of client.cluster.scrub(nodeId, { ...call, groups })) {
-      told(progress);
+      onProgress(progress);
       if (progress.done) done.push(progress);
     }
     return { nodeId, done, error: undefined };
@@ -132,16 +132,16 @@ function findingsOf({ nodeId, done, error }: NodeScrub): Finding[] {
       kind: 'replica-damaged' as const,
       subject: `group ${group} on ${nodeId}`,
       message: `the replica of group ${group} on ${nodeId} has stopped: ${damage}`,
-      next: `keep its directory and check the disk of ${nodeId}; placement replaces the copy, or do it now: railkv group move-replica ${group}`,
+      next: `keep its directory and check the disk of ${nodeId}; the replica is replaced automatically, or replace it now: railkv group move-replica ${group}`,
     }));
   if (error === undefined) return damaged;
-  const next = `see whether it runs: railkv status; then again: railkv scrub --node ${shellWord(nodeId)}`;
+  const next = `check that the node is running: railkv status; then retry: railkv scrub --node ${shellWord(nodeId)}`;
   return [
     ...damaged,
     {
       kind: 'not-read',
       subject: nodeId,
-      message: `${nodeId} was not read to the end: ${error.message}`,
+      message: `the scrub of ${nodeId} did not finish: ${error.message}`,
       next,
     },
   ];
@@ -163,7 +163,7 @@ function differences(scrubbed: readonly NodeScrub[]): Finding[] {
         kind: 'replicas-differ' as const,
         subject: `group ${group}`,
         message: `group ${group} has different rows at index ${index}: ${copies.map(({ nodeId, digest }) => `${nodeId} ${digest}`).join(', ')}`,
-        next: 'keep all directories; find who is wrong with railkv store audit on stopped copies, and replace that replica',
+        next: 'keep all directories; stop the nodes and find the bad replica with railkv store audit, then replace it',
       };
     });
 }
@@ -181,16 +181,16 @@ function render(scrubbed: readonly NodeScrub[], findings: readonly Finding[], co
     scrubbed.map((node) => {
       const { rows, bytes } = sums(node.done);
       const damaged = node.done.filter(({ damage }) => damage !== '').length;
-      let result = colours.green('as written');
-      if (node.error !== undefined) result = colours.red('not read to the end');
-      if (damaged > 0) result = colours.red(`${damaged} damaged`);
+      let result = colours.green('intact');
+      if (node.error !== undefined) result = colours.red('incomplete');
+      if (damaged > 0) result = colours.red(`${damaged} corrupt`);
       return [colours.bold(node.nodeId), String(node.done.length), String(rows), formatBytes(bytes), result];
     }),
     colours,
   );
-  const told = findings.map(
+  const found = findings.map(
     ({ message, next }) => `${colours.red('found:')} ${message}\n   ${colours.cyan('next:')} ${next}\n`,
   );
   const total = findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding');
-  return `${told.join('')}${table}${total}\n`;
+  return `${found.join('')}${table}${total}\n`;
 }

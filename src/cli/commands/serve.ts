@@ -1,4 +1,4 @@
-/** `railkv serve`: one node, until it is told to stop. What `start` runs for each node, and a service manager for one. */
+/** `railkv serve`: runs one node until it is stopped. `railkv start` and service managers run it once per node. */
 import { mkdirSync } from 'node:fs';
 import type { Command } from 'commander';
 import { silentLogger } from '../../env/env.js';
@@ -42,17 +42,17 @@ interface ServeValues extends JoinValues {
   readonly node?: string;
 }
 
-const NOTES = `The node's log goes to standard output, a JSON object a line. SIGTERM or Ctrl-C drains: the node hands its leaders over,
-writes what it holds and ends; a second one ends it at once. kill -9 at any moment loses nothing that was acknowledged.`;
+const NOTES = `The node logs to standard output, one JSON object per line. On SIGTERM or Ctrl-C it transfers its leaderships, writes its state to
+disk and exits. A second signal makes it exit immediately. Even kill -9 loses no acknowledged write.`;
 
 export function addServe(parent: Command, cli: Cli): void {
   const command = parent
     .command('serve')
     .helpGroup('Cluster:')
     .description(
-      'Run one node until it is told to stop: of a cluster file, or one that joins a running cluster.',
+      'Run one node until it is stopped: a node in the cluster file, or one that joins a running cluster.',
     )
-    .option('--node <id>', 'which node of the cluster file')
+    .option('--node <id>', 'the id of the node in the cluster file')
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
   joinOptions(command)
     .addHelpText(
@@ -62,8 +62,8 @@ export function addServe(parent: Command, cli: Cli): void {
           'railkv serve --config cluster.yaml --node n1',
           'railkv serve --node n2 > n2.log &',
           'railkv serve --join 127.0.0.1:7201 --data ./n4 --peer 127.0.0.1:7104 --client 127.0.0.1:7204 --label zone=b',
-          'railkv serve --data ./n4     (every later start of that node)',
-          'railkv serve --node n4 --join 127.0.0.1:7201     (one that was written into the cluster file since)',
+          'railkv serve --data ./n4     # every later start of that node',
+          'railkv serve --node n4 --join 127.0.0.1:7201     # a node added to the cluster file later',
         ],
         NOTES,
       ),
@@ -90,12 +90,12 @@ function checkFile(
   const alone = JOIN_ONLY.find((option) => values[option] !== undefined);
   if (alone !== undefined)
     throw new UsageError(
-      `--${alone} is of a node that joined or wants to, and such a node needs a data directory of its own`,
-      'name it with --data DIR; what a node of a cluster file has stands in the file',
+      `--${alone} applies only to a joining node, which needs its own data directory`,
+      'add --data DIR; for a node in a cluster file, put the setting in that file',
     );
   if (values.node === undefined)
     throw new UsageError(
-      'which node is to run?',
+      'no node was specified',
       'name a node of the cluster file with --node ID, or the directory of a node that joined with --data DIR',
     );
   const file = readClusterFile(values.config);
@@ -109,17 +109,19 @@ function checkFile(
 function checkJoin(values: ServeValues): { kind: 'join'; request: JoinRequest; file: undefined } {
   if (values.node !== undefined || values.config !== undefined)
     throw new UsageError(
-      `--data and ${values.node === undefined ? '--config' : '--node'} do not go together: a node of a cluster file keeps its data where the file says`,
+      `--data and ${values.node === undefined ? '--config' : '--node'} cannot be combined, because the cluster file sets the data directory of its nodes`,
       'leave one of them out',
     );
   return { kind: 'join', request: readJoin(values), file: undefined };
 }
 
-/** The size of the thread pool can only be set before a process starts. So this process starts the node as its child, and ends
- *  with it. */
+/**
+ * Runs the node as a child process and exits with it, because the size of the thread pool can only be set before a process
+ * starts.
+ */
 async function runAgain(): Promise<ExitCode> {
   const code = await runAgainWithThreadPool({ [PARENT_PIPE_ENV]: '1' });
-  if (code !== 0) process.exit(code); // it has said why; the code may be a signal's
+  if (code !== 0) process.exit(code); // the child has printed the error, and the code may stand for a signal
   return EXIT.ok;
 }
 
@@ -130,7 +132,10 @@ async function serveOfFile(file: ClusterFile, nodeId: string, version: string): 
   return await serve({ config, nodeId, directory, clusterId, version });
 }
 
-/** Runs a node that joined, or joins now. @param file the cluster file that names it, if one does */
+/**
+ * Runs a node that joins the cluster now or has joined it earlier.
+ * @param file The cluster file that lists the node, if any.
+ */
 async function serveJoined(
   request: JoinRequest,
   host: CliHost,
@@ -181,7 +186,7 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
   if (gone !== '')
     throw new CommandFailed('NODE_REMOVED', gone, {
       exitCode: EXIT.removed,
-      next: `its copies are elsewhere: remove ${directory}, and join as a new node if the machine is to serve again`,
+      next: `its replicas are on other nodes: remove ${directory}, and join as a new node to use this machine again`,
     });
   tuneGarbageCollector();
   const signals = listenForStop();
@@ -203,16 +208,23 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
   return EXIT.removed;
 }
 
-/** Which cluster the node's directory belongs to. @throws CommandFailed when it was never initialised, or has vanished */
+/**
+ * Returns the id of the cluster that the node's directory belongs to.
+ * @throws CommandFailed if the directory is missing or was not fully initialised.
+ */
 async function clusterOf(file: ClusterFile, nodeId: string): Promise<string> {
   const { config, places } = file;
   const directory = places.directoryOf(nodeId);
   const halfMade = (await unfinishedIn(places.data)).get(nodeId);
   if (halfMade === 'restore') throw restoreUnfinished(places.data);
   if (halfMade === 'init') {
-    throw new CommandFailed('NOT_FOUND', `the cluster in ${places.data} was not initialised to the end`, {
-      next: `run railkv init --config ${shellWord(config.file)}, or railkv start`,
-    });
+    throw new CommandFailed(
+      'NOT_FOUND',
+      `the initialisation of the cluster in ${places.data} did not finish`,
+      {
+        next: `run railkv init --config ${shellWord(config.file)}, or railkv start`,
+      },
+    );
   }
   try {
     const { cluster } = await NodeStore.identityOf(new LevelDisk(directory));
@@ -226,7 +238,7 @@ async function clusterOf(file: ClusterFile, nodeId: string): Promise<string> {
   }
 }
 
-/** Refuses a directory of another cluster than those of the nodes beside it, before anything runs. */
+/** Refuses to start if the directories of the other nodes on this machine belong to a different cluster. */
 async function checkNeighbours(
   { config, places }: ClusterFile,
   nodeId: string,
@@ -235,14 +247,14 @@ async function checkNeighbours(
   for (const { id } of config.nodes) {
     if (id === nodeId) continue;
     const directory = places.directoryOf(id);
-    const neighbour = await NodeStore.identityOf(new LevelDisk(directory)).catch(() => undefined); // its own start tells
+    const neighbour = await NodeStore.identityOf(new LevelDisk(directory)).catch(() => undefined); // that node reports it when it starts
     if (neighbour === undefined || neighbour.cluster === cluster) continue;
     throw new CommandFailed(
       'WRONG_CLUSTER',
       `${places.directoryOf(nodeId)} belongs to cluster ${cluster}, but ${directory} to ${neighbour.cluster}`,
       {
         exitCode: EXIT.refused,
-        next: 'put the directories of one cluster together: one of the two was moved here, or back from a backup',
+        next: 'keep only the directories of one cluster here: one of the two was moved here or restored from a backup',
       },
     );
   }

@@ -1,4 +1,4 @@
-/** `railkv version`: of the command, and of what runs it. */
+/** `railkv version`: prints the versions of railkv and Node.js, and the platform. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../cli.js';
 import { outputOption } from '../options.js';

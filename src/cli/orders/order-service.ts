@@ -1,14 +1,14 @@
-/** Whether tickets are paid for here. Where no order service runs, the old commands sell as they always do. */
+/** Detects an order service and fetches fares from it. Without one, the ticket commands sell directly from the store. */
 import type { CallOptions, Offer, RailkvClient, TripFares } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 
-/** Prices are shown beside what was asked for: nobody waits long for them. */
+/** The timeout is short, because prices are only an addition to the search result. */
 const FARES_MS = 2_000;
 
 export const isPaidFor = (client: RailkvClient, call: CallOptions): Promise<boolean> =>
   client.orders.available(call);
 
-/** What each offer costs. @returns why not, where the service does not answer; undefined where there is none */
+/** Returns the fares of each offer, an error message if the order service fails, or undefined if there is no order service. */
 export async function faresOf(
   client: RailkvClient,
   offers: readonly Offer[],

@@ -1,9 +1,9 @@
-/** Which colours to write with: none unless the stream is a terminal; NO_COLOR and FORCE_COLOR are honoured. */
+/** Decides whether to use colours. They are on only for a terminal, unless NO_COLOR or FORCE_COLOR overrides that. */
 import picocolors from 'picocolors';
 
 export type Colours = ReturnType<typeof picocolors.createColors>;
 
-/** https://no-color.org: NO_COLOR, set to whatever is not empty turns colour off. */
+/** Any non-empty value of NO_COLOR turns colours off (https://no-color.org). */
 export function coloursFor(isTty: boolean, env: Readonly<Record<string, string | undefined>>): Colours {
   return picocolors.createColors(wantsColour(isTty, env));
 }

@@ -1,5 +1,7 @@
-/** How a failure is said: what is wrong, under its stable reason, and the next step. On standard error for people; with
- *  `-o json` as the one document on standard output. */
+/**
+ * Formats an error as a message, a stable reason and a next step. Text goes to standard error. With `-o json`, the error is the
+ * only document on standard output.
+ */
 import { describe } from '../../env/describe.js';
 import { isReason, RailkvError } from '../../proto/errors.js';
 import { EXIT, type ExitCode, exitCodeOfReason } from '../exit-codes.js';
@@ -10,7 +12,7 @@ import { type Json, renderJson } from './json.js';
 import { NEXT_STEPS, nextStepOf, SYSTEM_NEXT_STEPS } from './next-steps.js';
 import { shownLines } from './shown.js';
 
-/** A failure made ready to be said. */
+/** An error in the form in which it is printed. */
 export interface Complaint {
   readonly exitCode: ExitCode;
   readonly reason: string;
@@ -21,7 +23,7 @@ export interface Complaint {
   readonly stack?: string;
 }
 
-/** An answer that is a refusal, or a failure of the command itself, with a next step that only the command knows. */
+/** An error raised by a command, optionally with its own next step and exit code. */
 export class CommandFailed extends Error {
   override readonly name = 'CommandFailed';
   constructor(
@@ -68,7 +70,7 @@ export function complaintOf(error: unknown, changes: boolean): Complaint {
   }
   if (error instanceof OutputLost) {
     const done =
-      'the command itself was done, and is not undone: look at what it changed before you repeat it';
+      'the command itself succeeded and was not undone: check what it changed before you repeat it';
     return {
       exitCode: changes ? EXIT.unknown : EXIT.refused,
       reason: error.code,
@@ -79,7 +81,7 @@ export function complaintOf(error: unknown, changes: boolean): Complaint {
   }
   if (isSystemError(error)) {
     return {
-      exitCode: PASSING.has(error.code) ? EXIT.unavailable : EXIT.refused,
+      exitCode: TEMPORARY_CODES.has(error.code) ? EXIT.unavailable : EXIT.refused,
       reason: error.code,
       message: error.message,
       next: SYSTEM_NEXT_STEPS[error.code],
@@ -90,16 +92,17 @@ export function complaintOf(error: unknown, changes: boolean): Complaint {
     exitCode: EXIT.internal,
     reason: 'INTERNAL',
     message: describe(error),
-    next: 'this is a fault of railkv: please report it with what you ran and the trace',
+    next: 'this is a bug in railkv: please report it with the command that you ran and the stack trace',
     ...plain,
     ...(error instanceof Error && error.stack !== undefined ? { stack: error.stack } : {}),
   };
 }
 
-/** Reasons that keep a node from starting now but may pass: an address that the machine gets later, a process that still ends,
- *  rights that somebody is about to give, a certificate that is being renewed and does not fit its key yet. A service manager
- *  tries again. */
-const PASSING: ReadonlySet<string> = new Set([
+/**
+ * Startup errors that may be temporary, so that a service manager should retry: an address that is not assigned yet, a previous
+ * process that is still exiting, missing permissions, or a renewed certificate that does not match its key yet.
+ */
+const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   'ADDRESS_IN_USE',
   'CANNOT_LISTEN',
   'CREDENTIALS',
@@ -107,7 +110,7 @@ const PASSING: ReadonlySet<string> = new Set([
   'UNUSABLE',
 ]);
 
-/** A file that cannot be opened, and errors of the store and configuration: they carry a code and say what to do. */
+/** Recognises errors of the operating system, the store and the configuration by their string `code`. */
 function isSystemError(error: unknown): error is Error & { readonly code: string } {
   return (
     error instanceof Error &&
@@ -121,13 +124,13 @@ export function renderComplaint(complaint: Complaint, colours: Colours): string 
   const lines = [
     `${colours.red('error:')} ${shownLines(complaint.message)} ${colours.dim(`(${complaint.reason})`)}`,
   ];
-  if (complaint.retryAfterMs > 0) lines.push(`  may be tried again in ${complaint.retryAfterMs} ms`);
+  if (complaint.retryAfterMs > 0) lines.push(`  retry in ${complaint.retryAfterMs} ms`);
   if (complaint.next !== undefined) lines.push(`${colours.cyan(' next:')} ${shownLines(complaint.next)}`);
   if (complaint.stack !== undefined) lines.push(colours.dim(complaint.stack));
   return `${lines.join('\n')}\n`;
 }
 
-/** What to do next after what went well: a step a line. */
+/** Formats the next steps after a successful command, one per line. */
 export const renderNext = (next: string, colours: Colours): string =>
   `${colours.cyan(' next:')} ${next.replaceAll('\n', '\n       ')}\n`;
 

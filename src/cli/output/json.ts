@@ -1,4 +1,7 @@
-/** `-o json`: one document on standard output, ended by a line break. Its shapes are in docs/cli.md and only grow. */
+/**
+ * Formats `-o json` output: one document, followed by a line break. docs/cli.md lists the fields. They may be added to, but never
+ * removed.
+ */
 import { shownLines } from './shown.js';
 
 export type Json =
@@ -13,7 +16,7 @@ export function renderJson(value: Json): string {
   return `${shownLines(JSON.stringify(value, undefined, 2))}\n`; // JSON leaves some control characters as they are
 }
 
-/** A value of a plain key for a JSON document: text when it is UTF-8, else base64. */
+/** Represents a plain key's value in JSON: as text if it is valid UTF-8, otherwise as base64. */
 export function jsonBytes(bytes: Uint8Array): { text: string } | { base64: string } {
   try {
     return { text: new TextDecoder('utf-8', { fatal: true }).decode(bytes) };

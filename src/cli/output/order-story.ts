@@ -1,11 +1,14 @@
-/** What happened to an order, with times: its money, and what its buyer was told. */
+/** Formats an order's history: its changes, payments and notifications, with their times. */
 import { currencyOfChange } from '../../client/currency.js';
 import { formatAmount, type Order, type OrderMessage } from '../../client/index.js';
 import { isoIn } from '../dates.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 
-/** @param messages what became of them, where somebody knows */
+/**
+ * @param standard The time zone to use if the order has none.
+ * @param messages The delivery state of the order's notifications. It is empty if the notification service is unavailable.
+ */
 export function renderStory(
   order: Order,
   standard: string,
@@ -18,21 +21,29 @@ export function renderStory(
       const { kind, atMs, amount, passengers } = change;
       const money = amount === undefined ? '' : `  ${formatAmount(amount, currencyOfChange(change, order))}`;
       const whose = passengers === undefined ? '' : `  of ${passengers.join(', ')}`;
-      const told = messages.find(({ revision }) => revision === at + 1);
-      const heard = told === undefined ? '' : `  ${colours.dim(toldText(told))}`;
-      return `  ${timeOf(timezone, atMs)}  ${kind}${money}${whose}${heard}\n`;
+      const message = messages.find(({ revision }) => revision === at + 1);
+      const delivery = message === undefined ? '' : `  ${colours.dim(deliveryText(message))}`;
+      return `  ${timeOf(timezone, atMs)}  ${kind}${money}${whose}${delivery}\n`;
     })
     .join('');
 }
 
 const timeOf = (timezone: string, ms: number): string => isoIn(timezone, ms).slice(0, 19).replace('T', ' ');
 
-function toldText({ state, failure }: OrderMessage): string {
-  if (state === 'waiting') return 'not told yet';
-  return state === 'given up' ? `not told: ${failure ?? 'given up'}` : state;
+/** The words that text output uses for the state of a notification. JSON has the SDK's values. */
+export const DELIVERY_STATES: Readonly<Record<OrderMessage['state'], string>> = {
+  waiting: 'waiting',
+  told: 'notified',
+  'given up': 'given up',
+  'nobody to tell': 'no contact',
+};
+
+function deliveryText({ state, failure }: OrderMessage): string {
+  if (state === 'waiting') return 'not notified yet';
+  return state === 'given up' ? `not notified: ${failure ?? 'given up'}` : DELIVERY_STATES[state];
 }
 
-/** Fields of an order that has a price, or notes what happens to it. */
+/** Returns the JSON fields `money` and `changes`, for orders that have a price or a change history. */
 export function storyJson({ money, changes }: Order, timezone: string): { readonly [name: string]: Json } {
   return {
     ...(money && {

@@ -1,4 +1,4 @@
-/** An order with its tickets, for people and for programs. */
+/** Formats an order and its tickets as text and as JSON. */
 import { formatAmount, type Order } from '../../client/index.js';
 import { daysBetween } from '../../proto/dates.js';
 import { dateIn, isoIn, timeIn } from '../dates.js';
@@ -9,7 +9,10 @@ import { formatSpan } from './quantities.js';
 import { shellWord } from './shell-word.js';
 import { renderTable, right } from './table.js';
 
-/** Times are those at the stations. @param standard zone for nodes that do not tell one */
+/**
+ * Times are local to each station.
+ * @param standard The time zone to use if the node did not return one.
+ */
 export function orderJson(order: Order, standard: string): Json {
   const timezone = order.from.timezone ?? standard;
   return {
@@ -36,7 +39,7 @@ export function orderJson(order: Order, standard: string): Json {
   };
 }
 
-/** What runs, from where to where, when: `G1  2026-12-01  北京南 09:00 - 上海虹桥 13:48`. */
+/** Formats the train, date, stations and times: `G1  2026-12-01  北京南 09:00 - 上海虹桥 13:48`. */
 function journeyLine(order: Order, timezone: string): string {
   const departs = dateIn(order.from.timezone ?? timezone, order.departureMs);
   return [
@@ -53,7 +56,7 @@ export function timeOfDay(timezone: string, date: string, ms: number): string {
   return days === 0 ? timeIn(timezone, ms) : `${timeIn(timezone, ms)} ${days > 0 ? '+' : ''}${days}`;
 }
 
-/** What a passenger has to do where the train stops only on request. */
+/** Returns instructions for the passenger if either station is a request stop. */
 export function onRequest({ from, to }: Pick<Order, 'from' | 'to'>): readonly string[] {
   return [from, to].flatMap((stop, at) => {
     const what = at === 0 ? 'board' : 'alight';
@@ -78,33 +81,34 @@ export function renderOrder(order: Order, timezone: string, colours: Colours): s
     `${standing(order, timezone, colours)}  ${journeyLine(order, timezone)}\n`,
     tickets.replace(/^/gm, '  ').replace(/ +$/, ''),
     ...onRequest(order).map((what) => `${colours.yellow('on request:')} ${what}\n`),
-    ...debts(order).map((what) => `back: ${what}\n`),
+    ...debts(order).map((what) => `refund: ${what}\n`),
     `order ${colours.bold(order.reference)}\n`,
   ].join('');
 }
 
-/** In a word. */
+/** Returns the order's state for a table cell. */
 export function stateOf({ state, money }: Order, colours: Colours): string {
   return state === 'held' && money !== undefined ? colours.yellow('to pay') : stateText(state, colours);
 }
 
-/** How the order stands, with what is to pay or was paid. */
+/** Returns the order's state with the amount that is due or was paid. */
 function standing(order: Order, standard: string, colours: Colours): string {
   const { state, money, holdUntilMs } = order;
   if (money === undefined) return stateText(state, colours);
   const price = formatAmount(priceOf(order), money.currency);
   if (state !== 'held') return `${stateText(state, colours)}  ${price}`;
-  if (money.state === 'closing') return `${colours.yellow('closing')}  ${price}, if the bank has it`;
+  if (money.state === 'closing')
+    return `${colours.yellow('closing')}  ${price}, sold if the bank confirms the payment`;
   const until =
     holdUntilMs === undefined ? '' : ` by ${timeIn(order.from.timezone ?? standard, holdUntilMs)}`;
   return `${colours.yellow('to pay')}  ${price}${until}`;
 }
 
-/** Of all tickets together. */
+/** Returns the total price of all tickets. */
 export const priceOf = ({ money }: Order): number =>
   (money?.fares ?? []).reduce((sum, fare) => sum + fare, 0);
 
-const DEBTS = { owed: 'on its way', back: 'sent', failed: 'not sent yet' } as const;
+const DEBTS = { owed: 'pending', back: 'sent', failed: 'not sent yet' } as const;
 
 function debts({ money }: Order): readonly string[] {
   return (money?.debts ?? []).map(
@@ -126,8 +130,10 @@ function stateText(state: Order['state'], colours: Colours): string {
   }
 }
 
-/** The commands that fit the order's state; undefined when there are none. @param buyer for whom it was asked: has to be named
- *  again */
+/**
+ * Suggests the commands that apply in the order's state, or returns undefined if none does.
+ * @param buyer The value of --buyer, which the suggested commands must repeat.
+ */
 export function nextOfOrder(
   order: Order,
   standard: string,

@@ -1,15 +1,18 @@
-/** Suggested commands as they can be pasted: each asks the cluster that the typed command named, as the same caller. */
+/** Makes suggested commands ready to paste, by adding the cluster and caller options of the command that the user typed. */
 import type { Command, Option } from 'commander';
 import { shellWord } from './shell-word.js';
 
-/** By the names that `opts()` has. */
+/** The options to repeat, by their names in `opts()`. */
 const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as'] as const;
 type Repeated = (typeof REPEATED)[number];
 
-/** Whether such an option was typed: suggestions then look up what other commands take. */
+/** Whether any such option was typed. If so, the other commands must be loaded to find out which options they accept. */
 export const repeatsOptions = (typed: Command): boolean => givenTo(typed).length > 0;
 
-/** @param text in which commands are named as `railkv group show 2`; all else stays as it is. REFERENCE is the order that was typed */
+/**
+ * Adds the typed options to each command in `text`, such as `railkv group show 2`, and replaces REFERENCE with the typed order
+ * reference.
+ */
 export function pasteable(text: string, typed: Command): string {
   return repeated(
     text.replaceAll(/\bREFERENCE\b/g, (word) => typedOrder(typed) ?? word),
@@ -55,8 +58,10 @@ const optionOf = ({ options }: Command, name: Repeated): Option | undefined =>
   (name === 'as' ? options.find((option) => option.attributeName() === 'caller') : undefined) ??
   options.find((option) => option.attributeName() === name);
 
-/** Whether the suggested command takes the option. Commands that ask no cluster may still take its file; a node with a data
- *  directory of its own is in no file. */
+/**
+ * Whether the suggested command should get the option. Commands that connect to no cluster may still accept --config, except for
+ * a node with --data, which is not in any cluster file.
+ */
 function takes(command: Command, name: Repeated, suggested: string): boolean {
   if (name === 'config') return !suggested.includes(' --data ');
   return optionOf(command, 'cluster') !== undefined;

@@ -1,12 +1,14 @@
-/** Progress of something long: a bar on a terminal, else a plain line now and then. Written to standard error, so that the
- *  result on standard output stays clean. */
+/**
+ * Shows the progress of a long operation: a bar on a terminal, otherwise a line every few seconds. It writes to standard error,
+ * so that standard output contains only the result.
+ */
 import cliProgress from 'cli-progress';
 import type { Terminal } from '../terminal.js';
 
 export interface ProgressMeter {
-  /** `done` of the total; `note` says what is going on right now. */
+  /** Sets the number of finished items. `note` describes the current step. */
   update(done: number, note?: string): void;
-  /** Takes the bar away, or writes the last line. */
+  /** Removes the bar, or writes the last line. */
   stop(): void;
 }
 
@@ -17,7 +19,7 @@ export function startProgress(terminal: Terminal, label: string, total: number):
   return terminal.errIsTty ? bar(label, total, terminal.columns ?? 80) : lines(terminal, label, total);
 }
 
-/** Count, total, time and the gaps between them. */
+/** Returns the columns needed beside the bar for the label, count, total, time and spacing. */
 const beside = (label: string, total: number): number => label.length + 2 * String(total).length + 14;
 
 function bar(label: string, total: number, columns: number): ProgressMeter {
@@ -38,7 +40,8 @@ function bar(label: string, total: number, columns: number): ProgressMeter {
   });
   const end = (signal: NodeJS.Signals): void => {
     stop();
-    // Other listeners, as `start` has, end the work in their own way. Without one, the signal does what it does without a bar.
+    // If the command has its own handler, as `start` does, that handler stops the work. Otherwise raise the signal again for its
+    // default action.
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
   const stop = (): void => {
@@ -70,5 +73,5 @@ function lines(terminal: Terminal, label: string, total: number): ProgressMeter 
   };
 }
 
-/** For programs that run an import silently. */
+/** A meter that prints nothing. */
 export const noProgress: ProgressMeter = { update() {}, stop() {} };

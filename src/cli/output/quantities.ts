@@ -1,4 +1,4 @@
-/** How quantities are shown to people. */
+/** Formats sizes, durations and counts for text output. */
 
 export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -11,7 +11,7 @@ export function formatBytes(bytes: number): string {
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
 }
 
-/** A span of time in its two largest units: `4h 48m`, `12.3 s`, `85 ms`. */
+/** Formats a duration in at most two units: `4h 48m`, `12.3 s`, `85 ms`. */
 export function formatSpan(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${(ms / 1_000).toFixed(1)} s`;

@@ -1,8 +1,8 @@
-/** The command that was typed, to be typed again with something changed: every option that was given stands in it. */
+/** Rebuilds the command line that the user typed, with some option values replaced, for example to fetch the next page. */
 import type { Command } from 'commander';
 import { shellWord } from './shell-word.js';
 
-/** @param change values of options, by the names that `opts()` has */
+/** @param change The new option values, by their names in `opts()`. */
 export function sameCommand(command: Command, change: Readonly<Record<string, string>>): string {
   const names: string[] = [];
   for (let each: Command | null = command; each !== null; each = each.parent) names.unshift(each.name());

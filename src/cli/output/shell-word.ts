@@ -1,9 +1,9 @@
-/** One argument of a command that people are told to paste into a shell. */
+/** Quotes an argument of a suggested command, so that it is safe to paste into a shell. */
 import { shown } from './shown.js';
 
 const PLAIN = /^[\p{L}\p{M}\p{N}_@%+=:,./-]+$/u;
 
-/** As it is where a shell leaves it alone; else in quotes, with control characters as bash, zsh and ksh write them. */
+/** Quotes `text` only if necessary. Control characters use the `$'...'` syntax of bash, zsh and ksh. */
 export function shellWord(text: string): string {
   if (PLAIN.test(text)) return text;
   if (shown(text) === text) return `'${text.replaceAll("'", "'\\''")}'`;

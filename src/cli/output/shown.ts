@@ -1,6 +1,7 @@
-/** Makes texts of others (keys, values, names, messages about them) safe to print. Control characters are shown instead of
- *  carried out: they could colour the screen, set its title, or hide text. So are marks that change the direction of
- *  writing. */
+/**
+ * Makes untrusted text (keys, values, names and messages that quote them) safe to print. Control characters and bidirectional
+ * marks are escaped, because they could change the terminal's colours, set its title or hide text.
+ */
 
 const CONTROL = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu;
 
@@ -9,19 +10,19 @@ const escaped = (character: string): string => {
   return named === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}` : named;
 };
 
-/** On one line. */
+/** Escapes all control characters, including line breaks. */
 export const shown = (text: string): string => text.replace(CONTROL, escaped);
 
-/** With its line breaks and tabs. */
+/** Escapes control characters except line breaks and tabs. */
 export const shownLines = (text: string): string =>
   text.replace(CONTROL, (character) => (/[\n\t]/.test(character) ? character : escaped(character)));
 
-/** For all output of a command: keeps the colours that the command itself sets. */
+/** Escapes a command's whole output, but keeps the colour codes that railkv itself uses. */
 export const harmless = (text: string): string =>
   text
     .split(COLOUR)
     .map((part, at) => (at % 2 === 1 ? part : shownLines(part)))
     .join('');
 
-/** ESC [ 31 m, as picocolors writes it: bold, dim, red, green, yellow, cyan, and their ends. Others could hide text. */
+/** Matches the codes that picocolors writes for bold, dim, red, green, yellow, cyan and their resets. Other codes could hide text. */
 const COLOUR = new RegExp(`(${String.fromCharCode(27)}\\[(?:1|2|22|31|32|33|36|39)m)`);

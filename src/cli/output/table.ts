@@ -1,5 +1,7 @@
-/** Plain tables: columns two spaces apart, no frame, so that they can be read, pasted and cut by scripts alike.
- *  Chinese characters take two columns, and the columns line up all the same. */
+/**
+ * Formats tables without borders and with two spaces between columns, so that they are easy to read, paste and parse. Columns
+ * stay aligned with double-width characters such as Chinese.
+ */
 import CliTable from 'cli-table3';
 import stringWidth from 'string-width';
 import type { Colours } from './colour.js';
@@ -7,7 +9,7 @@ import type { Colours } from './colour.js';
 export interface Column {
   readonly title: string;
   readonly align?: 'left' | 'right';
-  /** Left out where the terminal is too narrow for all, the highest number first; absent: never. */
+  /** If the terminal is too narrow, columns with this field are dropped, the highest number first. */
   readonly spare?: number;
 }
 
@@ -32,10 +34,11 @@ const NO_FRAME = {
   middle: '  ',
 } as const;
 
-/** @param asked a title alone: a column of text
- *  @param width of the terminal, in columns: spare columns are left out and the last one is wrapped to fit; undefined: whoever
- *  reads it has room for everything
- *  @returns the table with a line break after each row, or only the heading when there are no rows. */
+/**
+ * @param asked The columns. A string is the title of a left-aligned column.
+ * @param width The terminal's width. Spare columns are dropped and the last column is wrapped to fit. Undefined means no limit.
+ * @returns The heading and the rows, each ending with a line break.
+ */
 export function renderTable(
   asked: readonly (Column | string)[],
   rows: readonly (readonly string[])[],
@@ -69,7 +72,7 @@ export function renderTable(
 }
 
 const GAP = 2;
-/** The last column is not wrapped to less than this: lines that the terminal breaks are easier to read. */
+/** Text is not wrapped to fewer columns than this, because the terminal's own line breaks are then easier to read. */
 const WRAP_MIN = 20;
 
 /** Breaks a text between words into lines of at most `width` columns; a longer word has a line of its own. */
@@ -83,8 +86,10 @@ export function wrap(text: string, width: number): string[] {
   return lines;
 }
 
-/** Treats a railkv command as one word, up to the end of its clause, so that no line break falls into it: pasted, only half of
- *  it would run. */
+/**
+ * Splits text into words. A railkv command counts as one word up to the end of its clause, because only half of it would run if
+ * it were pasted with a line break.
+ */
 function wordsOf(text: string): string[] {
   const words: string[] = [];
   let inCommand = false;
@@ -96,14 +101,16 @@ function wordsOf(text: string): string[] {
   return words;
 }
 
-/** A text that begins at column `indent` and goes on below its beginning, without a line break at its end.
- *  @param width of the terminal; undefined: one line, whoever reads it */
+/**
+ * Wraps text that starts at column `indent` with a hanging indent. The result has no final line break.
+ * @param width The terminal's width. If it is undefined, the text stays on one line.
+ */
 export function hanging(text: string, indent: number, width: number | undefined): string {
   if (width === undefined || width - indent < WRAP_MIN) return text;
   return wrap(text, width - indent).join(`\n${' '.repeat(indent)}`);
 }
 
-/** Facts below each other: a name, and what it is. @param width as of `hanging` */
+/** Formats name and value pairs, one per line, and wraps the values to `width`. */
 export function renderFacts(
   facts: readonly (readonly [string, string])[],
   colours: Colours,

@@ -1,4 +1,4 @@
-/** For tests of the command line: a terminal that remembers, and a client that answers what a test says. */
+/** Fakes for CLI tests: a terminal that records its output, and a client whose responses the test provides. */
 import type {
   ClusterApi,
   ConnectOptions,
@@ -23,7 +23,7 @@ export class FakeTerminal implements Terminal {
   errIsTty = false;
   inIsTty = false;
   readonly columns = 100;
-  /** What is typed when a command asks. */
+  /** The user's reply to a prompt. */
   answer = '';
   env: Record<string, string | undefined> = {};
   /** 2026-11-22 20:00 in Shanghai. */
@@ -64,7 +64,7 @@ export interface FakeApis {
   readonly payments?: Partial<PaymentsApi>;
 }
 
-/** A call that the test did not foresee fails it. */
+/** Wraps a partial API so that a call to a method that the test did not provide throws. */
 function strict<T extends object>(api: Partial<T>, name: string): T {
   return new Proxy(api, {
     get(target, key) {
@@ -106,7 +106,7 @@ export interface Ran {
   readonly closed: boolean;
 }
 
-/** Runs the command line as a shell would split it, against a client of the test's. */
+/** Runs the CLI with the given arguments against a fake client. */
 export async function runWith(
   args: readonly string[],
   apis: FakeApis = {},

@@ -1,4 +1,4 @@
-/** Values of the SDK as tests of the command line need them. */
+/** Sample SDK values for CLI tests. */
 import type { Cluster, GroupStatus, NodeStatus, Offer, Order, RunPlan } from '../../client/index.js';
 
 const HOUR = 3_600_000;

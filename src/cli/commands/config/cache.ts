@@ -9,8 +9,8 @@ import { formatBytes } from '../../output/quantities.js';
 import { hanging, renderTable, right } from '../../output/table.js';
 import { nodeOf, readClusterFile } from '../start/cluster-file.js';
 
-const NOTES = `Run it where the node runs, in the same container and with the same NODE_OPTIONS, because it measures its own process.
-It needs no running cluster: railkv status -o json has the sizes in use. Exit code 5 when limits.cache does not fit.`;
+const NOTES = `Run this on the node's machine, in the same container and with the same NODE_OPTIONS, because it measures its own process.
+It needs no running cluster. For the sizes in use, see railkv status -o json. Exit code 5 means that limits.cache does not fit in memory.`;
 
 export function addCache(parent: Command, cli: Cli): void {
   const command = parent

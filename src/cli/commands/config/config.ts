@@ -1,4 +1,4 @@
-/** `railkv config`, and its subcommand `diff`: the cluster file beside what the cluster says of itself. */
+/** `railkv config`, and its subcommand `diff`, which compares the cluster file with the cluster's replicated state. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { EXIT } from '../../exit-codes.js';
@@ -13,11 +13,15 @@ export function addConfig(parent: Command, cli: Cli): void {
   const config = parent
     .command('config')
     .helpGroup('Cluster:')
-    .description('The cluster file. It only starts a cluster; afterwards the replicated state is the truth.');
+    .description(
+      'Inspect the cluster file. It bootstraps a cluster; after that, the replicated state takes precedence.',
+    );
   addCache(config, cli);
   const diff = config
     .command('diff')
-    .description('Where the cluster file differs from the replicated state, and which of them to change.');
+    .description(
+      'Compare the cluster file with the running cluster, and suggest how to fix each difference.',
+    );
   clusterOptions(diff)
     .addHelpText(
       'after',
@@ -52,10 +56,10 @@ export function addConfig(parent: Command, cli: Cli): void {
         return {
           human:
             differences.length === 0
-              ? `${colours.green('ok')} ${file.config.file} says what cluster ${cluster.clusterId} says of itself\n`
+              ? `${colours.green('ok')} ${file.config.file} matches cluster ${cluster.clusterId}\n`
               : table,
           ...(differences.length > 0 && {
-            aside: `${plural(differences.length, 'difference')}; the cluster goes by its own\n`,
+            aside: `${plural(differences.length, 'difference')}; the cluster uses the values in the CLUSTER column\n`,
           }),
           json: {
             file: file.config.file,

@@ -1,15 +1,16 @@
-/** Where a cluster file differs from the replicated state, which is the truth once a cluster runs. Pure. */
+/** Compares a cluster file with the replicated state, which takes precedence once the cluster exists. */
 
 import type { Cluster, NodePicture } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
+import { salesModeName } from '../../../proto/placement-names.js';
 import type { ClusterConfig } from '../../../server/config/cluster-config.js';
 import { shellWord } from '../../output/shell-word.js';
 import { type Descriptor, labelsOf, sayLabels, stateOf } from '../../status/node-words.js';
 
 export interface Difference {
-  /** What it is about: `node n4`, `cluster.replicas`. */
+  /** The setting that differs, such as `node n4` or `cluster.replicas`. */
   readonly where: string;
-  /** '-': not there. */
+  /** The value in the file, or '-' if it has none. */
   readonly file: string;
   readonly cluster: string;
   /** Which of them to change, and how. */
@@ -24,25 +25,25 @@ export function differencesOf(
   const held = new Map(nodes.flatMap(({ node }) => (node ? [[node.nodeId ?? '', node] as const] : [])));
   const listed = new Set(config.nodes.map(({ id }) => id));
   const found: Difference[] = [];
-  const figure = (where: string, file: number, real: number): void => {
+  const compareNumber = (where: string, file: number, real: number): void => {
     if (file !== real)
       found.push({
         where,
         file: String(file),
         cluster: String(real),
-        next: `write ${real} into the file: it counts only when a cluster is made; of a group that is there: railkv group --help`,
+        next: `write ${real} into the file, because the setting applies only to a new cluster; to change an existing group: railkv group --help`,
       });
   };
-  figure('cluster.replicas', config.cluster.replicas, cluster.defaultReplicas);
-  figure('cluster.ackQuorum', config.cluster.ackQuorum, cluster.defaultAckQuorum);
+  compareNumber('cluster.replicas', config.cluster.replicas, cluster.defaultReplicas);
+  compareNumber('cluster.ackQuorum', config.cluster.ackQuorum, cluster.defaultAckQuorum);
   const { sales } = config.cluster;
-  // A file need not name them, and `start` lets a new cluster tell its buyers.
+  // `open` is the default of a file that omits the setting, and `railkv start` turns notifications on in such a cluster.
   if (sales !== 'open' && sales !== cluster.sales)
     found.push({
       where: 'cluster.sales',
       file: sales,
       cluster: cluster.sales,
-      next: `write ${cluster.sales} into the file: it counts only when a cluster is made; of this one: railkv sales ${sales}`,
+      next: `write ${salesModeName(cluster.sales)} into the file, because the setting applies only to a new cluster; or change this cluster: railkv sales ${salesModeName(sales)}`,
     });
   for (const node of config.nodes) found.push(...ofNode(node, held.get(node.id)));
   for (const [id, node] of held)
@@ -51,7 +52,7 @@ export function differencesOf(
         where: `node ${id}`,
         file: '-',
         cluster: `${node.clientAddress ?? ''}, ${stateOf(node)}`,
-        next: 'it joined later: list it too if other commands are to find it by this file',
+        next: 'this node joined later: add it to the file if commands should use it as a seed',
       });
   return found;
 }
@@ -67,12 +68,12 @@ function ofNode(
         where,
         file: client,
         cluster: '-',
-        next: `a file adds no node: railkv serve --join HOST:PORT --id ${shellWord(id)} ...`,
+        next: `listing a node does not add it to the cluster: railkv serve --join HOST:PORT --id ${shellWord(id)} ...`,
       },
     ];
   if (stateOf(node) === 'removed')
     return [
-      { where, file: client, cluster: 'removed', next: 'take it out of the file: its id never comes back' },
+      { where, file: client, cluster: 'removed', next: 'remove it from the file: its id cannot be reused' },
     ];
   const found: Difference[] = [];
   const compare = (what: string, file: string, real: string, next: string): void => {
@@ -95,7 +96,7 @@ function ofNode(
     'placement',
     String(placement),
     String(node.placement ?? false),
-    'write down who carries group 0 (railkv group show 0)',
+    'set it for the nodes that host group 0 (railkv group show 0)',
   );
   return found;
 }

@@ -1,4 +1,4 @@
-/** All checks of `railkv doctor`, in the order in which their findings matter. Pure. */
+/** Lists the checks of `railkv doctor`, most important first, and runs them. */
 import { orderProblems } from '../../status/owed.js';
 import { nodeProblems } from '../../status/problems.js';
 import type { Examination } from './examination.js';
@@ -8,20 +8,23 @@ import { checkRanges } from './ranges.js';
 import { checkReplicas } from './replicas.js';
 
 export interface Check {
-  /** What is true when it finds nothing. */
+  /** The statement that holds if the check finds nothing. */
   readonly claim: string;
   readonly run: (examination: Examination) => readonly Finding[];
 }
 
 const CHECKS: readonly Check[] = [
   {
-    claim: 'nodes answer, have leaders, room, clocks and versions that fit',
+    claim: 'nodes respond, groups have leaders, and disk space, clocks and versions are fine',
     run: ({ view }) => nodeProblems(view),
   },
   { claim: 'every key on sale has one group, and placement agrees with the groups', run: checkRanges },
-  { claim: 'replicas are where they belong, and the same at the same index', run: checkReplicas },
-  { claim: 'holds ended at their deadlines', run: checkHolds },
-  { claim: 'somebody looks after what orders owe', run: ({ view }) => orderProblems(view) },
+  { claim: 'replicas are on the right nodes, and identical at the same log index', run: checkReplicas },
+  { claim: 'holds expired at their deadlines', run: checkHolds },
+  {
+    claim: 'pending payments, refunds and notifications are being processed',
+    run: ({ view }) => orderProblems(view),
+  },
 ];
 
 export interface Diagnosis {
@@ -33,7 +36,7 @@ export function diagnose(examination: Examination): readonly Diagnosis[] {
   return CHECKS.map((check) => ({ check, findings: check.run(examination) }));
 }
 
-/** What was found both times, in the words of the second. */
+/** Keeps the findings of the second run that the first run also had. */
 export function inBoth(first: readonly Diagnosis[], second: readonly Diagnosis[]): readonly Diagnosis[] {
   const seen = new Set(first.flatMap(({ findings }) => findings.map(nameOf)));
   return second.map(({ check, findings }) => ({

@@ -1,5 +1,7 @@
-/** `railkv doctor`: looks for what is wrong in the cluster, and says what to do about each finding. Changes nothing. Nodes are
- *  asked one after the other while the cluster goes on working, so it looks twice and tells what it saw both times. */
+/**
+ * `railkv doctor`: checks the cluster for problems and suggests a fix for each. It changes nothing. The nodes' responses are not
+ * a consistent snapshot of a running cluster, so it checks twice and reports only the problems found both times.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
@@ -12,15 +14,15 @@ import { hanging } from '../../output/table.js';
 import { type Diagnosis, diagnose, inBoth } from './diagnosis.js';
 import { examine } from './examination.js';
 
-const NOTES = `It looks at everything that status shows, then for keys that no group or two groups hold, epochs on which placement and a
-group disagree, replicas that differ at the same index (where a checkpoint stands there), are missing, left over or far behind,
-and holds past their deadline. Exit code 5 when it finds something.`;
+const NOTES = `Reports every problem that status reports. It also finds gaps and overlaps between key ranges, epochs on which placement and a
+group disagree, replicas that differ at the same checkpoint, replicas that are missing, orphaned or far behind,
+and holds that are past their deadline. Exit code 5 means that it found a problem.`;
 
 export function addDoctor(parent: Command, cli: Cli): void {
   const command = parent
     .command('doctor')
     .helpGroup('Cluster:')
-    .description('Look for what is wrong, and say what to do about it. Changes nothing.')
+    .description('Check the cluster for problems, and suggest a fix for each. Changes nothing.')
     .option(
       '--recheck <duration>',
       'repeat the checks after this delay, and report only problems found both times (0: check once)',
@@ -35,7 +37,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
         let examination = await examine(client, invocation.call);
         let diagnoses = diagnose(examination);
         if (againMs > 0 && diagnoses.some(({ findings }) => findings.length > 0)) {
-          invocation.note('something was found: looking again to see whether it stays\n');
+          invocation.note('found a problem: checking again to see whether it persists\n');
           await sleep(againMs);
           examination = await examine(client, invocation.call);
           diagnoses = inBoth(diagnoses, diagnose(examination));
@@ -64,9 +66,9 @@ export function addDoctor(parent: Command, cli: Cli): void {
 
 function render({ check, findings }: Diagnosis, { colours, terminal }: Invocation): string {
   if (findings.length === 0) return `${colours.green('ok')}  ${check.claim}\n`;
-  const told = findings.map(
+  const lines = findings.map(
     ({ message, next }) =>
       `    ${hanging(colours.red(message), 4, terminal.columns)}\n    ${colours.cyan('next:')} ${hanging(next, 10, terminal.columns)}\n`,
   );
-  return `${colours.red('not so:')} ${check.claim}\n${told.join('')}`;
+  return `${colours.red('failed:')} ${check.claim}\n${lines.join('')}`;
 }

@@ -1,22 +1,22 @@
-/** What `railkv doctor` looks at: the view that `status` shows, what placement says beside it, and the lines there are. */
+/** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
 import type { RailkvClient, Route } from '../../../client/index.js';
 import { type ClusterView, viewCluster } from '../../status/cluster-view.js';
 import { withUnseen } from '../../status/unseen-groups.js';
 
 export interface Examination {
   readonly view: ClusterView;
-  /** As placement has them, in key order; group 0 among them. */
+  /** The routes that the placement group has, in key order, including group 0. */
   readonly routes: readonly Route[];
-  /** Of the catalogue. */
+  /** The keys of all registered lines. */
   readonly lines: readonly string[];
 }
 
-/** @throws RailkvError when nobody can say which nodes and groups there are */
+/** @throws RailkvError if the list of nodes and groups cannot be read. */
 export async function examine(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
 ): Promise<Examination> {
-  // Placement is asked first: a change that comes in between is then newer on the nodes than here, which is no finding.
+  // Read the routes first. A concurrent change then makes the nodes newer than the routes, which is normal and not reported.
   const routes = await client.cluster.routes(undefined, call);
   const lines = await client.tickets.lines(call);
   const view = withUnseen(await viewCluster(client, call), routes);

@@ -1,7 +1,7 @@
-/** What a check of `railkv doctor` says. */
+/** A problem found by a check of `railkv doctor`. */
 import type { Problem } from '../../status/problems.js';
 
-/** Stable, for programs. */
+/** These values appear in JSON output and must not change. */
 export type FindingKind =
   | Problem['kind']
   | 'range-hole'

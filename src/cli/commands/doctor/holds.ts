@@ -1,8 +1,8 @@
-/** Holds end at their deadline, to which a leader wakes by itself. Pure. */
+/** Checks that holds expire at their deadline. A group's leader sets a timer for that. */
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 
-/** A leader wakes at the deadline; the entry and its checkpoint take their time on a busy node. */
+/** The grace period after a deadline, because the expiry entry and its checkpoint can take a while on a busy node. */
 const LATE_MS = 30_000;
 
 export function checkHolds({ view }: Examination): Finding[] {
@@ -16,8 +16,8 @@ export function checkHolds({ view }: Examination): Finding[] {
       {
         kind: 'holds-expired' as const,
         subject: `group ${group}`,
-        message: `group ${group} (${holds}) keeps seats for holds that ended ${Math.round(lateMs / 1_000)} s ago`,
-        next: `give the lead to another node, which expires them: railkv group transfer-leader ${group}`,
+        message: `group ${group} (${holds}) has not released holds that expired ${Math.round(lateMs / 1_000)} s ago`,
+        next: `transfer leadership to another node, which will release them: railkv group transfer-leader ${group}`,
       },
     ];
   });

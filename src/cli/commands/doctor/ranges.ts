@@ -1,4 +1,4 @@
-/** Every key that is on sale belongs to one group, and placement says the same of it as the group itself. Pure. */
+/** Checks that every key in use belongs to exactly one group, and that the placement group agrees with each group about its epoch. */
 import type { Epoch, KeyRange, Route } from '../../../client/index.js';
 import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../../../proto/keys.js';
 import { compareEnds } from '../../../proto/range-map.js';
@@ -44,12 +44,12 @@ function overlaps(routes: readonly Route[]): Finding[] {
   return pairs(routes).map(([a, b]) => ({
     kind: 'range-overlap',
     subject: `group ${b.group}`,
-    message: `placement gives the same keys to group ${a.group} and to group ${b.group}`,
+    message: `placement assigns the same keys to group ${a.group} and to group ${b.group}`,
     next: `stop selling on both, keep all directories, and compare them: railkv group show ${a.group}, railkv group show ${b.group}`,
   }));
 }
 
-/** What groups say of themselves, whatever placement thinks. A split that is under way raises the parent's epoch first. */
+/** Checks the ranges that the leaders themselves report. A split in progress causes no overlap, because the parent changes first. */
 function overlapsOfLeaders(groups: readonly GroupView[]): Finding[] {
   const led = groups.flatMap(({ group, leader }) =>
     leader === undefined || group === PLACEMENT_GROUP ? [] : [{ group, range: leader.status.range }],
@@ -76,7 +76,7 @@ function hole(routes: readonly Route[], wanted: KeyRange, what: string): Finding
       kind: 'range-hole',
       subject: what,
       message: `${what} is on sale, but no group holds ${compareKeys(covered, wanted.start) === 0 ? 'it' : 'all of it'}`,
-      next: 'look again in a few seconds; if it stays, publish the line again (railkv timetable import is safe to repeat) and keep all directories',
+      next: 'check again in a few seconds; if it persists, publish the line again (railkv timetable import is safe to repeat) and keep all directories',
     },
   ];
 }
@@ -92,7 +92,7 @@ function epochs(group: GroupView, routes: readonly Route[]): Finding[] {
         kind: 'epoch-disagreement',
         subject,
         message: `group ${group.group} (${group.holds}) is led by ${group.leader?.nodeId}, but placement does not know it`,
-        next: 'look again in a few seconds; if it stays, see what placement says: railkv status',
+        next: 'check again in a few seconds; if it persists, check the placement group: railkv status',
       },
     ];
   if (!isAbove(route.epoch, own.epoch)) return [];
@@ -100,8 +100,8 @@ function epochs(group: GroupView, routes: readonly Route[]): Finding[] {
     {
       kind: 'epoch-disagreement',
       subject,
-      message: `placement knows group ${group.group} (${group.holds}) at epoch ${describe(route.epoch)}, its own leader on ${group.leader?.nodeId} at ${describe(own.epoch)}: one of the two lost something`,
-      next: `keep all directories; the group's own log is the truth: railkv group show ${group.group}`,
+      message: `placement has group ${group.group} (${group.holds}) at epoch ${describe(route.epoch)}, but its leader on ${group.leader?.nodeId} is at ${describe(own.epoch)}: one of them has lost data`,
+      next: `keep all directories; the group's own log is authoritative: railkv group show ${group.group}`,
     },
   ];
 }

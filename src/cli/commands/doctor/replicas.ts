@@ -1,4 +1,4 @@
-/** Replicas are where their group says, nowhere else, and the same at the same index. Pure. */
+/** Checks that replicas exist exactly on their group's members, keep up with the leader, and are identical at the same log index. */
 import type { NodeStatus } from '../../../client/index.js';
 import type { GroupView, ReplicaView } from '../../status/cluster-view.js';
 import { nextForDiverged } from '../../status/diverged.js';
@@ -24,8 +24,7 @@ export function checkReplicas({ view }: Examination): Finding[] {
 
 const describe = (group: GroupView): string => `group ${group.group} (${group.holds})`;
 
-/** Compares digests of replicas at the same index. A replica has one only where a checkpoint stands at the index that it
- *  applied last. */
+/** Compares the digests of replicas at the same index. A replica has a digest only if its last applied index has a checkpoint. */
 function differing(group: GroupView, unreachable: ReadonlySet<string>): Finding[] {
   const byIndex = new Map<number, ReplicaView[]>();
   for (const replica of group.replicas) {
@@ -46,7 +45,7 @@ function differing(group: GroupView, unreachable: ReadonlySet<string>): Finding[
   return findings;
 }
 
-/** Replicas that their group has removed and that are still there. */
+/** Finds replicas that still exist although their group has removed them. */
 function orphans(group: GroupView): Finding[] {
   const members = group.leader?.status.replicas;
   if (members === undefined) return [];
@@ -58,11 +57,11 @@ function orphans(group: GroupView): Finding[] {
     kind: 'replica-orphaned',
     subject: `group ${group.group} on ${nodeId}`,
     message: `${nodeId} still keeps replica ${status.replicaId} of ${describe(group)}, which the group has removed`,
-    next: 'it is deleted once the node hears so from a member: look again in a few seconds',
+    next: 'the node deletes it once a member reports the removal: check again in a few seconds',
   }));
 }
 
-/** Replicas that the group counts on and that their node, which runs, does not have. */
+/** Finds group members whose node is running but does not have the replica. */
 function missing(group: GroupView, up: ReadonlyMap<string, NodeStatus>): Finding[] {
   const members = group.leader?.status.replicas ?? [];
   return members
@@ -70,8 +69,8 @@ function missing(group: GroupView, up: ReadonlyMap<string, NodeStatus>): Finding
     .map(({ nodeId, replicaId }) => ({
       kind: 'replica-missing',
       subject: `group ${group.group} on ${nodeId}`,
-      message: `${nodeId} runs, but has no replica ${replicaId} of ${describe(group)}: one copy less than the group counts on`,
-      next: `it may still be on its way there; if it stays, replace it: railkv group move-replica ${group.group}`,
+      message: `${nodeId} is running, but does not have replica ${replicaId} of ${describe(group)}: the group has one replica fewer than configured`,
+      next: `it may still be being created; if this persists, replace it: railkv group move-replica ${group.group}`,
     }));
 }
 
@@ -83,7 +82,7 @@ function behind(group: GroupView): Finding[] {
     .map(({ nodeId, status }) => ({
       kind: 'replica-behind',
       subject: `group ${group.group} on ${nodeId}`,
-      message: `${nodeId} is ${commit - status.applied} entries behind in ${describe(group)}: it answers with old figures and covers no loss`,
-      next: `see whether it catches up (railkv group show ${group.group}); a slow disk or network keeps it behind`,
+      message: `${nodeId} is ${commit - status.applied} entries behind in ${describe(group)}: it serves stale data and adds no redundancy`,
+      next: `check whether it catches up (railkv group show ${group.group}); the cause may be a slow disk or network`,
     }));
 }

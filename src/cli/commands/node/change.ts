@@ -1,5 +1,7 @@
-/** Changes of a node's life from the command line: what they mean is said first, what cannot be undone is asked about, then
- *  their progress until nothing is left to move. */
+/**
+ * Drains, undrains, decommissions or recommissions a node. It first prints the effect on the node's groups, asks for confirmation
+ * if the change cannot be undone, and then shows the progress until the change is complete.
+ */
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
 import type { NodeState } from '../../../proto/placement-names.js';
 import { confirm } from '../../confirm.js';
@@ -19,16 +21,17 @@ export interface ChangeValues {
   readonly dryRun?: true;
   readonly yes?: true;
   readonly reason?: string;
-  /** Of a decommission: its disk is lost for good. */
+  /** For a decommission: the node's disk is permanently lost. */
   readonly lost?: true;
 }
 
-/** What is so afterwards, for people. */
+/** Describes the node after each change. */
 const DONE: Readonly<Record<Verb, (node: string) => string>> = {
-  drain: (node) => `${node} leads nothing and gets nothing new: it can be stopped`,
-  undrain: (node) => `${node} is active: leaders come back by themselves`,
-  decommission: (node) => `${node} carries nothing and is removed for good: its process ends by itself`,
-  recommission: (node) => `${node} is active and stays: copies come back by themselves`,
+  drain: (node) => `${node} leads no groups and gets no new replicas: it can be stopped`,
+  undrain: (node) => `${node} is active: leaders move back automatically`,
+  decommission: (node) =>
+    `${node} has no replicas and is permanently removed: its process exits automatically`,
+  recommission: (node) => `${node} is active again: replicas move back automatically`,
 };
 const STATE: Readonly<Record<Verb, NodeState>> = {
   drain: 'draining',
@@ -52,12 +55,12 @@ export async function changeNode(
   try {
     plan = await ask({ dryRun: true });
   } catch (error) {
-    // The node was removed by this command before.
+    // An earlier run of this command has already removed the node.
     if (verb === 'decommission' && error instanceof RailkvError && error.reason === 'NODE_REMOVED')
       return present(id, { state: 'removed', changed: false, human: `nothing to do: ${id} was removed\n` });
     throw error;
   }
-  // --lost may be added to a decommission that is under way.
+  // --lost may be added to a decommission that is in progress.
   const already =
     stateOf(plan.node) === STATE[verb] && (values.lost !== true || healthOf(plan.node) === 'down');
   const running = plan.operatorId;
@@ -68,12 +71,12 @@ export async function changeNode(
     return present(id, {
       ...of(plan),
       human: already
-        ? `under way already: operator ${running}\n`
+        ? `already in progress: operator ${running}\n`
         : `would begin: ${verb} ${id}; nothing was changed\n`,
     });
   if (!already && verb === 'decommission' && values.yes !== true) {
     const what = finality(id, values);
-    const more = '; --dry-run shows what it means; railkv node drain is enough for a restart';
+    const more = '; --dry-run shows the effect; railkv node drain is enough for a restart';
     await confirm(invocation, what, more, `${what}. `);
   }
   const startedMs = invocation.terminal.now();
@@ -85,21 +88,21 @@ export async function changeNode(
     if (waiting > 0)
       return present(id, {
         ...of(begun),
-        human: `${invocation.colours.green('done')} ${id} is out and never comes back; ${plural(waiting, 'group')} ${waiting === 1 ? 'waits' : 'wait'} for a node that takes the copy it had (operator ${operator})\n`,
+        human: `${invocation.colours.green('done')} ${id} is permanently excluded; ${plural(waiting, 'group')} ${waiting === 1 ? 'waits' : 'wait'} for a node that can host the replacement replica (operator ${operator})\n`,
         next: await replacement(client, invocation, plan.node),
       });
     if (!values.wait)
       return present(id, {
         ...of(begun),
-        human: `${already ? 'under way' : 'begun'}: operator ${operator}\n`,
+        human: `${already ? 'in progress' : 'started'}: operator ${operator}\n`,
         next: again,
       });
     invocation.note(
-      `${already ? 'under way already' : 'begun'}: operator ${operator}; it goes on when this is interrupted (${again})\n`,
+      `${already ? 'already in progress' : 'started'}: operator ${operator}; it continues if this command is interrupted (${again})\n`,
     );
     requireDone(
       await follow(invocation, operator, again),
-      `see the node: railkv node show ${shellWord(id)}; then the same command again`,
+      `check the node: railkv node show ${shellWord(id)}; then repeat this command`,
     );
   }
   const seconds = ((invocation.terminal.now() - startedMs) / 1_000).toFixed(1);
@@ -116,7 +119,10 @@ export async function changeNode(
 
 const hasNoPlace = (sum: GroupSum): boolean => !goesSomewhere(sum);
 
-/** The commands that start a node in place of a lost one, at its addresses: it is mostly the same machine with a new disk. */
+/**
+ * Suggests commands that start a replacement for a lost node. They reuse its addresses, because it is usually the same machine
+ * with a new disk.
+ */
 async function replacement(
   client: RailkvClient,
   invocation: Invocation,
@@ -128,13 +134,13 @@ async function replacement(
   const labels = labelsOf(lost).map(([key, value]) => ` --label ${key}=${value}`);
   return [
     `on the machine that replaces it: railkv serve --join ${seeds} --data DIR --peer ${peerAddress} --client ${clientAddress}${labels.join('')}`,
-    `or, with its cluster file: name the machine there by a new id instead of ${nodeId}, then railkv serve --node NEWID --join ${seeds}`,
+    `or, with a cluster file: replace ${nodeId} with a new id in that file, then railkv serve --node NEWID --join ${seeds}`,
   ].join('\n');
 }
 
 const NEXT: Partial<Record<Verb, (node: string) => string>> = {
   drain: (node) => `when it runs again: railkv node undrain ${shellWord(node)}`,
-  decommission: (node) => `its data directory can be deleted; the id ${node} never comes back`,
+  decommission: (node) => `its data directory can be deleted; the id ${node} cannot be reused`,
 };
 
 interface Outcome {
@@ -167,25 +173,25 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
     const spare = Math.min(...groups.map(({ votersAlive, needed }) => (votersAlive ?? 0) - (needed ?? 0)));
     invocation.note(
       verb === 'drain'
-        ? `after: the same; while ${id} is stopped ${spare < 0 ? 'the weakest of them sells nothing' : `they sell with ${spare} more down`}\n`
+        ? `after: the same; while ${id} is stopped, ${spare < 0 ? 'at least one of them cannot sell' : `they tolerate ${plural(spare, 'more failure')}`}\n`
         : fewer > 0
-          ? `after: ${fewer} voters, on nodes that stay: the copy here goes, and none comes instead\n`
-          : `after: the same ${votes}: each copy is made elsewhere first, then replaces the one here in one change\n`,
+          ? `after: ${fewer} voters on the remaining nodes: this node's replica is removed and not replaced\n`
+          : `after: the same ${votes}: each replica is first created on another node, then swapped in atomically\n`,
     );
   }
   const weak = sums.filter((sum) => sum.goesOn !== true || !goesSomewhere(sum));
   for (const sum of weak.slice(0, SUMS_SHOWN))
     invocation.note(
-      `  ${sum.text ?? ''}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'nobody else could lead it now' : 'its copy has nowhere to go'}`}\n`,
+      `  ${sum.text ?? ''}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'no other replica can lead it now' : 'no other node can host its replica'}`}\n`,
     );
   if (verb === 'decommission') await sayZones(invocation, id, sums);
 }
 
-/** Whether the copy can go to another node, or the group gets along with fewer. */
+/** Whether the replica can move to another node, or the group needs fewer replicas afterwards. */
 const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupSum): boolean =>
   (targetNodeId ?? '') !== '' || (wantedAfter ?? 0) > 0;
 
-/** Groups alike in voters, now and afterwards, and ack quorum. */
+/** Buckets the groups by their ack quorum and their number of voters before and after the change. */
 function shapesOf(sums: readonly GroupSum[]): [string, GroupSum[]][] {
   const shapes = new Map<string, [string, GroupSum[]]>();
   for (const sum of sums) {
@@ -211,15 +217,15 @@ async function sayZones(invocation: Invocation, id: string, sums: readonly Group
   const zones = zonesOf(id);
   if (zones > 0 && zones < Math.min(voters, zonesOf('')))
     invocation.note(
-      `${invocation.asideColours.yellow('fewer zones:')} without ${id} there are ${plural(zones, 'zone')} for ${voters} copies, so that some share one: a lost zone may take more than one copy. Add a node in another zone first, or go on.\n`,
+      `${invocation.asideColours.yellow('fewer zones:')} without ${id} there are ${plural(zones, 'zone')} for ${voters} replicas, so losing one zone may lose several replicas. Consider adding a node in another zone first.\n`,
     );
 }
 
-/** What a decommission cannot take back. */
+/** Describes the irreversible part of a decommission. */
 const finality = (id: string, { lost }: ChangeValues): string =>
   lost === true
-    ? `${id} counts as lost for good: its copies are replaced at once from those that are left, and its id never comes back`
-    : `${id} is removed for good once it is empty: its id never comes back`;
+    ? `${id} will be declared permanently lost: its replicas are rebuilt immediately from the remaining ones, and its id cannot be reused`
+    : `${id} will be removed permanently once it is empty, and its id cannot be reused`;
 
 function present(node: string, outcome: Outcome): Result {
   const json: { [name: string]: Json } = {

@@ -1,4 +1,4 @@
-/** `railkv node label`: where a node is. Copies of a group keep apart by zone, then by host. */
+/** `railkv node label`: sets a node's location. The replicas of a group are spread across zones first, then across hosts. */
 import { compareText } from '../../../env/sorted.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
@@ -17,7 +17,8 @@ export async function labelNode(
     .map((text) => text.slice(0, -1));
   const set = new Map(changes.filter((text) => text.includes('=') || !text.endsWith('-')).map(labelOf));
   const twice = remove.find((key) => set.has(key));
-  if (twice !== undefined) throw new UsageError(`${twice} is both set and taken away`, 'do one of them');
+  if (twice !== undefined)
+    throw new UsageError(`the label ${twice} is both set and removed`, 'either set it or remove it');
   const client = await invocation.client();
   const { nodes } = await client.operations.nodes(invocation.call);
   const held = nodes.find(({ node }) => node?.nodeId === id)?.node;
@@ -32,7 +33,7 @@ export async function labelNode(
   for (const [key, value] of set) now.set(key, value);
   const after = [...now].sort(([a], [b]) => compareText(a, b));
   const json = { nodeId: id, before: Object.fromEntries(before), labels: Object.fromEntries(after) };
-  for (const key of missing) invocation.note(`${id} has no label ${key}: nothing to take away\n`);
+  for (const key of missing) invocation.note(`${id} has no label ${key}: nothing to remove\n`);
   if (sayLabels(before) === sayLabels(after))
     return {
       human: `nothing to do: ${id} is labelled ${sayLabels(after)}\n`,
@@ -60,11 +61,11 @@ export async function labelNode(
   return {
     human: `${invocation.colours.green('done')} ${id} is labelled ${sayLabels(after)} (before: ${sayLabels(before)})\n`,
     ...(KEEP_APART.some((key) => remove.includes(key) || set.has(key)) && {
-      next: 'copies that are too close together now move by themselves: railkv operator list',
+      next: 'replicas that share a zone or host now move apart automatically: railkv operator list',
     }),
     json: { ...json, changed: true },
   };
 }
 
-/** Only these two keep copies apart. */
+/** The only labels that affect replica placement. */
 const KEEP_APART = ['zone', 'host'];

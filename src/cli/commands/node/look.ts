@@ -1,4 +1,4 @@
-/** What `railkv node list|show` print. */
+/** Implements `railkv node list` and `railkv node show`. */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
@@ -70,7 +70,7 @@ export async function listNodes(invocation: Invocation, values: ListValues): Pro
 
 const nodeIdOf = ({ node }: NodePicture): string => node?.nodeId ?? '';
 
-/** @param days left of each node's certificates; a column only where some node has any */
+/** @param days The days until each node's certificate expires. The column is shown only if some node has a certificate. */
 function renderNodes(
   nodes: readonly NodePicture[],
   days: ReadonlyMap<string, number | undefined>,
@@ -86,7 +86,7 @@ function renderNodes(
       'NODE',
       'HEALTH',
       'STATE',
-      right('COPIES'),
+      right('REPLICAS'),
       right('LEADS'),
       'MOVING',
       right('DISK FREE'),
@@ -117,7 +117,7 @@ function renderNodes(
   );
 }
 
-/** Letters that need no quotes in a shell and cannot be mistaken in a list of labels. */
+/** Allows only characters that need no shell quoting and are not separators in a list of labels. */
 const LABEL = /^([A-Za-z][A-Za-z0-9._-]{0,62})=([A-Za-z0-9][A-Za-z0-9._-]{0,62})$/;
 
 /** @throws UsageError */
@@ -125,7 +125,7 @@ export function labelOf(text: string): readonly [string, string] {
   const [, key, value] = LABEL.exec(text) ?? [];
   if (key !== undefined && value !== undefined) return [key, value];
   throw new UsageError(
-    `'${text}' is no label`,
+    `'${text}' is not a valid label`,
     'write it as KEY=VALUE, such as zone=b: letters, digits, ".", "_" and "-", at most 63 each',
   );
 }
@@ -146,8 +146,7 @@ function labelled(nodes: readonly NodePicture[], [key, value]: readonly [string,
 
 const GROUPS_SHOWN = 10;
 
-/** Days until the node's certificate expires, as the node says by its own clock. A node that does not answer shows no days
- *  here. */
+/** Returns the days until the node's certificate expires, by the node's own clock, or undefined if the node does not respond. */
 async function certificateDaysOf(
   client: RailkvClient,
   picture: NodePicture,
@@ -176,13 +175,13 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
     [
       'health',
       removed
-        ? '-' // its last known health means nothing any more
+        ? '-' // the last known health of a removed node is meaningless
         : paintHealth(healthOf(node), colours) +
-          (known.silentMs ? `, heard ${formatSpan(known.silentMs)} ago` : ''),
+          (known.silentMs ? `, last seen ${formatSpan(known.silentMs)} ago` : ''),
     ],
     ['state', describeState(known, colours)],
     ['labels', sayLabels(labelsOf(node))],
-    ['carries', `${plural(known.replicas ?? 0, 'copy', 'copies')}, leads ${known.leaders ?? 0} of them`],
+    ['hosts', `${plural(known.replicas ?? 0, 'replica')}, leads ${known.leaders ?? 0} of them`],
     ['clients', node?.clientAddress ?? ''],
     ['peers', node?.peerAddress ?? ''],
     ['version', node?.version || '-'],
@@ -192,7 +191,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
         ? `${formatBytes(known.diskFreeBytes ?? 0)}${known.diskTotalBytes ? ` of ${formatBytes(known.diskTotalBytes)}` : ''} free`
         : removed
           ? '-'
-          : 'not heard',
+          : 'not reported',
     ],
     ...(daysLeft === undefined
       ? []
@@ -207,15 +206,15 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
     .slice(0, GROUPS_SHOWN)
     .map(
       ({ text, targetNodeId, wantedAfter }) =>
-        `  ${hanging(`${text ?? ''}${wantedAfter ? '' : `; ${targetNodeId ? `its copy could go to ${targetNodeId}` : colours.yellow('its copy could go nowhere')}`}`, 2, invocation.terminal.columns)}\n`,
+        `  ${hanging(`${text ?? ''}${wantedAfter ? '' : `; ${targetNodeId ? `its replica could move to ${targetNodeId}` : colours.yellow('no other node can host its replica')}`}`, 2, invocation.terminal.columns)}\n`,
     );
   const rest = leaving.length - sums.length;
   return {
     human: [
       `node ${colours.bold(id)}\n`,
       renderFacts(facts, colours, invocation.terminal.columns),
-      moving.length > 0 ? `\nunder way\n${moving.join('')}` : '',
-      sums.length > 0 ? `\nwithout it, the weakest first\n${sums.join('')}` : '',
+      moving.length > 0 ? `\nin progress\n${moving.join('')}` : '',
+      sums.length > 0 ? `\nits groups without this node, most at risk first\n${sums.join('')}` : '',
     ].join(''),
     ...(rest > 0 && { aside: `  and ${plural(rest, 'group')} more\n` }),
     json: {

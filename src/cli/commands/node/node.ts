@@ -1,4 +1,4 @@
-/** `railkv node ...`: the machines of a cluster, and taking them out of it for a while or for good. */
+/** `railkv node ...`: declares the commands that inspect, label, drain and remove nodes. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
@@ -6,19 +6,19 @@ import { type ChangeValues, changeNode, type Verb } from './change.js';
 import { labelNode } from './label.js';
 import { type ListValues, listNodes, showNode } from './look.js';
 
-const NODE = ['<node>', 'its id (railkv node list)'] as const;
+const NODE = ['<node>', 'node id (see railkv node list)'] as const;
 const SAFE =
-  'Safe to repeat: what is done already is not done twice, and the same command again goes on watching what is under way.\nA new node joins with: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT';
+  'Safe to repeat: if the change is already in progress, the command resumes showing its progress.\nA new node joins with: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT';
 
 export function addNode(parent: Command, cli: Cli): void {
   const node = parent
     .command('node')
     .helpGroup('Cluster:')
-    .description('The nodes of the cluster: how they are, where they are, and taking them out of it.');
+    .description('Inspect, label, drain and remove the nodes of the cluster.');
   const list = node
     .command('list')
-    .description('Every node: its health, what it carries, what is moving, its labels.')
-    .option('--removed', 'also those that were removed')
+    .description('List every node with its health, replicas, moves in progress and labels.')
+    .option('--removed', 'include removed nodes')
     .option('--label <key=value>', 'only nodes with this label');
   clusterOptions(list)
     .addHelpText('after', examples(['railkv node list', 'railkv node list --label zone=b']))
@@ -26,7 +26,7 @@ export function addNode(parent: Command, cli: Cli): void {
   const show = node
     .command('show')
     .description(
-      'One node: what it carries, what moves to and from it, and what its groups would be without it.',
+      'Show one node: its replicas, the moves in progress, and the effect of losing it on its groups.',
     )
     .argument(...NODE);
   clusterOptions(show)
@@ -34,10 +34,10 @@ export function addNode(parent: Command, cli: Cli): void {
     .action((id: string) => cli.run(show, 'reads', (invocation) => showNode(invocation, id)));
   const label = node
     .command('label')
-    .description('Say where a node is. Copies of a group keep to different zones, then to different hosts.')
+    .description("Set a node's labels. The replicas of a group are spread across zones, then across hosts.")
     .argument(...NODE)
-    .argument('<label...>', 'KEY=VALUE sets one, KEY- takes it away')
-    .option('--dry-run', 'only say what it would do');
+    .argument('<label...>', 'KEY=VALUE sets a label, and KEY- removes it')
+    .option('--dry-run', 'show the change without making it');
   clusterOptions(label)
     .addHelpText(
       'after',
@@ -50,11 +50,16 @@ export function addNode(parent: Command, cli: Cli): void {
     node,
     cli,
     'drain',
-    'Take its leaders away and give it nothing new; its copies stay. Before a restart.',
+    'Prepare a node for a restart: move its leaders to other nodes and give it no new replicas.',
   );
-  addChange(node, cli, 'undrain', 'End a drain: leaders and copies come again.');
-  addChange(node, cli, 'decommission', 'Move all its copies elsewhere, then remove it for good.');
-  addChange(node, cli, 'recommission', 'Take a decommission back, as long as the node is not removed.');
+  addChange(node, cli, 'undrain', 'End a drain, so that the node gets leaders and replicas again.');
+  addChange(
+    node,
+    cli,
+    'decommission',
+    "Move all of a node's replicas elsewhere, then remove it permanently.",
+  );
+  addChange(node, cli, 'recommission', 'Cancel a decommission, if the node has not been removed yet.');
 }
 
 function addChange(parent: Command, cli: Cli, verb: Verb, description: string): void {
@@ -62,21 +67,21 @@ function addChange(parent: Command, cli: Cli, verb: Verb, description: string): 
     .command(verb)
     .description(description)
     .argument(...NODE)
-    .option('--dry-run', 'only say what it would do, or why it is refused');
+    .option('--dry-run', 'show the effect, or why it would be refused, without changing anything');
   if (verb === 'drain' || verb === 'decommission')
     command
       .option(
         '--no-wait',
-        'return once it has begun and print its operator; the placement driver goes on by itself',
+        'print the operator id and return immediately; the placement driver continues in the background',
       )
-      .option('--reason <text>', 'for people: kept with the operator');
+      .option('--reason <text>', 'a note that is stored with the operator');
   if (verb === 'decommission')
     command
       .option(
         '--lost',
-        'its disk is lost for good: its copies are replaced at once, not after downAfter; refused while it is heard',
+        'the disk is permanently lost: replace its replicas without waiting for downAfter; refused while the node is reachable',
       )
-      .option('-y, --yes', 'do not ask');
+      .option('-y, --yes', 'do not ask for confirmation');
   clusterOptions(command)
     .addHelpText('after', examples([`railkv node ${verb} n2`, `railkv node ${verb} n2 --dry-run`], SAFE))
     .action((id: string, values: Partial<ChangeValues>) =>

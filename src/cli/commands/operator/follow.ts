@@ -1,31 +1,33 @@
-/** Watches until something that the placement driver does has ended. It goes on by itself when the watching is cut short, so a
- *  lost connection is tried again, and whoever stops is told how to go on watching. */
+/**
+ * Polls an operation of the placement driver until it finishes. The operation continues without this command, so connection
+ * errors are retried, and every error names the command that resumes watching.
+ */
 import { type PlacementOperator, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
 import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from './words.js';
 
-const LOOK_MS = 500;
-/** For one question: longer than an election takes. */
-const ASK_MS = 5_000;
-/** After so long without any answer, the watching ends. */
+const POLL_MS = 500;
+/** The timeout of one poll. It is longer than an election takes. */
+const POLL_TIMEOUT_MS = 5_000;
+/** Watching stops after this long without a response. */
 const LOST_MS = 60_000;
 const PARTS_SHOWN = 3;
 
 export interface Watch<T> {
-  /** Asks once. */
+  /** Polls once. */
   look(client: RailkvClient, call: { readonly timeoutMs: number }): Promise<T>;
   readonly ended: (seen: T) => boolean;
-  /** What to say of it; said when it changes. */
+  /** Describes the progress. The text is printed whenever it changes. */
   readonly say: (seen: T) => string;
   /** What is watched, such as `operator 12`. */
   readonly what: string;
-  /** The command that goes on watching. */
+  /** The command that resumes watching. */
   readonly again: string;
 }
 
-/** @throws CommandFailed when time is up, or nobody answers for a minute: both say how to go on */
+/** @throws CommandFailed if --timeout expires, or if the cluster does not respond for a minute. */
 export async function watch<T>(
   invocation: Invocation,
   { look, ended, say, what, again }: Watch<T>,
@@ -33,51 +35,55 @@ export async function watch<T>(
   const { terminal } = invocation;
   const client = await invocation.client();
   const untilMs = terminal.now() + (invocation.call.timeoutMs ?? Number.POSITIVE_INFINITY);
-  const next = `go on watching: ${again}`;
-  let heardMs = terminal.now();
+  const next = `resume watching: ${again}`;
+  let respondedMs = terminal.now();
   let said = '';
   let away = false;
   for (;;) {
-    const timeoutMs = Math.max(1, Math.min(ASK_MS, untilMs - terminal.now()));
+    const timeoutMs = Math.max(1, Math.min(POLL_TIMEOUT_MS, untilMs - terminal.now()));
     try {
       const seen = await look(client, { timeoutMs });
-      heardMs = terminal.now();
+      respondedMs = terminal.now();
       away = false;
       if (ended(seen)) return seen;
       const text = say(seen);
       if (text !== said && text !== '') invocation.note(`  ${text}\n`);
       said = text;
     } catch (error) {
-      if (!(error instanceof RailkvError) || !passes(error)) throw error;
-      if (!away) invocation.note(`  no answer (${error.message}): ${what} goes on by itself; asking again\n`);
+      if (!(error instanceof RailkvError) || !isRetryable(error)) throw error;
+      if (!away)
+        invocation.note(`  no response (${error.message}): ${what} continues in the background; retrying\n`);
       away = true;
-      if (terminal.now() - heardMs >= LOST_MS)
+      if (terminal.now() - respondedMs >= LOST_MS)
         throw new CommandFailed(
           error.reason,
-          `nobody has answered for a minute (${error.message}); ${what} goes on by itself as soon as the cluster can`,
+          `the cluster has not responded for a minute (${error.message}); ${what} continues when the cluster recovers`,
           { next, exitCode: EXIT.unavailable },
         );
     }
-    if (terminal.now() + LOOK_MS >= untilMs)
+    if (terminal.now() + POLL_MS >= untilMs)
       throw new CommandFailed(
         'DEADLINE_EXCEEDED',
-        `${what} has not ended within --timeout${said === '' ? '' : ` (${said})`}; it goes on by itself`,
+        `${what} did not finish within --timeout${said === '' ? '' : ` (${said})`}; it continues in the background`,
         { next, exitCode: EXIT.unavailable },
       );
-    await terminal.pause(LOOK_MS);
+    await terminal.pause(POLL_MS);
   }
 }
 
-const passes = ({ retry, reason }: RailkvError): boolean =>
-  retry !== 'never' || reason === 'DEADLINE_EXCEEDED'; // of one attempt
+const isRetryable = ({ retry, reason }: RailkvError): boolean =>
+  retry !== 'never' || reason === 'DEADLINE_EXCEEDED'; // only one poll timed out
 
 interface Seen {
   readonly operator: PlacementOperator;
-  /** Of a node's: what is moved for it. */
+  /** For a drain or decommission: the operators that move the node's groups. */
   readonly parts: readonly PlacementOperator[];
 }
 
-/** @param again see `Watch` */
+/**
+ * Waits until the operator finishes, and returns it.
+ * @param again The command that resumes watching.
+ */
 export async function follow(invocation: Invocation, id: number, again: string): Promise<PlacementOperator> {
   const { operator } = await watch<Seen>(invocation, {
     what: `operator ${id}`,
@@ -104,13 +110,13 @@ function saysOf(parts: readonly PlacementOperator[]): string[] {
   return parts.length > PARTS_SHOWN ? [...shown, `and ${parts.length - PARTS_SHOWN} more`] : shown;
 }
 
-/** @throws CommandFailed unless it ended well */
+/** @throws CommandFailed unless the operator succeeded. */
 export function requireDone(operator: PlacementOperator, next: string): void {
   const result = resultOf(operator);
   if (result === 'done') return;
   throw new CommandFailed(
     `OPERATOR_${result.replace('-', '_').toUpperCase()}`,
-    `operator ${operator.operatorId ?? 0} of ${subjectOf(operator)} ended without being done (${result})${operator.message ? `: ${operator.message}` : ''}`,
+    `operator ${operator.operatorId ?? 0} of ${subjectOf(operator)} did not complete (${result})${operator.message ? `: ${operator.message}` : ''}`,
     { next },
   );
 }

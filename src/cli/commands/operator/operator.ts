@@ -1,4 +1,4 @@
-/** `railkv operator ...`: what the placement driver is doing, has done, and taking something of it back. */
+/** `railkv operator ...`: lists, shows and cancels operators, which are the placement driver's multi-step changes. */
 import type { Command } from 'commander';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
@@ -34,7 +34,7 @@ export function addOperator(parent: Command, cli: Cli): void {
   const operator = parent
     .command('operator')
     .helpGroup('Cluster:')
-    .description('What the placement driver moves, splits and repairs: under way, ended, cancelled.');
+    .description("List, show and cancel operators: the placement driver's moves, splits and repairs.");
   addList(operator, cli, 'list');
   addList(operator, cli, 'history');
   addShow(operator, cli);
@@ -46,11 +46,13 @@ function addList(parent: Command, cli: Cli, name: 'list' | 'history'): void {
   const command = parent
     .command(name)
     .description(
-      history ? 'What has ended, newest first, and how.' : 'What is under way, and what it waits for.',
+      history
+        ? 'List finished operators and their results, newest first.'
+        : 'List the operators in progress, and what each is waiting for.',
     )
-    .option('--group <group>', 'only of this group')
-    .option('--node <node>', 'only what touches this node')
-    .option('--limit <count>', `at most so many, up to ${LISTED_MAX}`, '100');
+    .option('--group <group>', 'only operators of this group')
+    .option('--node <node>', 'only operators that involve this node')
+    .option('--limit <count>', `maximum number of operators, up to ${LISTED_MAX}`, '100');
   clusterOptions(command)
     .addHelpText('after', examples([`railkv operator ${name}`, `railkv operator ${name} --node n2`]))
     .action((values: ListValues) =>
@@ -67,7 +69,7 @@ function addList(parent: Command, cli: Cli, name: 'list' | 'history'): void {
         );
         if (operators.length === 0) await requireKnown(client, values, invocation);
         const rest = more ? `there are more: --limit, up to ${LISTED_MAX}\n` : '';
-        const none = `nothing${ofWhom(values)} ${history ? 'has ended yet' : 'is under way'}\n`;
+        const none = `no operator${ofWhom(values)} ${history ? 'has finished yet' : 'is in progress'}\n`;
         const table = history ? renderEnded(operators, invocation) : renderRunning(operators, invocation);
         return {
           human: operators.length === 0 ? '' : table,
@@ -78,7 +80,7 @@ function addList(parent: Command, cli: Cli, name: 'list' | 'history'): void {
     );
 }
 
-/** Refuses a node or group that does not exist, rather than to say that it has no operators. */
+/** Throws if the node or group does not exist, so that a typing error is not reported as an empty list. */
 async function requireKnown(
   client: RailkvClient,
   { group, node }: ListValues,
@@ -128,7 +130,7 @@ function renderEnded(
       right('ID'),
       'KIND',
       'OF',
-      // With the offset: the zone may be another than that of the machine or of its logs.
+      // Show the UTC offset, because the zone may differ from that of the machine or its logs.
       `ENDED ${today.slice(19)}`,
       right('TOOK'),
       'RESULT',
@@ -156,17 +158,17 @@ const whyOf = ({ reason, caller }: PlacementOperator): string =>
 function operatorNumber(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new UsageError(
-    `'${text}' is no operator`,
-    'give its number: railkv operator list, railkv operator history',
+    `'${text}' is not a valid operator id`,
+    'find the id with railkv operator list, or railkv operator history',
   );
 }
 
 function addShow(parent: Command, cli: Cli): void {
   const command = parent
     .command('show')
-    .description('One operator: its steps, where it is, what it waits for, how it ended.')
-    .argument('<operator>', 'its number (railkv operator list)')
-    .option('--wait', 'watch until it has ended; exit 1 unless it is done then');
+    .description('Show one operator: its steps, its progress, what it is waiting for, and its result.')
+    .argument('<operator>', 'operator id (see railkv operator list)')
+    .option('--wait', 'wait until it finishes; exit code 1 unless it succeeds');
   clusterOptions(command)
     .addHelpText('after', examples(['railkv operator show 12', 'railkv operator show 12 --wait']))
     .action((text: string, values: { readonly wait?: true }) =>
@@ -176,7 +178,7 @@ function addShow(parent: Command, cli: Cli): void {
         if (values.wait !== true)
           return presentOperator(await client.operations.operator(id, invocation.call), invocation);
         const ended = await follow(invocation, id, `railkv operator show ${id} --wait`);
-        requireDone(ended, `see what became of it: railkv operator show ${id}`);
+        requireDone(ended, `show the details: railkv operator show ${id}`);
         return presentOperator(ended, invocation);
       }),
     );
@@ -197,7 +199,7 @@ function presentOperator(operator: PlacementOperator, invocation: Invocation): R
   });
   const head = `operator ${operator.operatorId ?? 0}: ${kindOf(operator)} of ${subjectOf(operator)}, ${
     running
-      ? `under way since ${isoIn(timezone, operator.startedMs ?? 0)}`
+      ? `in progress since ${isoIn(timezone, operator.startedMs ?? 0)}`
       : `${paintResult(resultOf(operator), colours)} ${isoIn(timezone, operator.endedMs ?? 0)}`
   }\n`;
   const facts = [
@@ -215,17 +217,15 @@ function presentOperator(operator: PlacementOperator, invocation: Invocation): R
 function addCancel(parent: Command, cli: Cli): void {
   const command = parent
     .command('cancel')
-    .description(
-      'Begin nothing more of an operator. What has begun ends well: a group is never left half changed.',
-    )
-    .argument('<operator>', 'its number (railkv operator list)')
-    .option('--no-wait', 'return once it is written down');
+    .description('Cancel an operator. Its current step completes, so a group is never left half changed.')
+    .argument('<operator>', 'operator id (see railkv operator list)')
+    .option('--no-wait', 'return as soon as the cancellation is stored');
   clusterOptions(command)
     .addHelpText(
       'after',
       examples(
         ['railkv operator cancel 12'],
-        'Safe to repeat. The placement driver may begin something alike again, if the cause is still there:\nrailkv maintenance on keeps it still. A drain is taken back with railkv node undrain, a decommission with\nrailkv node recommission.',
+        'Safe to repeat. If the cause remains, the placement driver may start a similar operator. To prevent that, run\nrailkv maintenance on. To cancel a drain, use railkv node undrain; to cancel a decommission, use\nrailkv node recommission.',
       ),
     )
     .action((text: string, values: { readonly wait: boolean }) =>
@@ -236,14 +236,14 @@ function addCancel(parent: Command, cli: Cli): void {
         const ended = operator ?? {};
         if (!changed)
           return {
-            human: `nothing to do: operator ${id} has ended already (${resultOf(ended)})\n`,
+            human: `nothing to do: operator ${id} has already finished (${resultOf(ended)})\n`,
             json: { ...operatorJson(ended), changed },
           };
         const group = ended.group ?? 0;
         if (values.wait && !ended.nodeId) await unfinished(invocation, id, group);
         return {
           human: `${invocation.colours.green('done')} operator ${id} of ${subjectOf(ended)} is cancelled\n`,
-          next: `see what the placement driver makes of it: ${ended.nodeId ? `railkv node show ${shellWord(ended.nodeId)}` : `railkv group why ${group}`}`,
+          next: `check what the placement driver does next: ${ended.nodeId ? `railkv node show ${shellWord(ended.nodeId)}` : `railkv group why ${group}`}`,
           json: { ...operatorJson(ended), changed },
         };
       }),
@@ -257,7 +257,7 @@ async function unfinished(invocation: Invocation, id: number, group: number): Pr
   const joint = (seen: Awaited<ReturnType<OperationsApi['explainGroup']>>) =>
     seen.checkers.find(({ checker }) => checker === 'joint');
   await watch(invocation, {
-    what: `what operator ${id} had begun`,
+    what: `the last step of operator ${id}`,
     again: `railkv group why ${group}`,
     look: (client, call) => client.operations.explainGroup(group, call),
     ended: (seen) => (joint(seen)?.verdict ?? FINE) === FINE,

@@ -1,4 +1,4 @@
-/** Operators of the placement driver in words: what they are, how far they are, how they ended. Pure. */
+/** Describes the placement driver's operators as text and JSON: their kind, progress and result. */
 import type { PlacementOperator } from '../../../client/index.js';
 import { sayStep, stepFromWire } from '../../../proto/operator-steps.js';
 import { OPERATOR_KINDS, OPERATOR_RESULTS } from '../../../proto/placement-names.js';
@@ -15,20 +15,20 @@ export const isOfNode = (operator: PlacementOperator): boolean => (operator.node
 export const subjectOf = (operator: PlacementOperator): string =>
   isOfNode(operator) ? `node ${operator.nodeId}` : `group ${operator.group ?? 0}`;
 
-/** Each in words. */
+/** Describes each step of the operator. */
 export const stepsOf = ({ steps }: PlacementOperator): string[] =>
   (steps ?? []).map((wire) => {
     const step = stepFromWire(wire);
     return step === undefined ? 'a step of a later version' : sayStep(step);
   });
 
-/** Where it is: `step 2 of 3: the copy on n4 catches up`. */
+/** Describes the current step, such as `step 2 of 3: the replica on n4 is catching up`. */
 export function describeProgress(operator: PlacementOperator): string {
   const steps = stepsOf(operator);
   const at = operator.step ?? 0;
   const doing = operator.doing || steps[at];
   const place = steps.length > 1 && at < steps.length ? `step ${at + 1} of ${steps.length}` : '';
-  return [place, doing].filter(Boolean).join(': ') || 'it begins';
+  return [place, doing].filter(Boolean).join(': ') || 'starting';
 }
 
 export function paintResult(result: string, colours: Colours): string {
@@ -55,9 +55,12 @@ export function operatorJson(operator: PlacementOperator): { readonly [name: str
   };
 }
 
-/** @param more there are more than were counted  @returns a line, or nothing where nothing is under way */
+/**
+ * @param more Whether there are more operators than were counted.
+ * @returns One line, or an empty string if no operator is in progress.
+ */
 export function sayUnderWay(operators: number, more: boolean): string {
   if (operators === 0) return '';
   const count = more ? `over ${operators} operators` : plural(operators, 'operator');
-  return `${count} under way: railkv operator list\n`;
+  return `${count} in progress: railkv operator list\n`;
 }

@@ -1,10 +1,10 @@
-/** What happened between two looks at all nodes. Pure. */
+/** Computes rates and latency quantiles from two samples of the nodes' traffic counters. */
 
 import type { HotName, NodeTraffic } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 
 export interface Look {
-  /** By node id; a node that did not answer is not there. */
+  /** The counters of each node that responded, by node id. */
   readonly nodes: ReadonlyMap<string, NodeTraffic>;
   readonly silent: readonly string[];
 }
@@ -14,7 +14,7 @@ export interface NodeRates {
   readonly ordersPerSecond: number;
   readonly refusedPerSecond: number;
   readonly queriesPerSecond: number;
-  /** ms; undefined when nothing happened. */
+  /** In milliseconds, or undefined if there were no requests. */
   readonly commandP50: number | undefined;
   readonly commandP99: number | undefined;
   readonly queryP99: number | undefined;
@@ -31,7 +31,7 @@ export interface Rates {
   readonly silent: readonly string[];
   /** All nodes together. */
   readonly all: Omit<NodeRates, 'nodeId'>;
-  /** Refusals a second by reason, most frequent first. */
+  /** Refusals per second by reason, most frequent first. */
   readonly refusals: readonly HotName[];
   readonly lines: readonly HotName[];
   readonly trains: readonly HotName[];
@@ -83,7 +83,7 @@ interface Span {
   readonly refusals: readonly HotName[];
 }
 
-/** A node that was away, or began anew in between, is counted from its start. */
+/** Subtracts a node's counters. If the node was unreachable or has restarted, there is no earlier sample and its rates are 0. */
 function spanOf(before: NodeTraffic | undefined, now: NodeTraffic): Span {
   const from = before?.incarnation === now.incarnation ? before : undefined;
   const seconds = Math.max(0.001, (now.monotonicMs - (from?.monotonicMs ?? now.monotonicMs - 1_000)) / 1_000);

@@ -76,7 +76,7 @@ function renderNodes({ nodes, all }: Rates, colours: Colours, width: number | un
   );
 }
 
-/** Four short lists beside each other. */
+/** Renders the busiest lines, trains, callers and refusal reasons side by side. */
 function renderHot(rates: Rates, colours: Colours, width: number | undefined): string {
   const lists = [rates.lines, rates.trains, rates.callers, rates.refusals].map((list) =>
     list.slice(0, HOT_SHOWN),
@@ -97,7 +97,7 @@ function renderHot(rates: Rates, colours: Colours, width: number | undefined): s
 const NAME_WIDTH = 28;
 const NARROW_NAME_WIDTH = 24;
 
-/** A name that is too long keeps its end too: that of a run is its date. */
+/** Shortens a long name in the middle, because a run's name ends with its date. */
 function cells(hot: HotName | undefined, width: number): [string, string] {
   if (hot === undefined) return ['', ''];
   const half = width / 2;

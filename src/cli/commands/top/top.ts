@@ -1,4 +1,4 @@
-/** `railkv top`: what the cluster does, looked at again and again until it is told to stop. */
+/** `railkv top`: samples the cluster's traffic at a fixed interval and displays it until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type NodeTraffic, type RailkvClient, RailkvError } from '../../../client/index.js';
@@ -13,9 +13,9 @@ import { UsageError } from '../../usage-error.js';
 import { type Look, type Rates, ratesBetween } from './rates.js';
 import { renderTop } from './screen.js';
 
-const NOTES = `Rates are of the time between two looks; latencies are those that the nodes see, without the way to the caller. Hot lines, trains
-and callers are of the last half minute or so; trains are estimated from one command in 16. Ctrl-C ends it. Without a terminal,
-or with --count, each look is printed below the one before; -o json gives a document a line.`;
+const NOTES = `Rates cover the time between two samples. Latencies are measured on the nodes and exclude the network. The busiest lines, trains
+and callers cover about the last 30 seconds, and train rates are estimated from one command in 16. Ctrl-C exits. Without a terminal,
+or with --count, each sample is printed below the previous one. -o json prints one document per line.`;
 
 interface TopValues {
   readonly every: string;
@@ -33,10 +33,10 @@ export function addTop(parent: Command, cli: Cli): void {
     .command('top')
     .helpGroup('Cluster:')
     .description(
-      'A live screen: sales, queries, refusals, latencies, who and what is hot, leaders and lag per node.',
+      'Show live sales, queries, refusals and latencies, the busiest trains and callers, and the load of each node.',
     )
-    .option('--every <span>', 'how often it looks', '2s')
-    .option('--count <n>', 'how many looks to show, then end');
+    .option('--every <duration>', 'the interval between samples', '2s')
+    .option('--count <n>', 'exit after this many samples');
   timezoneOption(clusterOptions(command))
     .addHelpText(
       'after',
@@ -48,18 +48,18 @@ export function addTop(parent: Command, cli: Cli): void {
 async function watch(invocation: Invocation, values: TopValues) {
   const everyMs = parseSpan(values.every);
   if (everyMs < EVERY_MIN_MS)
-    throw new UsageError(`--every ${values.every} is too often`, 'give at least --every 100ms');
-  const looks =
+    throw new UsageError(`--every ${values.every} is too short`, 'give at least --every 100ms');
+  const samples =
     values.count === undefined ? Number.POSITIVE_INFINITY : parseCount(values.count, '--count', 1, 1_000_000);
   const { terminal, json, colours } = invocation;
   const live = terminal.outIsTty && values.count === undefined && !json;
   const client = await invocation.client();
   const { clusterId } = await client.cluster.describe(invocation.call);
   const history: Rates[] = [];
-  let before = await lookAround(client);
-  for (let look = 0; look < looks; look += 1) {
+  let before = await sampleNodes(client);
+  for (let sample = 0; sample < samples; sample += 1) {
     await sleep(everyMs);
-    const now = await lookAround(client);
+    const now = await sampleNodes(client);
     const rates = ratesBetween(before, now);
     before = now;
     history.push(rates);
@@ -74,7 +74,7 @@ async function watch(invocation: Invocation, values: TopValues) {
   return { human: '', json: undefined, exitCode: before.silent.length === 0 ? EXIT.ok : EXIT.attention };
 }
 
-async function lookAround(client: RailkvClient): Promise<Look> {
+async function sampleNodes(client: RailkvClient): Promise<Look> {
   const nodes = await client.cluster.nodes({ timeoutMs: NODE_TIMEOUT_MS });
   const answers = await Promise.all(
     nodes.map(async ({ nodeId }): Promise<readonly [string, NodeTraffic | RailkvError]> => {
@@ -107,6 +107,6 @@ const toJson = (rates: Rates, clusterId: string, at: string): Json => ({
   callers: rates.callers.map((hot) => ({ ...hot })),
 });
 
-/** JSON has no undefined. */
+/** Replaces undefined values with null, because JSON would omit them. */
 const nulls = (figures: object): Record<string, string | number | null> =>
   Object.fromEntries(Object.entries(figures).map(([name, value]) => [name, value ?? null]));
