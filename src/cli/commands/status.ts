@@ -1,4 +1,4 @@
-/** `railkv status`: what needs attention, then the nodes, then the groups. */
+/** `railkv status`: shows the cluster's problems, nodes and groups. */
 import type { Command } from 'commander';
 import { salesModeName } from '../../proto/placement-names.js';
 import { type Cli, examples } from '../cli.js';
@@ -31,7 +31,7 @@ export function addStatus(parent: Command, cli: Cli): void {
   const command = parent
     .command('status')
     .helpGroup('Cluster:')
-    .description('Problems first, then nodes and groups. Exit code 5 when something needs attention.')
+    .description('Show problems, nodes and groups. Exit code 5 if something needs attention.')
     .option('--groups', 'list every group with its replicas');
   clusterOptions(command)
     .addHelpText('after', examples(['railkv status', 'railkv status --groups', 'railkv status -o json']))
@@ -69,7 +69,7 @@ function present(
   return {
     human: [
       renderProblems(problems, colours, terminal.columns),
-      `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'copy', 'copies')} of a line, a sale is answered once ${cluster.defaultAckQuorum} hold it\n${salesOf(cluster)}\n`,
+      `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(cluster)}\n`,
       renderNodes(nodes, said, colours, terminal.columns),
       `\n${summary(groups)}\n`,
       hanging(pasteable(sayOwed(owed)), 0, terminal.columns),
@@ -103,20 +103,20 @@ function present(
   };
 }
 
-/** A silent node that somebody is taking out is not to be started. */
+/** Replaces the advice to start an unreachable node if that node is being decommissioned. */
 function nextOfLeaving({ kind, subject }: Problem, placement: PlacementSays | undefined): string | undefined {
   const state = stateOf(placement?.nodes.get(subject)?.node);
   if (kind !== 'node-silent' || state !== 'decommissioning') return undefined;
-  return `it is being taken out, and its copies go to nodes that have none of the same lines: railkv node show ${shellWord(subject)} says what waits; a machine that could take them joins with railkv serve --join`;
+  return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
 }
 
-/** Nothing where whoever may buy does, and nobody offers otherwise. */
+/** Describes the sales mode, unless it is `open` and no order service is running. */
 function salesOf({ sales, services }: ClusterView['cluster']): string {
   if (sales === 'open' && services.length === 0) return '';
   return `sales mode ${salesModeName(sales)}${services.length === 0 ? '' : `, order services at ${services.join(', ')}`}\n`;
 }
 
-/** So many of one kind are listed; the rest is counted. */
+/** At most this many problems of one kind are listed. The rest are only counted. */
 const SHOWN_PER_KIND = 5;
 
 function renderProblems(problems: readonly Problem[], colours: Colours, width: number | undefined): string {
@@ -135,14 +135,14 @@ function renderProblems(problems: readonly Problem[], colours: Colours, width: n
   return `${shown.join('')}\n`;
 }
 
-/** Where the nodes run different ones, each has its own in the table. */
+/** Names the version only if all nodes run the same one. Otherwise the node table has a column for it. */
 function versionsOf(nodes: readonly AskedNode[]): string {
   const [version, ...others] = new Set(nodes.flatMap(({ status }) => status?.version ?? []));
   const one = version !== undefined && others.length === 0 ? `, version ${version}` : '';
   return `level ${clusterLevel(nodes) ?? 'unknown'}${one}`;
 }
 
-/** Only what needs attention. */
+/** Mentions an unreachable placement driver, maintenance, and operators in progress. */
 function renderPlacement(
   placement: PlacementSays | PlacementSilence,
   colours: Colours,
@@ -150,13 +150,13 @@ function renderPlacement(
   width: number | undefined,
 ): string {
   if ('silence' in placement)
-    return `${hanging(`${colours.yellow('the placement driver does not answer')} (${placement.silence}): what nodes are marked as and what is under way is not known`, 0, width)}\n`;
+    return `${hanging(`${colours.yellow('the placement driver does not respond')} (${placement.silence}): node states and operators in progress are unknown`, 0, width)}\n`;
   const { maintenance, operators, more } = placement;
   const { on, repairs, reason, caller } = maintenance;
   const why = [reason, caller === '' ? '' : `by ${caller}`].filter(Boolean).join(', ');
   return [
     on
-      ? `${hanging(`${colours.yellow('maintenance is on')}${why === '' ? '' : ` (${why})`}: nothing is moved${repairs ? ' but lost copies' : ''}; when the work is over: ${pasteable('railkv maintenance off')}`, 0, width)}\n`
+      ? `${hanging(`${colours.yellow('maintenance is on')}${why === '' ? '' : ` (${why})`}: nothing is moved${repairs ? ' except to replace lost replicas' : ''}; when the work is over: ${pasteable('railkv maintenance off')}`, 0, width)}\n`
       : '',
     pasteable(sayUnderWay(operators, more)),
   ].join('');
@@ -165,7 +165,7 @@ function renderPlacement(
 function summary(groups: readonly GroupView[]): string {
   const led = groups.filter((group) => group.leader !== undefined).length;
   const asleep = groups.filter((group) => group.leader?.status.asleep === true).length;
-  return `${plural(groups.length, 'group')}, ${led} with a leader, ${asleep} asleep (quiet groups cost nothing)`;
+  return `${plural(groups.length, 'group')}, ${led} with a leader, ${asleep} quiesced (idle)`;
 }
 
 function renderWeaker(
@@ -178,10 +178,10 @@ function renderWeaker(
     .slice(0, SHOWN_PER_KIND)
     .map(
       ({ group, holds, voters, ackQuorum }) =>
-        `${hanging(`${colours.yellow(`group ${group} (${holds})`)} has ${plural(voters, 'copy', 'copies')} that vote${voters === 1 ? 's' : ''}, a sale of it is answered once ${ackQuorum} hold${ackQuorum === 1 ? 's' : ''} it: ${pasteable(`railkv group show ${group}`)}`, 0, width)}\n`,
+        `${hanging(`${colours.yellow(`group ${group} (${holds})`)} has ${plural(voters, 'voter')} and ack quorum ${ackQuorum}, below the cluster's default: ${pasteable(`railkv group show ${group}`)}`, 0, width)}\n`,
     );
   const more = weaker.length - shown.length;
-  return `${shown.join('')}${more > 0 ? `and ${more} more that keep less than the cluster does\n` : ''}`;
+  return `${shown.join('')}${more > 0 ? `and ${more} more below the cluster's default\n` : ''}`;
 }
 
 function renderAhead(ahead: readonly AheadGroup[], colours: Colours, width: number | undefined): string {
@@ -189,7 +189,7 @@ function renderAhead(ahead: readonly AheadGroup[], colours: Colours, width: numb
     .slice(0, SHOWN_PER_KIND)
     .map(
       ({ group, holds, aheadMs }) =>
-        `${hanging(`the time of ${colours.yellow(`group ${group} (${holds})`)} is ${formatSpan(aheadMs)} ahead of the clocks, which were wrong when it last took a command: it comes back with the next one`, 0, width)}\n`,
+        `${hanging(`the time of ${colours.yellow(`group ${group} (${holds})`)} is ${formatSpan(aheadMs)} ahead of the clocks, which were wrong when it last applied a command: the next command corrects it`, 0, width)}\n`,
     );
   const more = ahead.length - shown.length;
   return `${shown.join('')}${more > 0 ? `and ${more} more that are ahead\n` : ''}`;
@@ -227,11 +227,11 @@ function groupRow(group: GroupView, colours: Colours): string[] {
   ];
 }
 
-/** A member's name, and how many entries it has yet to apply, or why it is of no use now. */
+/** Returns a member's node id with the number of entries that it lags behind, or with the reason why it is unusable. */
 function replicaText(group: GroupView, node: string, colours: Colours): string {
   const replica = group.replicas.find((each) => each.nodeId === node);
-  if (replica === undefined) return colours.red(`${node} silent`);
-  if (replica.status.role === 'damaged') return colours.red(`${node} damaged`);
+  if (replica === undefined) return colours.red(`${node} unreachable`);
+  if (replica.status.role === 'damaged') return colours.red(`${node} corrupt`);
   const behind = (group.leader?.status.commit ?? replica.status.applied) - replica.status.applied;
   return behind > 0 ? `${node} (${behind})` : node;
 }

@@ -1,15 +1,17 @@
-/** Groups whose time is ahead of the clocks: those were wrong when it last took a command. It comes back with the next one, so it is told
- *  and not listed as a problem. Pure. */
+/**
+ * Finds groups whose time is ahead of the nodes' clocks, because the clocks were wrong when the group last applied a command. The
+ * next command corrects it, so `status` mentions this but does not count it as a problem.
+ */
 import type { ClusterView } from './cluster-view.js';
 
 export interface AheadGroup {
   readonly group: number;
   readonly holds: string;
-  /** Of the clock of the node that leads it. */
+  /** How far the group's time is ahead of its leader's clock. */
   readonly aheadMs: number;
 }
 
-/** More than clocks that agree make of it. */
+/** This is more than the skew between synchronised clocks could cause. */
 const AHEAD_MS = 60_000;
 
 export function aheadGroups({ nodes, groups }: Pick<ClusterView, 'nodes' | 'groups'>): AheadGroup[] {

@@ -1,8 +1,10 @@
-/** Tells a caller that is refused from nodes that do not answer. Where every node refuses the caller, its credentials are
- *  wrong; where only some do, those nodes hold other authorities or keys than their peers. Pure. */
+/**
+ * Distinguishes an authentication failure from an unreachable node. If every node rejects the caller, its credentials are wrong.
+ * If only some do, those nodes have different CAs or token keys from the others.
+ */
 import { RailkvError, type Reason } from '../../client/index.js';
 
-const OF_THE_CALLER: readonly Reason[] = [
+const AUTH_REASONS: readonly Reason[] = [
   'UNAUTHENTICATED',
   'TOKEN_EXPIRED',
   'TLS_REQUIRED',
@@ -10,10 +12,12 @@ const OF_THE_CALLER: readonly Reason[] = [
 ];
 
 export const isCallerRefused = (error: unknown): error is RailkvError =>
-  error instanceof RailkvError && OF_THE_CALLER.includes(error.reason);
+  error instanceof RailkvError && AUTH_REASONS.includes(error.reason);
 
-/** @param failures of each node that was asked; undefined: it answered
- *  @throws RailkvError of the first that refused the caller, when none answered: others may be away besides */
+/**
+ * @param failures The error of each node, or undefined for a node that responded.
+ * @throws RailkvError The first authentication error, if no node responded successfully. Other nodes may be down as well.
+ */
 export function throwWhereAllRefuse(failures: readonly (RailkvError | undefined)[]): void {
   const refusal = failures.find(isCallerRefused);
   if (refusal !== undefined && failures.every((failure) => failure !== undefined)) throw refusal;

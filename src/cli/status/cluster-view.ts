@@ -1,4 +1,4 @@
-/** What all nodes say of themselves, put together: each node's answer or silence, and each group as its replicas see it. */
+/** Asks every node for its status, and combines the responses into a view of the nodes and groups. */
 
 import {
   type Cluster,
@@ -25,13 +25,13 @@ export interface ReplicaView {
 
 export interface GroupView {
   readonly group: number;
-  /** What it holds: `placement`, `plain keys`, a line, or the part of one. */
+  /** A description of the group's data: `placement`, `plain keys`, a line, or part of a line. */
   readonly holds: string;
-  /** By node id; only replicas that could be asked. */
+  /** The replicas on the nodes that responded. */
   readonly replicas: readonly ReplicaView[];
-  /** The replica that leads in the highest term known, if it could be asked. */
+  /** The leader with the highest term among the replicas that responded. */
   readonly leader: ReplicaView | undefined;
-  /** Nodes that carry a replica, asked or not. */
+  /** All nodes that host a replica, including those that did not respond. */
   readonly members: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export interface ClusterView {
 export const NODE_TIMEOUT_MS = 2_000;
 const DAY_MS = 86_400_000;
 
-/** @throws RailkvError when not even the list of nodes can be had, or every node refuses the caller */
+/** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
 export async function viewCluster(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
@@ -86,7 +86,7 @@ function groupsOf(nodes: readonly AskedNode[]): GroupView[] {
     }));
 }
 
-/** By the newest range that a replica of it knows: one that is behind has not heard of a split. */
+/** Describes the group by the newest range among its replicas, because a lagging replica may not have applied a split yet. */
 function newestContentOf(group: number, replicas: readonly ReplicaView[]): string {
   let newest: GroupStatus | undefined;
   for (const { status } of replicas)
@@ -94,18 +94,18 @@ function newestContentOf(group: number, replicas: readonly ReplicaView[]): strin
   return contentOf(group, newest?.range);
 }
 
-/** What is switched on; undefined while no node answers. */
+/** Returns the cluster level, which decides the enabled features, or undefined if no node responded. */
 export function clusterLevel(nodes: readonly AskedNode[]): number | undefined {
   const known = nodes.flatMap(({ status }) => (status === undefined ? [] : [status.clusterLevel]));
   return known.length === 0 ? undefined : Math.max(...known);
 }
 
-/** By the node's own clock; negative: it has expired. @returns undefined for a node without TLS */
+/** Returns the days left by the node's own clock. The value is negative after expiry, and undefined for a node without TLS. */
 export function certificateDaysLeft({ certificateUntilMs, wallClockMs }: NodeStatus): number | undefined {
   return certificateUntilMs === 0 ? undefined : Math.floor((certificateUntilMs - wallClockMs) / DAY_MS);
 }
 
-/** A replica that believes to lead while another leads in a higher term has been deposed and does not know yet. */
+/** Picks the leader with the highest term. A leader with a lower term has been deposed and does not know it yet. */
 function leaderOf(replicas: readonly ReplicaView[]): ReplicaView | undefined {
   let leader: ReplicaView | undefined;
   for (const replica of replicas) {
@@ -115,7 +115,7 @@ function leaderOf(replicas: readonly ReplicaView[]): ReplicaView | undefined {
   return leader;
 }
 
-/** As the replica with the newest configuration knows them. */
+/** Returns the members according to the replica with the newest configuration. */
 function membersOf(replicas: readonly ReplicaView[]): string[] {
   let newest: GroupStatus | undefined;
   for (const { status } of replicas) {
@@ -124,7 +124,7 @@ function membersOf(replicas: readonly ReplicaView[]): string[] {
   return (newest?.replicas ?? []).map((replica) => replica.nodeId).sort();
 }
 
-/** As `status` and `group show` give it to programs. */
+/** The JSON form of a replica in `status` and `group show`. */
 export const replicaJson = ({ nodeId, status }: ReplicaView) => ({
   nodeId,
   replicaId: status.replicaId,

@@ -1,15 +1,15 @@
-/** What an operator does about a group whose copies have diverged while no majority says whose rows are right. Pure. */
+/** Suggests how to repair a group whose replicas have diverged, when no majority agrees on the correct state. */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { shellWord } from '../output/shell-word.js';
 import type { GroupView } from './cluster-view.js';
 
-/** @param silent nodes that do not answer */
+/** @param unreachable The nodes that did not respond. */
 export function nextForDiverged(group: GroupView, unreachable: ReadonlySet<string>): string {
   const away = group.members.filter((node) => unreachable.has(node));
-  if (away.length > 0) return `start ${away.join(', ')}: the rows there decide`;
-  const find = 'find whose rows are wrong: railkv store audit on copies of the directories';
-  const remove = `take those away: railkv group remove-replica ${group.group} --node NODE`;
+  if (away.length > 0) return `start ${away.join(', ')}: the replicas there break the tie`;
+  const find = 'find the bad replicas: railkv store audit on copies of the directories';
+  const remove = `remove them: railkv group remove-replica ${group.group} --node NODE`;
   const { leader } = group;
   if (leader === undefined) return `${find}; then ${remove}`;
   const { voters, ackQuorum } = leader.status.configuration;
@@ -17,15 +17,18 @@ export function nextForDiverged(group: GroupView, unreachable: ReadonlySet<strin
   const why =
     late.length === 0
       ? ''
-      : `; ${late.join(', ')} cannot decide, since no snapshot is taken of rows that may be wrong and the log does not reach back that far`;
+      : `; ${late.join(', ')} cannot break the tie, because the log does not reach back far enough and disputed rows are not sent as a snapshot`;
   if (group.group === PLACEMENT_GROUP && late.length > 0)
-    return `${find}${why}: take ${late.length === 1 ? 'it' : 'them'} away first (railkv group remove-replica 0 --node ${shellWord(late[0] ?? 'NODE')}); then ${remove}`;
+    return `${find}${why}: remove ${late.length === 1 ? 'it' : 'them'} first (railkv group remove-replica 0 --node ${shellWord(late[0] ?? 'NODE')}); then ${remove}`;
   const staying = voters.length - late.length - 1;
   if (staying < 1 || staying >= ackQuorum) return `${find}${why}; then ${remove}`;
-  return `${find}${why}; then ${remove} --ack-quorum ${staying}, and when its copies are complete again: railkv group set-ack-quorum ${group.group} ${ackQuorum}`;
+  return `${find}${why}; then ${remove} --ack-quorum ${staying}, and once the group has all its replicas again: railkv group set-ack-quorum ${group.group} ${ackQuorum}`;
 }
 
-/** Voters that would need a snapshot to catch up: they have no rows, or end before the leader's log begins. */
+/**
+ * Returns the voters that would need a snapshot to catch up, because they have no rows or are behind the start of the leader's
+ * log.
+ */
 function withoutRows({ leader, replicas }: GroupView): string[] {
   if (leader === undefined) return [];
   const { configuration, replicas: members, firstIndex } = leader.status;

@@ -1,10 +1,9 @@
-/** Nodes that a recovery from lost quorum declared lost for good, as the answering nodes know them. Nobody is advised to start
- *  these again. Pure. */
+/** Finds the nodes that a recovery from lost quorum declared permanently lost, so that no next step suggests starting them again. */
 
 import { shellWord } from '../output/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 
-/** By node id: the epoch of the recovery. */
+/** Maps each lost node's id to the epoch of the recovery that declared it lost. */
 export function declaredLost({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap<string, number> {
   const lost = new Map<string, number>();
   for (const { status } of nodes)
@@ -13,7 +12,10 @@ export function declaredLost({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap
   return lost;
 }
 
-/** The next step for members that are unreachable. @param start what to do about those that may come back */
+/**
+ * Returns the next step for unreachable members.
+ * @param start Builds the advice for the nodes that may be started again.
+ */
 export function nextForAway(
   away: readonly string[],
   lost: ReadonlyMap<string, number>,

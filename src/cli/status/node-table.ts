@@ -1,4 +1,4 @@
-/** The nodes in `railkv status`: a row each, and a column only where there is something to say. Pure. */
+/** Renders the node table of `railkv status`. Optional columns appear only if some node has a value for them. */
 import type { NodePicture } from '../../client/index.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
@@ -10,13 +10,13 @@ import type { PlacementSays } from './placement.js';
 
 interface Row {
   readonly view: AskedNode;
-  /** As the placement driver has it, if it answered. */
+  /** The placement driver's view of the node, if the driver responded. */
   readonly driver: NodePicture | undefined;
 }
 
 interface NodeColumn extends Column {
   readonly cell: (row: Row, colours: Colours) => string;
-  /** Absent: it is always shown. */
+  /** Whether to show the column. If this is absent, the column is always shown. */
   readonly when?: (rows: readonly Row[]) => boolean;
 }
 
@@ -25,7 +25,7 @@ const NOTHING = '-';
 
 type Status = NonNullable<AskedNode['status']>;
 
-const told =
+const fromStatus =
   (say: (status: Status) => string) =>
   ({ view: { status } }: Row): string =>
     status === undefined ? NOTHING : say(status);
@@ -35,7 +35,7 @@ const label =
   (key: string) =>
   ({ view: { node } }: Row): string =>
     node.labels[key] ?? NOTHING;
-const says =
+const anyRowHas =
   (cell: (row: Row) => string) =>
   (rows: readonly Row[]): boolean =>
     rows.some((row) => cell(row) !== NOTHING);
@@ -45,28 +45,33 @@ const versions = (rows: readonly Row[]): Set<string> =>
 const COLUMNS: readonly NodeColumn[] = [
   { title: 'NODE', cell: ({ view }, colours) => colours.bold(view.node.nodeId) },
   { title: 'STATE', cell: stateCell },
-  { title: 'LEADS', align: right, cell: told((status) => String(status.groupsLed)) },
+  { title: 'LEADS', align: right, cell: fromStatus((status) => String(status.groupsLed)) },
   {
     title: 'FOLLOWS',
     spare: 6,
     align: right,
-    cell: told((status) => String(status.groupsHosted - status.groupsLed)),
+    cell: fromStatus((status) => String(status.groupsHosted - status.groupsLed)),
   },
   {
-    title: 'ASLEEP',
+    title: 'QUIESCED',
     spare: 5,
     align: right,
-    cell: told((status) => String(status.groupsAsleep)),
+    cell: fromStatus((status) => String(status.groupsAsleep)),
     when: (rows) => rows.some(({ view }) => (view.status?.groupsAsleep ?? 0) > 0),
   },
-  { title: 'MOVING', cell: moving, when: says(moving) },
-  { title: 'MEMORY', spare: 3, align: right, cell: told((status) => formatBytes(status.rssBytes)) },
-  { title: 'DISK FREE', spare: 2, align: right, cell: told((status) => formatBytes(status.diskFreeBytes)) },
-  { title: 'UP', spare: 4, align: right, cell: told((status) => formatSpan(status.uptimeMs)) },
+  { title: 'MOVING', cell: moving, when: anyRowHas(moving) },
+  { title: 'MEMORY', spare: 3, align: right, cell: fromStatus((status) => formatBytes(status.rssBytes)) },
+  {
+    title: 'DISK FREE',
+    spare: 2,
+    align: right,
+    cell: fromStatus((status) => formatBytes(status.diskFreeBytes)),
+  },
+  { title: 'UP', spare: 4, align: right, cell: fromStatus((status) => formatSpan(status.uptimeMs)) },
   {
     title: 'VERSION',
     spare: 1,
-    cell: told((status) => status.version),
+    cell: fromStatus((status) => status.version),
     when: (rows) => versions(rows).size > 1,
   },
   {
@@ -77,8 +82,8 @@ const COLUMNS: readonly NodeColumn[] = [
       rows.some(({ view }) => view.status !== undefined && certificateDaysLeft(view.status) !== undefined),
   },
   { title: 'CLIENT', cell: ({ view }) => view.node.clientAddress },
-  { title: 'ZONE', cell: label('zone'), when: says(label('zone')) },
-  { title: 'HOST', cell: label('host'), when: says(label('host')) },
+  { title: 'ZONE', cell: label('zone'), when: anyRowHas(label('zone')) },
+  { title: 'HOST', cell: label('host'), when: anyRowHas(label('host')) },
 ];
 
 export function renderNodes(
@@ -97,16 +102,16 @@ export function renderNodes(
   );
 }
 
-/** What it does, and where it is in its life: `up`, `up, draining, 3 left`, `silent`, `2 damaged`. */
+/** Describes a node's health and lifecycle state: `up`, `up, draining, 3 left`, `unreachable`, `2 corrupt`. */
 function stateCell({ view: { status }, driver }: Row, colours: Colours): string {
   const health = healthOf(driver?.node);
   const words: string[] = [];
-  if (status === undefined) words.push(colours.red(health === 'down' ? 'down' : 'silent'));
+  if (status === undefined) words.push(colours.red(health === 'down' ? 'down' : 'unreachable'));
   else {
     words.push(
-      status.groupsDamaged > 0 ? colours.red(`${status.groupsDamaged} damaged`) : colours.green('up'),
+      status.groupsDamaged > 0 ? colours.red(`${status.groupsDamaged} corrupt`) : colours.green('up'),
     );
-    // It answers this command, but the placement driver does not hear from it.
+    // The node responds to this command, but its reports do not reach the placement driver.
     if (health !== 'up') words.push(colours.yellow(health));
   }
   if (driver !== undefined && stateOf(driver.node) !== 'active') words.push(describeState(driver, colours));

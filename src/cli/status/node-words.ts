@@ -1,4 +1,4 @@
-/** Nodes in words, as the placement driver knows them. Pure. */
+/** Formats the placement driver's view of a node as text and JSON. */
 
 import type { NodePicture, RailkvClient } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
@@ -29,7 +29,7 @@ export function describeState(picture: NodePicture, colours: Colours): string {
   return colours.yellow(`decommissioning, ${left} left`);
 }
 
-/** Copies on their way: `+2 -1`. */
+/** Formats the numbers of arriving and leaving replicas: `+2 -1`. */
 export function movingOf({ copiesArriving, copiesLeaving }: NodePicture): string {
   const parts = [copiesArriving ? `+${copiesArriving}` : '', copiesLeaving ? `-${copiesLeaving}` : ''];
   return parts.filter(Boolean).join(' ') || '-';
@@ -49,7 +49,7 @@ export function paintHealth(health: string, colours: Colours): string {
 }
 
 type Change = Awaited<ReturnType<RailkvClient['operations']['drain']>>;
-/** What a group would survive without a node. */
+/** The effect on one group's quorum of losing a node. */
 export type GroupSum = NonNullable<NonNullable<NonNullable<Change['arithmetic']>['groups']>[number]>;
 
 export const sumJson = (sum: GroupSum): { readonly [name: string]: Json } => ({

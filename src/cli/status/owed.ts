@@ -1,5 +1,7 @@
-/** What orders owe, in `railkv status` and `railkv doctor`: counted over all nodes, and a problem where nobody looks after it or
- *  a person has to. Pure. */
+/**
+ * Summarises the outbox (pending payments, refunds and notifications) for `railkv status` and `railkv doctor`. It reports a
+ * problem if no service processes the outbox, or if a task needs manual action.
+ */
 import type { OwedFigures } from '../../client/index.js';
 import { tryServices } from '../output/next-steps.js';
 import { formatSpan, plural } from '../output/quantities.js';
@@ -7,17 +9,17 @@ import { shellWord } from '../output/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 import type { Problem } from './problems.js';
 
-/** A service takes what is owed within seconds. */
+/** A running service picks up a task within seconds. */
 const UNATTENDED_MS = 60_000;
-/** Providers close payments and give money back within minutes. */
+/** Providers close payments and issue refunds within minutes. */
 const MONEY_LATE_MS = 15 * 60_000;
 
-/** Each node tells of the groups that it leads. */
+/** Adds up the outbox statistics. Each node reports those of the groups that it leads. */
 export function owedOf({ nodes }: ClusterView): OwedFigures {
-  const told = nodes.flatMap(({ status }) => status?.owed ?? []);
+  const reports = nodes.flatMap(({ status }) => status?.owed ?? []);
   const sum = (count: (owed: OwedFigures) => number): number =>
-    told.reduce((total, owed) => total + count(owed), 0);
-  const most = (figure: (owed: OwedFigures) => number): number => Math.max(0, ...told.map(figure));
+    reports.reduce((total, owed) => total + count(owed), 0);
+  const most = (figure: (owed: OwedFigures) => number): number => Math.max(0, ...reports.map(figure));
   return {
     money: sum(({ money }) => money),
     messages: sum(({ messages }) => messages),
@@ -29,16 +31,16 @@ export function owedOf({ nodes }: ClusterView): OwedFigures {
   };
 }
 
-/** @returns '' where nothing is owed */
+/** Describes the pending tasks, or returns an empty string if there are none. */
 export function sayOwed({ money, messages, untold, moneyWaitsMs, messagesWaitMs }: OwedFigures): string {
   const waiting = [
     messages === 0
       ? ''
-      : `buyers of ${plural(messages, 'order')} are to be told of something (the first for ${formatSpan(messagesWaitMs)}: railkv messages)`,
+      : `${plural(messages, 'order')} with pending notifications (the oldest for ${formatSpan(messagesWaitMs)}: railkv messages)`,
     money === 0
       ? ''
-      : `money of ${plural(money, 'order')} is to be looked after (the first for ${formatSpan(moneyWaitsMs)}: railkv payments)`,
-    untold === 0 ? '' : `${plural(untold, 'order')} with a message that was given up: railkv messages`,
+      : `${plural(money, 'order')} with a pending payment or refund (the oldest for ${formatSpan(moneyWaitsMs)}: railkv payments)`,
+    untold === 0 ? '' : `${plural(untold, 'order')} with an undeliverable notification: railkv messages`,
   ];
   return waiting.map((each) => (each === '' ? '' : `${each}\n`)).join('');
 }
@@ -46,7 +48,7 @@ export function sayOwed({ money, messages, untold, moneyWaitsMs, messagesWaitMs 
 export function orderProblems(view: ClusterView): Problem[] {
   const owed = owedOf(view);
   const { sales, services, clusterId } = view.cluster;
-  const orders = `with a bank that takes no real money: ${tryServices(clusterId)}; for good: docs/operations.md#services`;
+  const orders = `start the services with a test bank: ${tryServices(clusterId)}; for production, see docs/operations.md#services`;
   const problem = (kind: Problem['kind'], message: string, next: string): Problem => ({
     kind,
     subject: 'orders',
@@ -58,7 +60,7 @@ export function orderProblems(view: ClusterView): Problem[] {
     found.push(
       problem(
         'no-order-service',
-        'buyers buy through the order service alone (railkv sales), and none follows this cluster',
+        'the sales mode is paid, but no order service is connected to this cluster, so buyers cannot order',
         orders,
       ),
     );
@@ -68,26 +70,26 @@ export function orderProblems(view: ClusterView): Problem[] {
     found.push(
       problem(
         'orders-unattended',
-        `${plural(owing, 'order')} ${owing === 1 ? 'owes' : 'owe'} money or a message, the first for ${formatSpan(waitsMs)}, and no service looks after them`,
+        `${plural(owing, 'order')} ${owing === 1 ? 'has' : 'have'} pending payments, refunds or notifications, the oldest for ${formatSpan(waitsMs)}, and no service is processing them`,
         owed.money > 0
           ? orders
-          : `tell them: railkv services --cluster-id ${shellWord(clusterId)} --only notifications${sales === 'told' ? '; if nobody is to be told of later orders: railkv sales open' : ''}`,
+          : `start the notification service: railkv services --cluster-id ${shellWord(clusterId)} --only notifications${sales === 'told' ? '; to turn notifications off for future orders: railkv sales open' : ''}`,
       ),
     );
   else if (owed.moneyWaitsMs > MONEY_LATE_MS)
     found.push(
       problem(
         'money-late',
-        `money of ${plural(owed.money, 'order')} waits, the first for ${formatSpan(owed.moneyWaitsMs)}`,
-        'see what the provider answers: railkv payments, and the log of railkv services',
+        `payments or refunds of ${plural(owed.money, 'order')} are still pending, the oldest for ${formatSpan(owed.moneyWaitsMs)}`,
+        "check the provider's responses: railkv payments, and the log of railkv services",
       ),
     );
   if (owed.failedMoney > 0)
     found.push(
       problem(
         'money-failed',
-        `money of ${plural(owed.failedMoney, 'order')} could not be given back`,
-        'see why, and send it anew: railkv payments --failed',
+        `the refund of ${plural(owed.failedMoney, 'order')} failed`,
+        'find the cause, then retry: railkv payments --failed',
       ),
     );
   return found;

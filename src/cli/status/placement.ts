@@ -1,5 +1,7 @@
-/** What the placement driver says of nodes, for `railkv status`: their state, what is under way, whether maintenance is on.
- *  Without an answer the rest is shown all the same: it needs no leader of group 0. */
+/**
+ * Fetches the node states, the number of running operators and the maintenance setting from the placement driver. If the driver
+ * does not respond, `railkv status` still shows everything else, so it works while group 0 has no leader.
+ */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../client/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
 
@@ -12,7 +14,7 @@ export interface PlacementSays {
     readonly reason: string;
     readonly caller: string;
   };
-  /** Under way, drains and decommissions of nodes among them. */
+  /** The number of operators in progress, including drains and decommissions. */
   readonly operators: number;
   /** There are more than were counted. */
   readonly more: boolean;

@@ -1,4 +1,4 @@
-/** What needs attention in a view of the cluster, worst first, each with its next step. Pure. */
+/** Finds the problems in a view of the cluster, worst first, each with a next step. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { formatBytes, plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
@@ -15,7 +15,7 @@ import { declaredLost, nextForAway } from './lost-nodes.js';
 import { orderProblems } from './owed.js';
 
 export interface Problem {
-  /** Stable, for programs. */
+  /** These values appear in JSON output and must not change. */
   readonly kind:
     | 'group-without-leader'
     | 'replica-damaged'
@@ -31,16 +31,16 @@ export interface Problem {
     | 'orders-unattended'
     | 'money-late'
     | 'money-failed';
-  /** The node or group it is about, `cluster` or `orders`. */
+  /** The affected node or group, or `cluster` or `orders`. */
   readonly subject: string;
   readonly message: string;
   readonly next: string;
 }
 
-/** Clocks that are this far apart end holds late and confuse people. Nodes stop proposing only much later. */
+/** This much clock skew makes holds expire late and timestamps confusing. Nodes stop proposing only at a much larger skew. */
 const CLOCK_OFFSET_MS = 1_000;
 
-/** A certificate with fewer days left is reported: whoever renews it may be on holiday. */
+/** Expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
 const CERTIFICATE_DAYS = 14;
 
 /** A full cache that evicts is normal. It is too small once reloading takes this part of a node's time. */
@@ -54,7 +54,7 @@ export const needsAttention = ({ kind }: Problem): boolean => kind !== 'versions
 
 export const problemsOf = (view: ClusterView): Problem[] => [...nodeProblems(view), ...orderProblems(view)];
 
-/** Of nodes and their groups. */
+/** Returns the problems of nodes and groups, without those of orders. */
 export function nodeProblems(view: ClusterView): Problem[] {
   const unreachable = new Set(
     view.nodes.filter((each) => each.status === undefined).map((each) => each.node.nodeId),
@@ -83,15 +83,15 @@ function leaderless(group: GroupView, unreachable: ReadonlySet<string>, lost: Lo
   return {
     kind: 'group-without-leader',
     subject: `group ${group.group}`,
-    message: `group ${group.group} (${group.holds}) has no leader: ${group.group === PLACEMENT_GROUP ? 'no copy moves, no line is registered and no node joins, while sales go on' : 'nothing of it can be bought'}`,
+    message: `group ${group.group} (${group.holds}) has no leader: ${group.group === PLACEMENT_GROUP ? 'replicas cannot move, lines cannot be registered and nodes cannot join, but sales continue' : 'it cannot serve writes or sales'}`,
     next:
       away.length === 0
-        ? 'an election may be under way: look again in a few seconds'
+        ? 'an election may be in progress: check again in a few seconds'
         : nextForAway(
             away,
             lost,
             (nodes) =>
-              `start ${nodes.join(', ')}: railkv serve --node ${shellWord(nodes[0] ?? 'ID')}; if they are lost for good: railkv recover plan`,
+              `start ${nodes.join(', ')}: railkv serve --node ${shellWord(nodes[0] ?? 'ID')}; if they are permanently lost: railkv recover plan`,
           ),
   };
 }
@@ -102,8 +102,8 @@ function damaged(group: GroupView): Problem[] {
     .map(({ nodeId, status }) => ({
       kind: 'replica-damaged',
       subject: `group ${group.group} on ${nodeId}`,
-      message: `the replica of group ${group.group} (${group.holds}) on ${nodeId} is damaged and has stopped: ${status.damage}`,
-      next: `check the disk of ${nodeId} and keep its directory; placement replaces the copy by itself, and says what it waits for: railkv group why ${group.group}`,
+      message: `the replica of group ${group.group} (${group.holds}) on ${nodeId} is corrupt and has stopped: ${status.damage}`,
+      next: `check the disk of ${nodeId} and keep its directory; the replica is replaced automatically; to check the progress: railkv group why ${group.group}`,
     }));
 }
 
@@ -114,7 +114,7 @@ function diverged(group: GroupView, unreachable: ReadonlySet<string>): Problem[]
     {
       kind: 'replicas-differ',
       subject: `group ${group.group}`,
-      message: `group ${group.group} (${group.holds}) sells nothing: ${replica.status.dispute}`,
+      message: `group ${group.group} (${group.holds}) has stopped selling: ${replica.status.dispute}`,
       next: nextForDiverged(group, unreachable),
     },
   ];
@@ -132,17 +132,17 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
   );
   if (up.length >= configuration.ackQuorum) return [];
   const away = group.members.filter((node) => unreachable.has(node));
-  const why = `railkv group why ${group.group} says what it waits for`;
+  const why = `to check the progress: railkv group why ${group.group}`;
   return [
     {
       kind: 'sales-refused',
       subject: `group ${group.group}`,
-      message: `group ${group.group} (${group.holds}) refuses sales: ${up.length} of the ${configuration.ackQuorum} replicas that have to hold one are up`,
+      message: `group ${group.group} (${group.holds}) refuses sales: its ack quorum is ${configuration.ackQuorum}, and only ${up.length} of its replicas ${up.length === 1 ? 'is' : 'are'} up`,
       next: away.some((node) => lost.has(node))
-        ? `copies on nodes that were declared lost are replaced by themselves where another node can take them; ${why}`
+        ? `replicas on nodes that were declared lost are replaced automatically if another node can host them; ${why}`
         : away.length > 0
           ? `start ${away.join(', ')}`
-          : `copies that are damaged are replaced by themselves where a node can take them; ${why}`,
+          : `corrupt replicas are replaced automatically if a node can host them; ${why}`,
     },
   ];
 }
@@ -155,18 +155,18 @@ function unreachableNode({ node, status, silence }: AskedNode, lost: Lost): Prob
       {
         kind: 'node-silent',
         subject: node.nodeId,
-        message: `${node.nodeId} (${node.clientAddress}) was declared lost in recovery epoch ${epoch}: its groups went on without it, and it must not come back`,
-        next: `take it out: railkv node decommission ${shellWord(node.nodeId)} --lost; wipe its directory, and let the machine join under a new name: railkv serve --join`,
+        message: `${node.nodeId} (${node.clientAddress}) was declared lost in recovery epoch ${epoch}: its groups continued without it, and it must not come back`,
+        next: `remove it: railkv node decommission ${shellWord(node.nodeId)} --lost; wipe its directory, and let the machine join under a new name: railkv serve --join`,
       },
     ];
   return [
     {
       kind: 'node-silent',
       subject: node.nodeId,
-      message: `${node.nodeId} (${node.clientAddress}) does not answer: ${silence?.message ?? 'no reason is known'}`,
+      message: `${node.nodeId} (${node.clientAddress}) does not respond: ${silence?.message ?? 'the cause is unknown'}`,
       next: isCallerRefused(silence)
-        ? 'give it the authorities and the token key that the other nodes have: docs/security.md'
-        : `start it: railkv serve --node ${shellWord(node.nodeId)}; if it runs, read the end of its log; if its disk is lost for good: railkv node decommission ${shellWord(node.nodeId)} --lost`,
+        ? 'give it the same CAs and token key as the other nodes: docs/security.md'
+        : `start it: railkv serve --node ${shellWord(node.nodeId)}; if it is running, read the end of its log; if its disk is permanently lost: railkv node decommission ${shellWord(node.nodeId)} --lost`,
     },
   ];
 }
@@ -177,8 +177,8 @@ function lowDisk({ node, status }: AskedNode): Problem[] {
     {
       kind: 'low-disk',
       subject: node.nodeId,
-      message: `${node.nodeId} is low on disk space and gives its leaders away`,
-      next: `make room where ${status.dataDirectory} is`,
+      message: `${node.nodeId} is low on disk space and is transferring its leaderships`,
+      next: `free some space on the disk of ${status.dataDirectory}`,
     },
   ];
 }
@@ -206,7 +206,7 @@ function clocks({ node, status }: AskedNode): Problem[] {
     {
       kind: 'clock',
       subject: node.nodeId,
-      message: `the clock of ${node.nodeId} is ${Math.abs(offsets[0]?.clockOffsetMs ?? 0)} ms off against ${offsets.map((peer) => peer.nodeId).join(', ')}`,
+      message: `the clock of ${node.nodeId} is ${Math.abs(offsets[0]?.clockOffsetMs ?? 0)} ms off compared with ${offsets.map((peer) => peer.nodeId).join(', ')}`,
       next: 'synchronise the clocks (NTP)',
     },
   ];
@@ -222,9 +222,9 @@ function certificates({ node, status }: AskedNode): Problem[] {
       subject: nodeId,
       message:
         days < 0
-          ? `a certificate of ${nodeId} has expired: nobody connects to it any more`
-          : `a certificate of ${nodeId} expires in ${plural(days, 'day')}: nobody connects to it after that`,
-      next: `make a new one and put it in its place: railkv cert node ${shellWord(nodeId)} --force`,
+          ? `a certificate of ${nodeId} has expired: connections to it fail`
+          : `a certificate of ${nodeId} expires in ${plural(days, 'day')}: connections to it will then fail`,
+      next: `create a new one and replace the file: railkv cert node ${shellWord(nodeId)} --force`,
     },
   ];
 }

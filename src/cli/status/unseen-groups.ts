@@ -1,4 +1,4 @@
-/** Groups without a copy on any answering node. Only placement knows of them, and nothing of them can be bought. */
+/** Finds groups whose replicas are all on unreachable nodes. Such groups are unavailable, and appear only in the routing table. */
 import type { RailkvClient, Route } from '../../client/index.js';
 import { contentOf } from '../group-content.js';
 import type { ClusterView } from './cluster-view.js';
@@ -19,7 +19,7 @@ export function withUnseen(view: ClusterView, routes: readonly Route[]): Cluster
   return { ...view, groups: [...view.groups, ...unseen].sort((a, b) => a.group - b.group) };
 }
 
-/** Adds groups that no answering node carries. Placement is asked only when some node does not answer. */
+/** Adds those groups to the view. The routing table is read only if some node did not respond. */
 export async function askUnseen(
   client: RailkvClient,
   view: ClusterView,

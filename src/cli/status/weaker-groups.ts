@@ -1,5 +1,7 @@
-/** Groups that keep an answered sale on fewer disks than the cluster's default, by choice or since a recovery. This does not
- *  pass by itself, so every status tells it; as it may be intended, it is not listed as a problem. Pure. */
+/**
+ * Finds groups with fewer voters or a lower ack quorum than the cluster's default, by choice or after a recovery. `status` always
+ * mentions them, because the state persists. It does not count them as a problem, because it may be intended.
+ */
 
 import type { Cluster } from '../../client/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -12,7 +14,7 @@ export interface WeakerGroup {
   readonly ackQuorum: number;
 }
 
-/** As their leaders know it; by group. Placement always decides by a majority of what it has. */
+/** Uses each leader's configuration. The placement group is skipped, because it always uses a majority. */
 export function weakerGroups({ cluster, groups }: Pick<ClusterView, 'cluster' | 'groups'>): WeakerGroup[] {
   return groups.flatMap((group) => weaker(group, cluster));
 }

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
-import { LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
+import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
 import { address, file, limit, servicesSchema } from './services-section.js';
 
 const name = (what: string) =>
@@ -43,11 +43,33 @@ const nodeSchema = z.strictObject({
   placement: z.boolean('must be true or false').optional(),
 });
 
-const limitsSchema = z.strictObject(
-  Object.fromEntries(LIMIT_NAMES.map((key) => [key, limit(LIMITS[key])])) as {
-    [key in LimitName]: ReturnType<typeof limit>;
-  },
-);
+type LimitAlias = keyof typeof LIMIT_ALIASES;
+const ALIASES = Object.entries(LIMIT_ALIASES) as [LimitAlias, LimitName][];
+
+const limitsSchema = z
+  .strictObject(
+    Object.fromEntries([
+      ...LIMIT_NAMES.map((key) => [key, limit(LIMITS[key])]),
+      ...ALIASES.map(([alias, key]) => [alias, limit(LIMITS[key])]),
+    ]) as {
+      [key in LimitName | LimitAlias]: ReturnType<typeof limit>;
+    },
+  )
+  .transform((limits, context): { [key in LimitName]?: number | undefined } => {
+    for (const [alias, key] of ALIASES) {
+      const value = limits[alias];
+      if (value === undefined) continue;
+      if (limits[key] !== undefined)
+        context.addIssue({
+          code: 'custom',
+          path: [key],
+          message: `is an alias of ${alias}: set only one of them`,
+        });
+      limits[key] = value;
+      delete limits[alias];
+    }
+    return limits;
+  });
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 

@@ -82,6 +82,6 @@ function move(
 ): Word | undefined {
   const steps = relocation(picture, group, from.node.node, to.node.node);
   if (steps === undefined) return undefined;
-  const text = `${from.node.node} carries ${from.copies.size} copies and ${to.node.node} ${to.copies.size}`;
+  const text = `${from.node.node} hosts ${from.copies.size} replicas and ${to.node.node} ${to.copies.size}`;
   return wants('balance-replica', group, steps, text);
 }

@@ -27,6 +27,6 @@ export function checkAckQuorum(
     'repair',
     group,
     [{ kind: 'setAckQuorum', ackQuorum: kept }],
-    `the group was recovered from lost quorum and has ${voters.length} copies again: a sale is answered once ${kept} hold it, as before`,
+    `the group was recovered from lost quorum and has ${voters.length} replicas again: its ack quorum returns to ${kept}`,
   );
 }

@@ -22,7 +22,7 @@ export function checkDrain(picture: ClusterPicture, group: PictureGroup, setting
           'drain',
           group,
           [{ kind: 'remove', node: going.node }],
-          `${going.node} is decommissioned, and its copy does not vote`,
+          `${going.node} is being decommissioned, and its replica does not vote`,
         )
       : moveAway(picture, group, going.node, settings);
   const drained = group.members.find(({ node }) => stateOf(node) === 'draining' && leads(group, node));
@@ -43,17 +43,18 @@ function moveAway(
     staying.map(({ node }) => node),
     settings,
   );
-  const why = `${from} is decommissioned`;
+  const why = `${from} is being decommissioned`;
   if (target.kind === 'none')
     return target.passes
       ? waits(`${why}, and ${target.why}`)
       : blocked(`${why}, and ${target.why}${orFree(picture, group)}`);
   const leaving = picture.node(from)?.leaving ?? 0;
   if (leaving >= settings.leavingMax)
-    return waits(`${why}: ${leaving} copies are leaving it, as many as at once`);
+    return waits(`${why}: ${leaving} replicas are already leaving it, which is the limit`);
   const steps = relocation(picture, group, from, target.node);
-  if (steps === undefined) return waits(`${why}, but it leads and nobody else could yet`);
-  return wants('drain', group, steps, `${why}: its copy goes to ${target.node}`);
+  if (steps === undefined)
+    return waits(`${why}, but it is the leader and no other replica can take over yet`);
+  return wants('drain', group, steps, `${why}: its replica moves to ${target.node}`);
 }
 
 /**
@@ -67,7 +68,7 @@ function orFree(picture: ClusterPicture, group: PictureGroup): string {
   });
   if (kept === undefined) return '';
   const command = `railkv group remove-replica ${group.group} --node ${kept.node}`;
-  return `, or free ${kept.node}, which keeps one that does not vote (${command})`;
+  return `, or free ${kept.node}, which hosts a learner (${command})`;
 }
 
 function handOver(
@@ -80,17 +81,19 @@ function handOver(
   if (next === undefined) {
     const others = group.members.filter(({ node, learner }) => !learner && node !== from);
     return others.length === 0
-      ? blocked(`${from} drains and carries the only copy: add one elsewhere (railkv group add-replica)`)
+      ? blocked(
+          `${from} is draining and hosts the only replica: add one elsewhere (railkv group add-replica)`,
+        )
       : waits(
-          `${from} drains and leads, and none of ${others.map(({ node }) => node).join(', ')} could lead now`,
+          `${from} is draining and is the leader, and none of ${others.map(({ node }) => node).join(', ')} can take over now`,
         );
   }
   const busy = [from, next].find((node) => (picture.node(node)?.transfers ?? 0) >= settings.transfersMax);
-  if (busy !== undefined) return waits(`${busy} takes part in as many leader transfers as at once`);
+  if (busy !== undefined) return waits(`${busy} has reached the limit of concurrent leader transfers`);
   return wants(
     'drain',
     group,
     [{ kind: 'transferLeader', node: next }],
-    `${from} drains: ${next} takes over`,
+    `${from} is draining: ${next} takes over`,
   );
 }

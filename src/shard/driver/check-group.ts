@@ -28,9 +28,9 @@ const CHECKERS = [
 
 function checkJoint(_picture: ClusterPicture, group: PictureGroup): Word {
   if (group.operator !== undefined)
-    return waits(`operator ${group.operator.id} is under way: ${group.operator.doing}`);
+    return waits(`operator ${group.operator.id} is in progress: ${group.operator.doing}`);
   return group.joint
-    ? waits('both the old and the new voters decide until enough of the new ones hold the change')
+    ? waits('the group is in a joint configuration until enough of the new voters have stored the change')
     : fine('no change is in progress');
 }
 

@@ -42,12 +42,14 @@ export function checkIsolation(
 function apart(picture: ClusterPicture, group: PictureGroup, from: string, to: string, sum: number): Word {
   const steps = relocation(picture, group, from, to);
   if (steps === undefined)
-    return waits(`the copy on ${from} should go to ${to}, but it leads and nobody else could yet`);
+    return waits(
+      `the replica on ${from} should move to ${to}, but it is the leader and no other replica can take over yet`,
+    );
   return wants(
     'zone',
     group,
     steps,
-    `copies share a ${sharesZone(sum) ? 'zone' : 'host'}: the one on ${from} goes to ${to}`,
+    `replicas share a ${sharesZone(sum) ? 'zone' : 'host'}: the one on ${from} moves to ${to}`,
   );
 }
 

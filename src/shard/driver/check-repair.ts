@@ -31,13 +31,13 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
       back.length === 0 ? '' : `start ${listed(back)}`,
       damaged.length === 0
         ? ''
-        : `${damaged.length === 1 ? 'the copy' : 'the copies'} on ${listed(damaged)} ${damaged.length === 1 ? 'is' : 'are'} damaged, and where nothing else is left a node of them has to be stopped for good (railkv recover plan --lost ${damaged[0]})`,
+        : `${damaged.length === 1 ? 'the replica' : 'the replicas'} on ${listed(damaged)} ${damaged.length === 1 ? 'is' : 'are'} corrupt; as a last resort, permanently stop one such node and recover (railkv recover plan --lost ${damaged[0]})`,
       lostOnes.length === 0
         ? ''
         : `${listed(lostOnes)} ${lostOnes.length === 1 ? 'was' : 'were'} declared lost and must not come back (railkv recover plan)`,
     ].filter(Boolean);
     return blocked(
-      `${answering.length} of ${voters.length} copies answer and ${needed} must, so that nobody can change the group: ${next.join('; ')}`,
+      `${answering.length} of ${voters.length} replicas respond and ${needed} are needed, so the group cannot be changed: ${next.join('; ')}`,
     );
   }
   const learners = group.members.filter(({ learner, node }) => learner && group.begun.includes(node));
@@ -47,7 +47,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
       'repair',
       group,
       [{ kind: 'remove', node: broken.node }],
-      `the copy on ${broken.node}, which does not vote yet, is damaged: its place is needed for another`,
+      `the learner on ${broken.node} is corrupt: it is removed so that it can be replaced`,
     );
   if (voters.length > group.wanted) return tooMany(picture, group, voters, lost);
   const first = lost.find(({ damaged }) => damaged) ?? lost[0];
@@ -59,7 +59,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
       'repair',
       group,
       [{ kind: 'remove', node: stray.node }],
-      `the copy on ${stray.node} was begun for an operator that has ended`,
+      `the learner on ${stray.node} was added by an operator that has ended`,
     );
   // An administrator may have added this learner through a leader that did not yet know that the node was removed.
   const left = group.members.find(
@@ -70,7 +70,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
   const silent = voters.find(({ node }) => picture.node(node)?.node.health === 'disconnected');
   if (silent !== undefined)
     return waits(
-      `${silent.node} does not answer: its copy is replaced once that has lasted ${Math.round(settings.downAfterMs / 1_000)} s (downAfterMs)`,
+      `${silent.node} does not respond: its replica is replaced after ${Math.round(settings.downAfterMs / 1_000)} s (downAfterMs)`,
     );
   return fine(`${voters.length} of ${group.wanted} replicas exist and are healthy`);
 }
@@ -79,7 +79,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
 export function whyLost(picture: ClusterPicture, { node, damaged }: PictureMember): string {
   const entry = picture.node(node);
   if (entry === undefined || entry.node.state === 'removed') return `${node} was removed from the cluster`;
-  if (damaged) return `the copy on ${node} is damaged`;
+  if (damaged) return `the replica on ${node} is corrupt`;
   if (entry.node.lost) return `${node} was declared lost in a recovery`;
   return entry.node.health === 'down' ? `${node} is down` : '';
 }
@@ -125,14 +125,14 @@ function replace(
   const again: OperatorStep[] = [{ kind: 'joint', add: '', remove: lost.node }, ...moveSteps(lost.node, '')];
   if (target.kind === 'node') {
     const worse = entry !== undefined && target.crowding > crowding(entry.node, places(picture, staying));
-    if (inPlace && worse) return wants('repair', group, again, `${why}: it is made again there`);
+    if (inPlace && worse) return wants('repair', group, again, `${why}: it is rebuilt on the same node`);
     const steps = moveSteps(target.node, lost.node, { begun: target.begun === true });
-    return wants('repair', group, steps, `${why}: ${target.node} gets a copy instead`);
+    return wants('repair', group, steps, `${why}: ${target.node} gets a replica instead`);
   }
-  if (inPlace) return wants('repair', group, again, `${why}: it is made again there`);
+  if (inPlace) return wants('repair', group, again, `${why}: it is rebuilt on the same node`);
   if (target.passes) return waits(`${why}, and ${target.why}`);
   return blocked(
-    `${why}, and ${group.wanted} copies are wanted on different nodes, but no other node can take one: ${lost.damaged || entry?.node.lost === true ? 'add a node' : `start ${lost.node} again, or add a node`}`,
+    `${why}, and ${group.wanted} replicas are wanted on different nodes, but no other node can take one: ${lost.damaged || entry?.node.lost === true ? 'add a node' : `start ${lost.node} again, or add a node`}`,
   );
 }
 
@@ -148,13 +148,13 @@ function missing(
     voters.map(({ node }) => node),
     settings,
   );
-  const why = `${voters.length} of ${group.wanted} copies are there`;
+  const why = `${voters.length} of ${group.wanted} replicas exist`;
   if (target.kind === 'node')
     return wants(
       'repair',
       group,
       moveSteps(target.node, '', { begun: target.begun === true }),
-      `${why}: ${target.node} gets one more`,
+      `${why}: ${target.node} gets a new one`,
     );
   return target.passes ? waits(`${why}, and ${target.why}`) : blocked(`${why}, and ${target.why}`);
 }
@@ -183,10 +183,12 @@ function tooMany(
   // Group 0 is exempt, because its ack quorum is always a majority of its voters and shrinks with them.
   if (group.group !== PLACEMENT_GROUP && group.ackQuorum > voters.length - 1)
     return blocked(
-      `${voters.length} copies vote and ${group.wanted} are wanted, but ${group.ackQuorum} must hold a sale: railkv group set-ack-quorum ${group.group} first`,
+      `${voters.length} replicas vote and ${group.wanted} are wanted, but the ack quorum is ${group.ackQuorum}: run railkv group set-ack-quorum ${group.group} first`,
     );
   const steps = leavingSteps(picture, group, worst.node);
   if (steps === undefined)
-    return waits(`${worst.node} leads and is one copy too many, and nobody else could lead yet`);
-  return wants('repair', group, steps, `${voters.length} copies vote and ${group.wanted} are wanted`);
+    return waits(
+      `${worst.node} has the surplus replica, but it is the leader and no other replica can take over yet`,
+    );
+  return wants('repair', group, steps, `${voters.length} replicas vote and ${group.wanted} are wanted`);
 }

@@ -14,11 +14,13 @@ export function couldMove(
     return `the cluster is in maintenance${maintenance.reason === '' ? '' : ` (${maintenance.reason})`}: railkv maintenance off`;
   const { running } = picture;
   if (kind === 'repair')
-    return running >= operatorsMax ? `${running} operators are under way, as many as at once` : '';
+    return running >= operatorsMax ? `${running} operators are in progress, which is the limit` : '';
   const kept = Math.min(repairsMax, Math.floor(operatorsMax / 2));
   const most = Math.max(1, operatorsMax - kept);
   const others = running - Math.min(picture.repairs, kept);
-  return others >= most ? `${running} operators are under way; the rest is kept for repairs` : '';
+  return others >= most
+    ? `${running} operators are in progress, and the remaining slots are reserved for repairs`
+    : '';
 }
 
 /** The largest difference between two counts that is not rebalanced: `percent` of the greater count, but at least one. */

@@ -38,7 +38,7 @@ function unknownElsewhere({ node }: PlacedNode, { view, hearing }: EmptiedParts)
     const unknown = hearing.node(other.node)?.report.unknownGroups ?? [];
     const group = unknown.find((id) => view.group(id) === undefined);
     if (group !== undefined)
-      return `${other.node} carries group ${group}, whose leader placement has not heard yet: ${node} may have a copy of it`;
+      return `${other.node} hosts group ${group}, whose leader has not reported yet: ${node} may have a replica of it`;
   }
   return '';
 }
@@ -49,7 +49,7 @@ function membersUnknown({ node }: PlacedNode, { view, hearing }: EmptiedParts): 
     .find(({ group, epoch }) => (hearing.group(group)?.figures.confVersion ?? 0) > epoch.confVersion);
   return behind === undefined
     ? ''
-    : `group ${behind.group} has changed its members since placement knew them: ${node} may be one`;
+    : `group ${behind.group} has changed its members since its last report: ${node} may be a member`;
 }
 
 /**
@@ -63,12 +63,12 @@ function ownReportObjection(
   if (health === 'down') return '';
   const heard = hearing.node(node);
   if (heard === undefined || nowMs - heard.atMs >= settings.disconnectedAfterMs)
-    return `${node} is silent and cannot say that it carries nothing: start it, or it is removed once it is down (silent for ${Math.ceil(settings.downAfterMs / 60_000)} min); if its disk is lost for good: railkv node decommission ${node} --lost`;
+    return `${node} is unreachable and cannot confirm that it is empty: start it, or it is removed once it is down (unreachable for ${Math.ceil(settings.downAfterMs / 60_000)} min); if its disk is permanently lost: railkv node decommission ${node} --lost`;
   const { carried, placementRevision } = heard.report;
   if (carried == null || (placementRevision ?? 0) < revision)
-    return `${node} has not said yet that it carries nothing (version ${heard.report.version ?? ''}): one that cannot say it is removed once it is stopped and down`;
+    return `${node} has not confirmed that it is empty (version ${heard.report.version ?? ''}): a node too old to confirm this is removed once it is stopped and down`;
   const [group] = carried.groups ?? [];
   if (group === undefined) return '';
   const more = (carried.groups?.length ?? 0) - 1;
-  return `${node} says that it still carries a copy of group ${group}${more > 0 ? ` and ${more} more` : ''}: it is removed once ${more > 0 ? 'they are' : 'that is'} gone`;
+  return `${node} still hosts a replica of group ${group}${more > 0 ? ` and ${more} more` : ''}: it is removed once ${more > 0 ? 'they are' : 'that is'} gone`;
 }

@@ -23,13 +23,13 @@ export function checkSplit(
 ): Word {
   const { splitCommandsPerSecond: most, splitAfterMs } = settings;
   const load = Math.round(splitLoad(group));
-  const rate = `${load} commands${group.keyReadsPerSecond > 0 ? ' and linearizable reads' : ''} a second`;
+  const rate = `${load} commands${group.keyReadsPerSecond > 0 ? ' and linearizable reads' : ''} per second`;
   if (group.group === PLACEMENT_GROUP || load <= most) return fine(`${rate}, and it is split above ${most}`);
   if (hotForMs < splitAfterMs)
     return waits(`${rate}: it is split once that has lasted ${Math.round(splitAfterMs / 1_000)} s`);
   if (group.splitKey.length === 0)
     return blocked(
-      `${rate}, but its leader knows no key with half of them on either side: one run, one plain key or ascending keys cannot be split, and no plain keys can while the cluster is being upgraded`,
+      `${rate}, but its leader knows no key that divides the load evenly: one run, one plain key or ascending keys cannot be split, and no plain keys can while the cluster is being upgraded`,
     );
   const steps = [{ kind: 'split', key: group.splitKey, child: 0 }] as const;
   const why = couldMove(picture, { kind: 'split', steps }, settings);

@@ -5,7 +5,7 @@ import type { ClusterPicture } from './cluster-picture.js';
 import type { Progress } from './progress.js';
 import type { Agenda } from './round.js';
 
-const NOTHING_LEFT = 'nothing is left that placement knows of';
+const NOTHING_LEFT = 'no known replicas are left';
 
 /**
  * @param notEmpty returns why a node without replicas in the routing table cannot be removed yet, or '' if it can
@@ -20,17 +20,17 @@ export function nodeProgress(
   const entry = picture.node(operator.node);
   const draining = operator.kind === 'node-drain';
   const left = (draining ? entry?.led : entry?.carried) ?? new Set<GroupId>();
-  const what = draining ? 'leaders' : 'copies';
+  const what = draining ? 'leaders' : 'replicas';
   const on = (doing: string, waitsFor: string): Progress => ({ kind: 'on', step: 0, doing, waitsFor });
   if (left.size === 0 && draining) {
-    const message = `${operator.node} leads nothing: it can be stopped`;
+    const message = `${operator.node} leads no groups: it can be stopped`;
     return { progress: { kind: 'ended', result: 'done', message }, remove: false };
   }
   if (left.size === 0) {
     const waitsFor = notEmpty();
     const remove = waitsFor === '' && (entry?.arriving ?? 0) === 0;
     return {
-      progress: on(waitsFor === '' ? 'nothing is left: it is removed' : NOTHING_LEFT, waitsFor),
+      progress: on(waitsFor === '' ? 'no replicas are left: removing the node' : NOTHING_LEFT, waitsFor),
       remove,
     };
   }

@@ -31,7 +31,7 @@ export interface ProgressParts {
 
 export function progressOf(operator: PlacedOperator, parts: ProgressParts): Progress {
   const { group, report, wallMs } = parts;
-  if (group === undefined) return ended('obsolete', 'the group is no more');
+  if (group === undefined) return ended('obsolete', 'the group no longer exists');
   let at = operator.step;
   for (;;) {
     const step = operator.steps[at];
@@ -46,13 +46,13 @@ export function progressOf(operator: PlacedOperator, parts: ProgressParts): Prog
     const obsolete = whyObsolete(operator, at, parts);
     if (obsolete !== '') return ended('obsolete', obsolete);
     if (operator.deadlineMs !== 0 && wallMs >= operator.deadlineMs)
-      return ended('timed-out', `it came as far as: ${operator.waitsFor || operator.doing}`);
+      return ended('timed-out', `last state: ${operator.waitsFor || operator.doing}`);
   }
   const stepReport = reportFor(operator, at, report);
   if (stepReport !== undefined && (stepReport.refused ?? '') !== '')
     return ended('failed', `${stepReport.refusedReason ?? ''}: ${stepReport.refused ?? ''}`);
   const doing = stepReport?.doing || sayStep(step);
-  const waitsFor = group.leader === '' ? 'the group has no leader that is heard' : '';
+  const waitsFor = group.leader === '' ? 'the group has no reachable leader' : '';
   return { kind: 'on', step: at, doing, waitsFor };
 }
 
@@ -107,7 +107,7 @@ function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: P
     if (step.kind === 'addLearner' || step.kind === 'catchUp') {
       const entry = picture.node(step.node);
       if (entry === undefined || entry.node.state === 'removed') return `${step.node} was removed`;
-      if (entry.node.state === 'decommissioning') return `${step.node} is decommissioned`;
+      if (entry.node.state === 'decommissioning') return `${step.node} is being decommissioned`;
       if (entry.node.health === 'down') return `${step.node} is down`;
     }
     if (step.kind === 'transferLeader') {

@@ -47,7 +47,7 @@ export function chooseTarget(
     const why = `${waiting.node.node} would be the best place: ${whyNotNow(waiting, limits)}`;
     return { kind: 'none', why, passes: true };
   }
-  return { kind: 'none', why: 'no other node can take a copy: add a node', passes: false };
+  return { kind: 'none', why: 'no other node can take a replica: add a node', passes: false };
 }
 
 const lighter = (a: NodeEntry, b: NodeEntry): boolean =>
@@ -61,13 +61,13 @@ export const couldTake = ({ node }: NodeEntry): boolean =>
 /** Returns the reason why the node cannot take a replica now, or '' if it can. */
 export function whyNotNow({ node, arriving }: NodeEntry, { arrivingMax }: Limits): string {
   if (node.state === 'removed') return 'it was removed from the cluster';
-  if (node.state !== 'active') return `it is ${node.state}: nothing new goes there`;
+  if (node.state !== 'active') return `it is ${node.state}: it gets no new replicas`;
   if (node.lost)
-    return 'it was declared lost in a recovery and must not come back: railkv node decommission takes it out';
+    return 'it was declared lost in a recovery and must not come back: railkv node decommission removes it';
   if (node.health === 'down') return 'it is down';
-  if (node.health === 'disconnected') return 'it has not been heard for a while';
-  if (node.lowOnDisk) return 'it is low on disk: free some, or add a node';
-  if (arriving >= arrivingMax) return `${arriving} copies are on their way to it, as many as at once`;
+  if (node.health === 'disconnected') return 'it has not reported recently';
+  if (node.lowOnDisk) return 'it is low on disk: free some space, or add a node';
+  if (arriving >= arrivingMax) return `${arriving} replicas are already moving to it, which is the limit`;
   return '';
 }
 

@@ -1,5 +1,7 @@
-/** `railkv group set-ack-quorum` for many groups at once: asks every leader what it would mean, says it in sum, asks a person
- *  once, then changes a few groups at a time. What is refused is collected, and keeps no other group waiting. */
+/**
+ * `railkv group set-ack-quorum` for many groups. It runs a dry run on every leader, prints a summary, asks for confirmation once,
+ * and then changes a few groups at a time. Refusals are collected and do not block the other groups.
+ */
 import {
   type GroupChangeProgress,
   type RailkvClient,
@@ -27,13 +29,13 @@ export interface AckQuorumValues extends ChangeValues {
   readonly onlyRaise?: true;
 }
 
-/** Each is a joint change of one group: two entries and their copies. */
-const AT_ONCE = 8;
-/** Long enough for an election. A group without a leader is then listed among those that were not done. */
+/** Each change is a joint configuration change, which replicates two log entries. */
+const CONCURRENCY = 8;
+/** Long enough for an election. A group that still has no leader is reported as refused. */
 const PLAN_TIMEOUT_MS = 8_000;
 const SHOWN = 10;
 
-/** @param numbers as they stand on the command line: GROUP COUNT, or COUNT alone where options name the groups */
+/** @param numbers The arguments: GROUP COUNT, or only COUNT if an option selects the groups. */
 export function setAckQuorum(
   invocation: Invocation,
   numbers: readonly string[],
@@ -44,22 +46,22 @@ export function setAckQuorum(
   const [first = '', second, third] = numbers;
   if (third !== undefined)
     throw new UsageError(
-      `'${third}' is one number too many`,
+      `unexpected third argument '${third}'`,
       'give a group and its ack quorum; or the ack quorum alone, and the groups with --groups 2,3',
     );
   if (ways === 0) {
     if (second === undefined)
       throw new UsageError(
-        'give a group and its ack quorum, or say which groups',
-        'such as: railkv group set-ack-quorum 2 3, or railkv group set-ack-quorum 2 --all',
+        'give a group and its ack quorum, or select groups with an option',
+        'for example: railkv group set-ack-quorum 2 3, or railkv group set-ack-quorum 2 --all',
       );
     if (values.onlyRaise === true)
       throw new UsageError(
-        '--only-raise is for many groups at once',
-        'say which: --all, --line or --groups; or leave it out',
+        '--only-raise applies only when an option selects the groups',
+        'add --all, --line or --groups, or leave it out',
       );
     const ackQuorum = ackQuorumOf(second);
-    const done = `a sale of group ${first} is answered once ${ackQuorum} hold it`;
+    const done = `group ${first} has ack quorum ${ackQuorum}`;
     return runChange(invocation, groupNumber(first), { kind: 'setAckQuorum', ackQuorum }, values, done);
   }
   if (second !== undefined || ways > 1)
@@ -67,12 +69,12 @@ export function setAckQuorum(
       second === undefined
         ? '--all, --line and --groups exclude each other'
         : `both '${first}' and an option name groups`,
-      'give the ack quorum and one way to say which groups: railkv group set-ack-quorum 2 --all',
+      'give the ack quorum and exactly one way to select the groups: railkv group set-ack-quorum 2 --all',
     );
   return changeMany(invocation, ackQuorumOf(first), values);
 }
 
-/** A group as its leader says it is and would be, or why not. */
+/** The result of a group's dry run: its plan, or the reason for the refusal. */
 type Asked = { readonly route: Route } & (
   | { readonly kind: 'same' | 'higher' | 'changes'; readonly plan: GroupChangeProgress }
   | { readonly kind: 'refused'; readonly complaint: Complaint }
@@ -87,13 +89,13 @@ async function changeMany(
   const routes = await routesOf(invocation, client, values);
   const refused = new Map<number, Complaint>();
   const asked: Asked[] = [];
-  await each(invocation, 'asking', routes, async (route) => {
+  await each(invocation, 'checking', routes, async (route) => {
     asked.push(await ask(invocation, client, route, ackQuorum, values.onlyRaise === true));
   });
   asked.sort((a, b) => a.route.group - b.route.group);
   const plans = asked.flatMap((one) => (one.kind === 'changes' ? [one] : []));
   for (const one of asked) if (one.kind === 'refused') refused.set(one.route.group, one.complaint);
-  for (const text of inSum(asked)) invocation.note(`${text}\n`);
+  for (const text of summarise(asked)) invocation.note(`${text}\n`);
   let changed = 0;
   let begun = 0;
   const startedMs = invocation.terminal.now();
@@ -102,7 +104,7 @@ async function changeMany(
       await confirmWorse(
         invocation,
         worseOf(plans),
-        '; --dry-run shows the whole arithmetic; --only-raise lowers none',
+        '; --dry-run shows the full effect; --only-raise never lowers a quorum',
       );
     await each(
       invocation,
@@ -130,11 +132,11 @@ async function changeMany(
   const summary =
     values.dryRun === true
       ? `would change ${plural(plans.length, 'group')}; nothing was changed\n`
-      : `${refused.size === 0 ? colours.green('done') : colours.red('not all done')}: ${plural(changed, 'group')} changed${begun > 0 ? `, ${begun} begun and going on by themselves` : ''}, ${same} had it already${higher > 0 ? `, ${higher} with a higher one left alone` : ''}, ${refused.size} refused (${seconds} s)\n`;
+      : `${refused.size === 0 ? colours.green('done') : colours.red('not all done')}: ${plural(changed, 'group')} changed${begun > 0 ? `, ${begun} continuing in the background` : ''}, ${same} had it already${higher > 0 ? `, ${higher} with a higher one left alone` : ''}, ${refused.size} refused (${seconds} s)\n`;
   return {
     human: `${renderRefused(refused, invocation)}${summary}`,
     ...(refused.size > 0 && {
-      next: 'the same command again, once that is mended; what is done is not done twice',
+      next: 'fix the causes and repeat the command; groups that were already changed are skipped',
     }),
     json: {
       ackQuorum,
@@ -161,7 +163,7 @@ async function changeMany(
   };
 }
 
-/** The worst of what was refused: what stays refused before what passes. */
+/** Returns the exit code of the worst refusal. A permanent refusal takes precedence over a temporary one. */
 function exitCodeFor(refused: readonly Complaint[]): ExitCode {
   const codes = refused.map(({ exitCode }) => exitCode);
   if (codes.length === 0) return EXIT.ok;
@@ -177,7 +179,7 @@ async function each(
   const progress = json ? undefined : startProgress(terminal, label, routes.length);
   let done = 0;
   try {
-    await inParallel(routes, AT_ONCE, async (route) => {
+    await inParallel(routes, CONCURRENCY, async (route) => {
       await work(route);
       done += 1;
       progress?.update(done, `group ${route.group}`);
@@ -187,7 +189,7 @@ async function each(
   }
 }
 
-/** The groups that are named, by number. The placement driver is none of them, since it always decides by a majority. */
+/** Returns the selected groups, sorted by number. The placement group is excluded, because it always uses a majority. */
 async function routesOf(
   { call }: Invocation,
   client: RailkvClient,
@@ -210,7 +212,7 @@ async function routesOf(
     const wanted = groups === undefined ? undefined : names(groups).map(groupNumber);
     if (wanted?.includes(PLACEMENT_GROUP) === true)
       throw new UsageError(
-        'group 0, the placement driver, always decides by a majority of its copies',
+        'group 0, the placement group, always uses a majority of its replicas',
         'leave it out',
       );
     for (const group of wanted ?? [])
@@ -219,7 +221,8 @@ async function routesOf(
       if (route.group !== PLACEMENT_GROUP && wanted?.includes(route.group) !== false)
         found.set(route.group, route);
   }
-  if (found.size === 0) throw new UsageError('no group is named', 'say which: --all, --line or --groups');
+  if (found.size === 0)
+    throw new UsageError('no group was selected', 'select groups with --all, --line or --groups');
   return [...found.values()].sort((a, b) => a.group - b.group);
 }
 
@@ -243,12 +246,12 @@ async function ask(
   }
 }
 
-/** One refused group does not stop the others; a fault of railkv itself does. */
+/** Converts a group's refusal, so that the other groups can continue. Any other error is a bug and is rethrown. */
 function complaintFor(error: unknown, changes: boolean): Complaint {
   if (!(error instanceof RailkvError)) throw error;
   const complaint = complaintOf(error, changes);
   return !changes && error.reason === 'DEADLINE_EXCEEDED'
-    ? { ...complaint, reason: 'NO_LEADER', message: 'no leader of it answered in time' }
+    ? { ...complaint, reason: 'NO_LEADER', message: 'no leader responded in time' }
     : complaint;
 }
 
@@ -258,7 +261,7 @@ interface Shape {
   readonly groups: readonly number[];
 }
 
-/** Groups alike in voters and ack quorum, now and afterwards; most first. */
+/** Buckets the groups by their voters and ack quorum before and after the change, largest bucket first. */
 function shapesOf(asked: readonly Asked[]): Shape[] {
   const shapes = new Map<string, Shape>();
   for (const one of asked) {
@@ -274,7 +277,7 @@ function shapesOf(asked: readonly Asked[]): Shape[] {
   );
 }
 
-function inSum(asked: readonly Asked[]): string[] {
+function summarise(asked: readonly Asked[]): string[] {
   const shapes = shapesOf(asked);
   const refused = asked.filter(({ kind }) => kind === 'refused').length;
   const parts = shapes.map(({ now, after, groups }) => {
@@ -295,7 +298,7 @@ function inSum(asked: readonly Asked[]): string[] {
   return text;
 }
 
-/** What gets worse, for so many groups each. */
+/** Lists each loss of fault tolerance, with the number of groups that it affects. */
 const worseOf = (plans: readonly Asked[]): string[] =>
   shapesOf(plans).flatMap(({ now, after, groups }) =>
     losses(now, after).map(

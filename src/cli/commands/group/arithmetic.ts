@@ -1,4 +1,4 @@
-/** What a group survives with its voters and ack quorum, in words: printed before either is changed. Pure. */
+/** Computes and describes a group's fault tolerance from its voters and ack quorum. It is printed before either is changed. */
 import type { VoteCounts } from '../../../client/index.js';
 
 export interface Survival {
@@ -6,7 +6,7 @@ export interface Survival {
   readonly selling: number;
   /** Nodes that may be down while a leader is elected. */
   readonly electing: number;
-  /** Disks that may be lost for good without an answered sale. */
+  /** Disks that may be lost permanently without losing an acknowledged sale. */
   readonly disks: number;
 }
 
@@ -20,10 +20,10 @@ export function survivalOf({ voters, ackQuorum }: VoteCounts): Survival {
 export function describeVotes(votes: VoteCounts): string {
   const { selling, electing, disks } = survivalOf(votes);
   const voters = `${votes.voters} ${votes.voters === 1 ? 'voter' : 'voters'}, ack quorum ${votes.ackQuorum}`;
-  return `${voters}: sells with ${selling} down, elects a leader with ${electing} down, answered sales survive ${disks} lost ${disks === 1 ? 'disk' : 'disks'}`;
+  return `${voters}: sells with ${selling} down, elects a leader with ${electing} down, acknowledged sales survive ${disks} lost ${disks === 1 ? 'disk' : 'disks'}`;
 }
 
-/** Each thing that gets worse by a change, as a sentence. */
+/** Describes each way in which a change reduces fault tolerance. */
 export function losses(now: VoteCounts, after: VoteCounts): string[] {
   const before = survivalOf(now);
   const then = survivalOf(after);
@@ -31,8 +31,8 @@ export function losses(now: VoteCounts, after: VoteCounts): string[] {
   if (then.disks < before.disks)
     lost.push(
       then.disks === 0
-        ? 'one lost disk can lose sales that were answered'
-        : `answered sales survive ${then.disks} lost disks, not ${before.disks}`,
+        ? 'one lost disk can lose acknowledged sales'
+        : `acknowledged sales survive ${then.disks} lost disks, not ${before.disks}`,
     );
   if (then.electing < before.electing)
     lost.push(

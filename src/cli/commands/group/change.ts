@@ -1,5 +1,7 @@
-/** One change of a group from the command line: what it means is said first, what makes things worse is asked about, then
- *  its progress until it is in effect. */
+/**
+ * Runs one change of a group. It first prints the effect, asks for confirmation if fault tolerance would drop, and then shows the
+ * progress until the change is complete.
+ */
 import type { Command } from 'commander';
 import { type GroupChange, type GroupChangeProgress, RailkvError } from '../../../client/index.js';
 import { confirmWorse } from '../../confirm.js';
@@ -18,22 +20,25 @@ export interface ChangeValues {
 
 export function changeOptions(command: Command): Command {
   return command
-    .option('--no-wait', 'return once the change has begun; the leader goes on by itself')
-    .option('--dry-run', 'only say what it would do, or why it is refused')
-    .option('-y, --yes', 'do not ask, whatever gets worse');
+    .option('--no-wait', 'return once the change has started; the leader continues in the background')
+    .option('--dry-run', 'show the effect, or why it would be refused, without changing anything')
+    .option('-y, --yes', 'do not ask for confirmation, even if fault tolerance drops');
 }
 
-/** A whole number; what does not fit the group is refused by the cluster, which knows it. @throws UsageError */
+/**
+ * Parses an ack quorum. The cluster checks its range, because that depends on the group.
+ * @throws UsageError if `text` is not a whole number.
+ */
 export function ackQuorumOf(text: string): number {
   if (!/^\d{1,9}$/.test(text))
     throw new UsageError(
-      `the ack quorum '${text}' is no number`,
-      'give how many copies a sale waits for, such as 2',
+      `the ack quorum '${text}' is not a number`,
+      'give the number of replicas that must store a sale, such as 2',
     );
   return Number(text);
 }
 
-/** @param done what is so afterwards, for people */
+/** @param done Describes the state after the change, for the text output. */
 export async function runChange(
   invocation: Invocation,
   group: number,
@@ -54,8 +59,8 @@ export async function runChange(
   if (votes) invocation.note(`now:   ${describeVotes(plan.now)}\nafter: ${describeVotes(plan.after)}\n`);
   if (values.dryRun === true) return present(group, plan, `would begin: ${plan.doing || done}\n`, false);
   const worse = losses(plan.now, plan.after);
-  if (change.kind === 'removeReplica') worse.push(`the copy on ${change.node} is deleted`);
-  if (values.yes !== true) await confirmWorse(invocation, worse, '; --dry-run shows the whole arithmetic');
+  if (change.kind === 'removeReplica') worse.push(`the replica on ${change.node} is deleted`);
+  if (values.yes !== true) await confirmWorse(invocation, worse, '; --dry-run shows the full effect');
   const startedMs = invocation.terminal.now();
   const last = await client.cluster.changeGroup(group, change, {
     ...options,
@@ -68,9 +73,9 @@ export async function runChange(
     return present(
       group,
       last,
-      `begun: ${last.doing}\n`,
+      `started: ${last.doing}\n`,
       true,
-      `railkv group show ${group}; the same command again waits for the end`,
+      `railkv group show ${group}; repeat this command to wait for completion`,
     );
   const seconds = ((invocation.terminal.now() - startedMs) / 1_000).toFixed(1);
   return present(group, last, `${invocation.colours.green('done')} ${done} (${seconds} s)\n`, true);

@@ -1,4 +1,4 @@
-/** `railkv group ...`: who carries which keys, and changes of that. */
+/** `railkv group ...`: declares the commands that inspect Raft groups and change their replicas, leaders and ack quorums. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { groupNumber } from '../../group-number.js';
@@ -9,16 +9,15 @@ import { listGroups, locateKey, showGroup } from './show.js';
 import { addSplit } from './split.js';
 import { explainGroup } from './why.js';
 
-const GROUP = ['<group>', 'number of the group (railkv group list)'] as const;
-const SAFE =
-  'Safe to repeat: what is done already is not done twice, and what was cut short goes on where it stands.';
+const GROUP = ['<group>', 'group number (see railkv group list)'] as const;
+const SAFE = 'Safe to repeat: a completed change is not applied again, and an interrupted one resumes.';
 
 export function addGroup(parent: Command, cli: Cli): void {
   const group = parent
     .command('group')
     .helpGroup('Cluster:')
-    .description('Groups carry the lines, each on several nodes: see who carries what, and change it.');
-  addLooks(group, cli);
+    .description('Inspect and change the Raft groups. Each replicates one key range on several nodes.');
+  addReadCommands(group, cli);
   addSetAckQuorum(group, cli);
   addTransferLeader(group, cli);
   addAddReplica(group, cli);
@@ -27,16 +26,14 @@ export function addGroup(parent: Command, cli: Cli): void {
   addSplit(group, cli);
 }
 
-function addLooks(parent: Command, cli: Cli): void {
-  const list = parent
-    .command('list')
-    .description('Every group: what it holds, who leads it, who carries it.');
+function addReadCommands(parent: Command, cli: Cli): void {
+  const list = parent.command('list').description('List every group with its data, leader and nodes.');
   clusterOptions(list)
     .addHelpText('after', examples(['railkv group list', 'railkv group list -o json']))
     .action(() => cli.run(list, 'reads', listGroups));
   const show = parent
     .command('show')
-    .description('One group: its voters and ack quorum, what that survives, and each copy.')
+    .description("Show one group's voters, ack quorum, fault tolerance and replicas.")
     .argument(...GROUP);
   clusterOptions(show)
     .addHelpText('after', examples(['railkv group show 2']))
@@ -46,7 +43,7 @@ function addLooks(parent: Command, cli: Cli): void {
   const why = parent
     .command('why')
     .description(
-      'Why a group is where it is: what each checker says, which nodes could take a copy, what it waits for.',
+      "Explain a group's placement: the result of each check, the nodes that could host a replica, and any blockers.",
     )
     .argument(...GROUP);
   clusterOptions(why)
@@ -56,11 +53,9 @@ function addLooks(parent: Command, cli: Cli): void {
     );
   const locate = parent
     .command('locate')
-    .description(
-      'Which group holds a key, and where: a line, an order reference, or (with --plain) a plain key.',
-    )
+    .description('Find the group and nodes that store a line, an order, or (with --plain) a plain key.')
     .argument('<key>', 'a line such as jinghu, or LINE/TRAIN/DATE/ID')
-    .option('--plain', 'the key is a plain one (railkv kv)');
+    .option('--plain', 'treat the key as a plain key (railkv kv)');
   clusterOptions(locate)
     .addHelpText('after', examples(['railkv group locate jinghu', 'railkv group locate seats --plain']))
     .action((key: string, values: { readonly plain?: true }) =>
@@ -68,21 +63,23 @@ function addLooks(parent: Command, cli: Cli): void {
     );
 }
 
-const FOR_MANY = `With --all, --line or --groups only the count is given. --all means every group but 0: plain keys too, while the
-placement driver always decides by a majority of its copies. Every leader is asked first, the arithmetic of all is said in
-sum and asked about once; a group that has it already is left alone. A group that refuses is named with its next step and
-keeps no other waiting; the exit code is then 1, or 4 where all of them may do it later.`;
+const FOR_MANY = `With --all, --line or --groups, give only the count. --all includes the groups of plain keys, but not group 0, which always
+uses a majority of its replicas. The command first shows the combined effect and asks for confirmation once. Groups that already
+have this ack quorum are skipped. A group that refuses is listed with a next step and does not block the others. The exit code
+is then 1, or 4 if all refusals are temporary.`;
 
 function addSetAckQuorum(parent: Command, cli: Cli): void {
   const command = parent
     .command('set-ack-quorum')
-    .description('How many copies, the leader included, hold a sale on disk before it is answered.')
+    .description(
+      'Set how many replicas, including the leader, must have a sale on disk before it is acknowledged.',
+    )
     .usage('[options] <group> <count>\n       railkv group set-ack-quorum [options] <count> --all')
     .argument('<number...>', 'a group and its count, from 1 to the number of voters; or the count alone')
     .option('--all', 'every group but the placement driver (group 0)')
-    .option('--line <line,...>', 'the groups of these lines, all their parts')
+    .option('--line <line,...>', 'all groups of these lines')
     .option('--groups <group,...>', 'these groups')
-    .option('--only-raise', 'of many groups: one with a higher ack quorum keeps it');
+    .option('--only-raise', 'with --all, --line or --groups: skip groups that have a higher ack quorum');
   clusterOptions(changeOptions(command))
     .addHelpText(
       'after',
@@ -104,9 +101,9 @@ function addSetAckQuorum(parent: Command, cli: Cli): void {
 function addTransferLeader(parent: Command, cli: Cli): void {
   const command = parent
     .command('transfer-leader')
-    .description('Let another node lead the group, now and when nothing else decides.')
+    .description("Transfer the group's leadership to another node, and make that node the preferred leader.")
     .argument(...GROUP)
-    .requiredOption('--to <node>', 'a node with a voting copy');
+    .requiredOption('--to <node>', 'a node with a voting replica');
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group transfer-leader 2 --to n2'], SAFE))
     .action((group: string, values: ChangeValues & { readonly to: string }) =>
@@ -118,7 +115,7 @@ function addTransferLeader(parent: Command, cli: Cli): void {
     );
 }
 
-const ACK_QUORUM = ['--ack-quorum <count>', 'the ack quorum from then on; without it, it stays'] as const;
+const ACK_QUORUM = ['--ack-quorum <count>', 'the new ack quorum (default: unchanged)'] as const;
 
 const withAckQuorum = ({ ackQuorum }: ChangeValues): { readonly ackQuorum?: number } =>
   ackQuorum === undefined ? {} : { ackQuorum: ackQuorumOf(ackQuorum) };
@@ -126,10 +123,10 @@ const withAckQuorum = ({ ackQuorum }: ChangeValues): { readonly ackQuorum?: numb
 function addAddReplica(parent: Command, cli: Cli): void {
   const command = parent
     .command('add-replica')
-    .description('One copy more: it is brought up to date first, then it votes.')
+    .description('Add a replica. It catches up as a learner, then becomes a voter.')
     .argument(...GROUP)
-    .requiredOption('--node <node>', 'a node without a copy of the group')
-    .option('--learner', 'it never votes')
+    .requiredOption('--node <node>', 'a node that has no replica of the group')
+    .option('--learner', 'keep it as a learner, which never votes')
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group add-replica 2 --node n4'], SAFE))
@@ -138,7 +135,7 @@ function addAddReplica(parent: Command, cli: Cli): void {
         const { node } = values;
         const learner = values.learner === true;
         const change = { kind: 'addReplica', node, learner, ...withAckQuorum(values) } as const;
-        const done = `${node} carries a copy of group ${group}`;
+        const done = `${node} hosts a replica of group ${group}`;
         return runChange(invocation, groupNumber(group), change, values, done);
       }),
     );
@@ -147,9 +144,9 @@ function addAddReplica(parent: Command, cli: Cli): void {
 function addRemoveReplica(parent: Command, cli: Cli): void {
   const command = parent
     .command('remove-replica')
-    .description('One copy less: it leaves the group, then its node deletes it.')
+    .description('Remove a replica from the group. Its node then deletes the data.')
     .argument(...GROUP)
-    .requiredOption('--node <node>', 'the node that gives its copy up, up or not')
+    .requiredOption('--node <node>', 'the node whose replica is removed; it may be down')
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group remove-replica 2 --node n1 --ack-quorum 2'], SAFE))
@@ -157,7 +154,7 @@ function addRemoveReplica(parent: Command, cli: Cli): void {
       cli.run(command, 'changes', (invocation) => {
         const { node } = values;
         const change = { kind: 'removeReplica', node, ...withAckQuorum(values) } as const;
-        const done = `${node} carries no copy of group ${group}`;
+        const done = `${node} hosts no replica of group ${group}`;
         return runChange(invocation, groupNumber(group), change, values, done);
       }),
     );
@@ -166,10 +163,10 @@ function addRemoveReplica(parent: Command, cli: Cli): void {
 function addMoveReplica(parent: Command, cli: Cli): void {
   const command = parent
     .command('move-replica')
-    .description('A copy moves: the new one is brought up to date, then replaces the old one in one change.')
+    .description('Move a replica. The new one catches up first, then replaces the old one atomically.')
     .argument(...GROUP)
-    .requiredOption('--from <node>', 'the node that gives its copy up, up or not')
-    .requiredOption('--to <node>', 'a node without a copy of the group')
+    .requiredOption('--from <node>', 'the node whose replica is removed; it may be down')
+    .requiredOption('--to <node>', 'a node that has no replica of the group')
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
     .addHelpText('after', examples(['railkv group move-replica 2 --from n1 --to n4'], SAFE))

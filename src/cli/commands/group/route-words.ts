@@ -1,4 +1,4 @@
-/** What commands say of a route: who leads, who votes, who carries it. Pure. */
+/** Extracts a route's leader, voters and nodes for display. */
 
 import type { Route } from '../../../client/index.js';
 import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd } from '../../../proto/keys.js';
@@ -9,14 +9,14 @@ export const leaderOf = ({ replicas, leaderReplicaId }: Route): string | undefin
 
 export const votersOf = ({ replicas }: Route): number => replicas.filter(({ learner }) => !learner).length;
 
-/** By name, so that two groups on the same nodes read the same. */
+/** Lists the nodes sorted by name, so that two groups on the same nodes look the same. */
 export const nodesOf = ({ replicas }: Route): string =>
   replicas
     .map(({ nodeId, learner }) => (learner ? `${nodeId} (learner)` : nodeId))
     .sort()
     .join(' ');
 
-/** The groups that hold keys of a line, in key order: several once it was split. */
+/** Returns the groups that store a line, in key order. There are several after a split. */
 export function partsOf(line: string, routes: readonly Route[]): Route[] {
   const start = lineKey(line);
   const held = { start, end: prefixEnd(start) };

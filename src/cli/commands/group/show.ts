@@ -1,4 +1,4 @@
-/** What `railkv group list|show|locate` print. */
+/** Implements `railkv group list`, `show` and `locate`. */
 import type { Route } from '../../../client/index.js';
 import { parseOrderReference } from '../../../client/index.js';
 import { plainBounds } from '../../../proto/boundary.js';
@@ -53,8 +53,8 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
   const view = groups.find((each) => each.group === group);
   if (view === undefined) {
     if (nodes.every(({ status }) => status !== undefined)) throw unknownGroup(group);
-    throw new CommandFailed('GROUP_NOT_FOUND', `no node that answers carries a group ${group}`, {
-      next: 'see which nodes are silent: railkv status; and which groups there are: railkv group list',
+    throw new CommandFailed('GROUP_NOT_FOUND', `no reachable node hosts group ${group}`, {
+      next: 'check which nodes are down: railkv status; and list the groups: railkv group list',
     });
   }
   const shown = view.leader ?? view.replicas[0];
@@ -75,7 +75,7 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
     ],
   ];
   if (joint)
-    facts.push(['change', 'under way: the old and the new voters both decide until the new ones hold it']);
+    facts.push(['change', 'in progress (joint configuration): both the old and the new voters must agree']);
   return {
     human: `group ${colours.bold(String(group))}\n${renderFacts(facts, invocation.colours, invocation.terminal.columns)}\n${copies(view, invocation)}`,
     json: {
@@ -102,7 +102,7 @@ function copies(view: GroupView, { colours }: Invocation): string {
     ['NODE', right('REPLICA'), 'ROLE', right('TERM'), right('APPLIED'), right('BEHIND')],
     [...known].sort().map((node) => {
       const replica = view.replicas.find(({ nodeId }) => nodeId === node);
-      if (replica === undefined) return [node, '-', colours.red('silent'), '-', '-', '-'];
+      if (replica === undefined) return [node, '-', colours.red('unreachable'), '-', '-', '-'];
       const { status } = replica;
       const role = view.members.includes(node) ? status.role : `${status.role}, to be removed`;
       const behind = Math.max(0, (view.leader?.status.commit ?? status.applied) - status.applied);
@@ -119,7 +119,7 @@ function copies(view: GroupView, { colours }: Invocation): string {
   );
 }
 
-/** @param plain a plain key, else a line or anything that begins with one */
+/** @param plain Whether `key` is a plain key. Otherwise it is a line, or a path that starts with one. */
 export async function locateKey(invocation: Invocation, key: string, plain: boolean): Promise<Result> {
   const client = await invocation.client();
   const encoded = plain ? plainKey(key) : lineKey(lineOf(key));
@@ -129,7 +129,7 @@ export async function locateKey(invocation: Invocation, key: string, plain: bool
     .find(({ range }) => inRange(encoded, range.start, range.end));
   if (route === undefined)
     throw new CommandFailed('LINE_NOT_FOUND', `no group holds ${key}`, {
-      next: plain ? 'see the groups: railkv group list' : 'see the lines: railkv timetable list',
+      next: plain ? 'list the groups: railkv group list' : 'list the lines: railkv timetable list',
     });
   const { colours } = invocation;
   const facts: [string, string][] = [

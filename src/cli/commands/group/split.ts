@@ -1,4 +1,4 @@
-/** `railkv group split`: where a group is to be cut, from what an operator names: a line, a train, a date or a plain key. */
+/** `railkv group split`: builds the split key from a line, a train, a date or a plain key, and splits the group there. */
 import type { Command } from 'commander';
 import type { Route, RunSummary } from '../../../client/index.js';
 import {
@@ -32,14 +32,17 @@ export function addSplit(parent: Command, cli: Cli): void {
   const command = parent
     .command('split')
     .description(
-      'Cut a group in two: the keys from a line, a train, a date or a plain key on become a group of their own, on the same nodes. No data moves.',
+      'Split a group in two. The keys from the split point onwards become a new group on the same nodes, so no data moves.',
     )
-    .argument('<group>', 'number of the group (railkv group list)')
-    .option('--at <key>', 'LINE, LINE/TRAIN or LINE/TRAIN/DATE, as in an order reference')
-    .option('--line <line>', 'cut before this line')
-    .option('--train <train>', 'cut before this train, by its published name')
-    .option('--date <date>', 'cut before this date of origin of --train')
-    .option('--plain-key <key>', 'cut before this plain key (railkv kv), which need not exist');
+    .argument('<group>', 'group number (see railkv group list)')
+    .option(
+      '--at <key>',
+      'split before LINE, LINE/TRAIN or LINE/TRAIN/DATE, written as in an order reference',
+    )
+    .option('--line <line>', 'split before this line')
+    .option('--train <train>', 'split before this train, by its published name')
+    .option('--date <date>', 'split before this origin date of --train')
+    .option('--plain-key <key>', 'split before this plain key (railkv kv), which need not exist');
   clusterOptions(changeOptions(command))
     .addHelpText(
       'after',
@@ -49,7 +52,7 @@ export function addSplit(parent: Command, cli: Cli): void {
           'railkv group split 2 --train G5 --date 2026-12-01',
           'railkv group split 1 --plain-key railkv/orders/m',
         ],
-        'Safe to repeat: where a group begins already, nothing is done. There is no way back: groups are never merged.\nEvery caller can read where a group begins, so give --plain-key a short prefix and never a whole buyer name.',
+        'Safe to repeat: if a group already begins there, nothing changes. A split cannot be undone, because groups are never merged.\nEvery caller can read the split keys, so give --plain-key a short prefix and never a whole buyer name.',
       ),
     )
     .action((group: string, values: SplitValues) =>
@@ -75,20 +78,23 @@ async function boundaryFor(invocation: Invocation, group: number, values: SplitV
   }
   if (at !== undefined) {
     if (line !== undefined || train !== undefined || date !== undefined)
-      throw new UsageError('--at names the whole place already', 'leave --line, --train and --date out');
+      throw new UsageError(
+        '--at already gives the whole split point',
+        'leave --line, --train and --date out',
+      );
     const boundary = parseBoundary(at);
     if (boundary === undefined)
-      throw new UsageError(`'${at}' is no place to cut at`, 'give LINE, LINE/TRAIN or LINE/TRAIN/DATE');
+      throw new UsageError(`'${at}' is not a valid split point`, 'give LINE, LINE/TRAIN or LINE/TRAIN/DATE');
     return boundary;
   }
   if (line === undefined && train === undefined)
     throw new UsageError(
-      'it is not said where to cut',
+      'no split point was given',
       'add --train TRAIN, --train TRAIN --date DATE, --line LINE, or --plain-key KEY',
     );
   if (date !== undefined && train === undefined)
     throw new UsageError(
-      `a group is not cut at a date of all its trains: keys go by line, then train, then date`,
+      '--date needs --train, because keys are ordered by line, then train, then date',
       'add --train TRAIN',
     );
   if (date !== undefined) checkDate(date);
@@ -108,13 +114,13 @@ function plainBoundary(key: string): Boundary {
   );
 }
 
-/** Makes sure that the train exists: a mistyped one would leave a group that holds nothing, and groups are never merged. */
+/** Checks that the train exists. A typing error would create an empty group, and groups are never merged. */
 async function requireTrain(invocation: Invocation, line: string, train: string): Promise<RunSummary> {
   const client = await invocation.client();
   for await (const summary of client.tickets.runs(line, invocation.call))
     if (summary.run.train === train) return summary;
   throw new CommandFailed('RUN_NOT_FOUND', `no train ${train} runs on ${line}`, {
-    next: `see its trains: railkv timetable list ${shellWord(line)}; to cut where none is yet: --at ${shellWord(`${line}/TRAIN`)}`,
+    next: `list its trains: railkv timetable list ${shellWord(line)}; to split at a train that does not exist yet: --at ${shellWord(`${line}/TRAIN`)}`,
   });
 }
 
@@ -132,11 +138,11 @@ async function lineOf(invocation: Invocation, group: number): Promise<string> {
   if (isPlainSpace(route.range.start))
     throw new UsageError(
       `group ${group} holds plain keys and no trains`,
-      'say where to cut: --plain-key KEY',
+      'give the split point: --plain-key KEY',
     );
   const line = onlyLine(route);
   if (line === undefined)
-    throw new UsageError(`group ${group} does not hold one line alone`, 'say which is meant: --line LINE');
+    throw new UsageError(`group ${group} does not hold exactly one line`, 'choose one: --line LINE');
   return line;
 }
 

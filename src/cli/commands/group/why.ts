@@ -1,4 +1,4 @@
-/** `railkv group why`: why a group is where it is, in the words of whoever decides it. */
+/** `railkv group why`: prints the placement driver's explanation of where a group's replicas are and what it will do next. */
 import type { OperationsApi } from '../../../client/index.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Colours } from '../../output/colour.js';
@@ -27,7 +27,7 @@ export async function explainGroup(invocation: Invocation, group: number): Promi
       explained.hearing?.waitsFor ? `${colours.yellow('wait:')} ${explained.hearing.waitsFor}\n` : '',
       explained.heard
         ? ''
-        : `${colours.yellow('its leader has not spoken to the placement driver yet')}: what follows may be old\n`,
+        : `${colours.yellow('its leader has not reported to the placement driver yet')}: the following may be out of date\n`,
       `\n${checkers(explained, colours, width)}`,
       `\n${nodes(explained, colours, width)}`,
       history(explained, colours),
@@ -55,9 +55,9 @@ function votesOf({ group }: Explained): { voters: number; ackQuorum: number } {
 function summary(explained: Explained): string {
   const { operator, wantedReplicas } = explained;
   const votes = `${describeVotes(votesOf(explained))}; ${wantedReplicas} wanted\n`;
-  if (!operator) return `${votes}nothing is under way`;
+  if (!operator) return `${votes}no operator is in progress`;
   const waits = operator.waitsFor ? `, waits: ${operator.waitsFor}` : '';
-  return `${votes}operator ${operator.operatorId ?? 0} (${kindOf(operator)}) is under way: ${describeProgress(operator)}${waits}`;
+  return `${votes}operator ${operator.operatorId ?? 0} (${kindOf(operator)}) is in progress: ${describeProgress(operator)}${waits}`;
 }
 
 const paint = (verdict: Verdict, { green, cyan, yellow, red }: Colours): string => {
@@ -68,7 +68,7 @@ const paint = (verdict: Verdict, { green, cyan, yellow, red }: Colours): string 
 
 const checkers = (explained: Explained, colours: Colours, width: number | undefined): string =>
   renderTable(
-    ['ASKED', 'SAYS', 'BECAUSE'],
+    ['CHECK', 'RESULT', 'BECAUSE'],
     explained.checkers.map(({ checker, verdict, text }) => [
       checker ?? '',
       paint(verdictOf(verdict), colours),
@@ -80,7 +80,7 @@ const checkers = (explained: Explained, colours: Colours, width: number | undefi
 
 const nodes = (explained: Explained, colours: Colours, width: number | undefined): string =>
   renderTable(
-    ['NODE', 'COPY', 'BECAUSE'],
+    ['NODE', 'REPLICA', 'BECAUSE'],
     explained.nodes.map(({ nodeId, member, couldTake, text }) => [
       colours.bold(nodeId ?? ''),
       member ? 'has one' : couldTake ? 'could take one' : colours.yellow('not now'),
@@ -98,7 +98,7 @@ function history({ history: ended }: Explained, colours: Colours): string {
       (operator) =>
         `  ${operator.operatorId ?? 0} ${kindOf(operator)}: ${paintResult(resultOf(operator), colours)}${resultOf(operator) !== 'done' && operator.message ? ` (${operator.message})` : ''}, ${operator.reason || 'no reason given'}\n`,
     );
-  return `\nlately\n${lines.join('')}`;
+  return `\nrecent operators\n${lines.join('')}`;
 }
 
 function jsonOf(group: number, explained: Explained) {

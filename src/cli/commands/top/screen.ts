@@ -1,5 +1,4 @@
-/** The screen of `railkv top`: rates of all nodes, their recent history, and the busiest callers, lines and trains. Pure
- *  text. */
+/** The screen of `railkv top`: rates of all nodes, their recent history, and the busiest callers, lines and trains. */
 import type { HotName } from '../../../client/index.js';
 import type { Colours } from '../../output/colour.js';
 import { formatBytes } from '../../output/quantities.js';
@@ -32,7 +31,7 @@ export function renderTop(
       ([name, value, bars]) => `  ${name.padEnd(10)}${value.padStart(9)}  ${colours.cyan(bars)}\n`,
     ),
     `\n${renderNodes(rates, colours, width)}`,
-    ...rates.silent.map((node) => `${colours.red(`${node} does not answer`)}\n`),
+    ...rates.silent.map((node) => `${colours.red(`${node} does not respond`)}\n`),
     `\n${renderHot(rates, colours, width)}`,
   ].join('');
 }
