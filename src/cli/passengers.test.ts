@@ -15,10 +15,10 @@ describe('passengers', () => {
     [[], /nobody/],
     [['a', 'b', 'c', 'd', 'e', 'f'], /too many/],
     [['a', 'a:window'], /twice/],
-    [['a:widow'], /no preference/],
-    [['a:window:aisle'], /no preference/],
-    [[':window'], /no id/],
-    [['x'.repeat(65)], /no id/],
+    [['a:widow'], /not a valid seat preference/],
+    [['a:window:aisle'], /not a valid seat preference/],
+    [[':window'], /must have 1 to 64 characters/],
+    [['x'.repeat(65)], /must have 1 to 64 characters/],
   ])('%j are refused', (texts, why) => {
     expect(() => parsePassengers(texts)).toThrow(why);
     expect(() => parsePassengers(texts)).toThrow(UsageError);

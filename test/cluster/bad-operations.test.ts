@@ -93,7 +93,7 @@ describe('an operation', () => {
       /no group 99.* \(NO_SUCH_GROUP\)/,
     ],
     ['on an unknown group: the quorum', ['group', 'set-ack-quorum', '99', '2'], 1, /\(NO_SUCH_GROUP\)/],
-    ['on what is no group', ['group', 'show', 'jinghu'], 2, /'jinghu' is no group \(USAGE\)/],
+    ['on what is no group', ['group', 'show', 'jinghu'], 2, /'jinghu' is not a valid group number \(USAGE\)/],
     [
       'on an unknown line',
       ['line', 'show', 'nowhere'],
@@ -107,7 +107,7 @@ describe('an operation', () => {
       /\(OPERATOR_NOT_FOUND\)\n next: .*operator list/,
     ],
     ['on an unknown operator: cancel', ['operator', 'cancel', '99'], 1, /\(OPERATOR_NOT_FOUND\)/],
-    ['on what is no operator', ['operator', 'show', 'n1'], 2, /'n1' is no operator \(USAGE\)/],
+    ['on what is no operator', ['operator', 'show', 'n1'], 2, /'n1' is not a valid operator id \(USAGE\)/],
     ['on more operators than are listed', ['operator', 'list', '--limit', '0'], 2, /\(USAGE\)/],
     [
       'with a label that no node has',
@@ -166,7 +166,7 @@ describe('an operation', () => {
       1,
       /\(SPLIT_KEY_INVALID\)/,
     ],
-    ['that does not say where to cut', ['group', 'split', 'GROUP'], 2, /not said where to cut \(USAGE\)/],
+    ['that does not say where to cut', ['group', 'split', 'GROUP'], 2, /no split point was given \(USAGE\)/],
     [
       'by a cluster file that is not there',
       ['config', 'diff', '--config', 'nowhere.yaml'],
@@ -193,7 +193,7 @@ describe('railkv config diff', () => {
     const same = await cluster.cli(['config', 'diff', '--config', cluster.nodes.configPath]);
     expect(same).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/^ok .* says what cluster test-/) as string,
+      out: expect.stringMatching(/^ok .* matches cluster test-/) as string,
     });
   });
 
@@ -205,7 +205,7 @@ describe('railkv config diff', () => {
     expect(other.code).toBe(5);
     expect(other.out).toMatch(/cluster\.ackQuorum +3 +2 +write 2 into the file/);
     expect(other.out).toMatch(/node n2 labels +zone=x +zone=b +.*railkv node label --config \S+ n2 zone=x/);
-    expect(other.err).toContain('2 differences; the cluster goes by its own');
+    expect(other.err).toContain('2 differences; the cluster uses the values in the CLUSTER column');
   });
 });
 
@@ -218,7 +218,7 @@ describe('a node that wants to join', () => {
 
   it('under the id of a node that lives is refused, and keeps nothing', async () => {
     const args = await join2(cluster.nodes.seeds[0] ?? '', 'join-n1', '--id', 'n1');
-    await refused(args, 1, /n1.*\(NODE_EXISTS\)\n next: give the machine another id/);
+    await refused(args, 1, /n1.*\(NODE_EXISTS\)\n next: choose another --id/);
     expect(await picture()).toBe(before);
   });
 

@@ -58,12 +58,12 @@ describe('railkv start --secure', () => {
     expect(await run('query', ...TRIP, '--config', 'secure.yaml')).toMatchObject({
       code: 1,
       out: '',
-      err: expect.stringMatching(/\(UNAUTHENTICATED\)\n next: say who you are: --cert FILE/) as string,
+      err: expect.stringMatching(/\(UNAUTHENTICATED\)\n next: authenticate with --cert FILE/) as string,
     });
     expect(await run('query', ...TRIP, '--cluster', seed)).toMatchObject({
       code: 1,
       out: '',
-      err: expect.stringMatching(/\(TLS_REQUIRED\)\n next: name the CA of the cluster: --ca FILE/) as string,
+      err: expect.stringMatching(/\(TLS_REQUIRED\)\n next: pass the CA of the cluster: --ca FILE/) as string,
     });
     expect(await run('cert', 'ca', '--dir', 'others', '--cluster-name', 'mine')).toMatchObject({ code: 0 });
     expect(await run('cert', 'client', 'eve', '--role', 'operator', '--dir', 'others')).toMatchObject({

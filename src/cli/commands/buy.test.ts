@@ -70,8 +70,8 @@ describe('buy', () => {
     };
     const ran = await runWith(['buy', ...G1, '--passenger', 'P1'], apis);
     expect(ran.code).toBe(EXIT.usage);
-    expect(ran.stderr).toContain('2 trains are called G1: G1/t0 at 09:00, G1/t2 at 11:00');
-    expect(ran.stderr).toContain('say which: --departs 09:00, or --train G1/t0');
+    expect(ran.stderr).toContain('2 trains have the number G1: G1/t0 at 09:00, G1/t2 at 11:00');
+    expect(ran.stderr).toContain('choose one: --departs 09:00, or --train G1/t0');
     await runWith(['buy', ...G1, '--passenger', 'P1', '--departs', '11:00'], apis);
     expect(bought).toEqual([late]);
     expect((await runWith(['buy', ...G1, '--passenger', 'P1', '--departs', '24:00'], apis)).code).toBe(

@@ -24,7 +24,7 @@ describe('a contact', () => {
     };
     const { apis, set } = contacts(known);
     const ran = await runWith(['contact'], apis);
-    expect(ran.stdout).toContain('https://a.example/  switched off: it answered 410 at 2026-12-01 09:00');
+    expect(ran.stdout).toContain('https://a.example/  disabled: it returned HTTP 410 at 2026-12-01 09:00');
     expect(set).toEqual([]);
   });
 
@@ -33,7 +33,7 @@ describe('a contact', () => {
     const ran = await runWith(['contact', '--webhook', 'https://a.example/'], apis);
     expect(set).toEqual([{ email: 'alice@a.example', webhook: 'https://a.example/', language: 'en' }]);
     expect(ran.stdout).toContain('whsec_AAAA');
-    expect(ran.stderr).toContain('the secret is shown this once');
+    expect(ran.stderr).toContain('the secret is shown only once');
     await runWith(['contact', '--remove'], apis);
     expect(set[1]).toEqual({});
     expect(await runWith(['contact', '--remove', '--email', 'a@b.example'], apis)).toMatchObject({
@@ -44,7 +44,7 @@ describe('a contact', () => {
   it('says that mail waits where there is no mail server', async () => {
     const { apis } = contacts({}, { mailWaits: true });
     const ran = await runWith(['contact', '--email', 'alice@a.example'], apis);
-    expect(ran.stdout).toContain('alice@a.example  waits: the railway has no mail server yet');
+    expect(ran.stdout).toContain('alice@a.example  waiting: the railway has no mail server yet');
   });
 
   it('can be set anew where what is kept is garbled', async () => {
@@ -60,6 +60,8 @@ describe('a contact', () => {
   it('says so where nobody is told', async () => {
     const ran = await runWith(['contact'], contacts({}).apis);
     expect(ran).toMatchObject({ code: EXIT.ok, stdout: '' });
-    expect(ran.stderr).toBe('nobody is told\n next: railkv contact --email ADDRESS\n');
+    expect(ran.stderr).toBe(
+      'no contact is set, so no notifications are sent\n next: railkv contact --email ADDRESS\n',
+    );
   });
 });

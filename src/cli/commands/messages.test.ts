@@ -46,7 +46,7 @@ describe('messages', () => {
     const ran = await runWith(['messages'], { messages: { list: async () => [waiting] } });
     expect(ran.stdout).toContain(`waiting  ${REF}#2  the services have no mail server`);
     expect(ran.stderr).toMatch(
-      /^0 messages given up, 1 waiting: the services have no mail server\n next: name/,
+      /^0 messages given up, 1 waiting: the services have no mail server\n next: configure a mail server/,
     );
   });
 
@@ -69,13 +69,13 @@ describe('messages', () => {
     const args = ['messages', 'resend', `${REF}#2`, '--buyer', 'alice'];
     expect(await runWith(args, { messages })).toMatchObject({
       code: EXIT.ok,
-      stdout: `told  ${REF}#2\n`,
+      stdout: `notified  ${REF}#2\n`,
     });
     expect(asked).toEqual([[`${REF}#2`, { buyer: 'alice' }]]);
     state = 'given up';
     expect(await runWith(['messages', 'resend', `${REF}#2`], { messages })).toMatchObject({
       code: EXIT.refused,
-      stdout: `not told  ${REF}#2  webhook: it answered 500\n`,
+      stdout: `not notified  ${REF}#2  webhook: it answered 500\n`,
     });
   });
 });

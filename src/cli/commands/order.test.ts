@@ -29,7 +29,7 @@ describe('orders', () => {
     });
     const never = await settle({ outcome: 'never' });
     expect(never.code).toBe(EXIT.refused);
-    expect(never.stderr).toContain('was never done, and never will be');
+    expect(never.stderr).toContain('was not applied, and never will be');
   });
 
   it('are shown as they are now once they are settled, not as they were when they were sold', async () => {
@@ -63,7 +63,7 @@ describe('orders', () => {
     });
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('23B');
-    expect(ran.stderr).toContain('as it was then: it cannot be read now (NO_LEADER: nobody leads)');
+    expect(ran.stderr).toContain('as it was then, because it cannot be read now (NO_LEADER: nobody leads)');
   });
 
   it('say who is in them when a refund names somebody else', async () => {
@@ -79,7 +79,7 @@ describe('orders', () => {
       tickets: { refund, order: () => Promise.resolve(two) },
     });
     expect(ran.code).toBe(EXIT.refused);
-    expect(ran.stderr).toContain('this order has no passenger P9: in it are P1, P2');
+    expect(ran.stderr).toContain('this order has no passenger P9: it is for P1, P2');
     expect(ran.stderr).not.toContain('no such order');
     const unread = await runWith(['refund', REF, '--passenger', 'P9'], {
       tickets: { refund, order: () => Promise.reject(new RailkvError('NO_LEADER', 'nobody leads')) },
@@ -121,7 +121,7 @@ describe('orders', () => {
       tickets: { cancel: () => Promise.reject(new RailkvError('PERMISSION_DENIED', 'a buyer may not')) },
     });
     expect(denied.code).toBe(EXIT.refused);
-    expect(denied.stderr).toMatch(/next: see what each role may do/);
+    expect(denied.stderr).toMatch(/next: docs\/security\.md lists the permissions of each role/);
   });
 
   it('end in exit code 4 when nobody could serve them', async () => {

@@ -240,7 +240,7 @@ describe('refund', () => {
     const terminal = Object.assign(new FakeTerminal(), { inIsTty: true, answer: 'n' });
     const ran = await runWith(['refund', REF], refunded(asked), terminal);
     expect([ran.code, asked]).toEqual([EXIT.refused, []]);
-    expect(ran.stderr).toContain('back: CNY 525.35 of CNY 553.00 (less 5 %)\nGo on? [y/N]');
+    expect(ran.stderr).toContain('refund: CNY 525.35 of CNY 553.00 (less 5 %)\nGo on? [y/N]');
   });
 
   it('is made for what was quoted where nobody can be asked, and with --yes', async () => {
@@ -248,7 +248,7 @@ describe('refund', () => {
     const script = await runWith(['refund', REF], refunded(asked));
     expect([script.code, script.stderr]).toEqual([
       EXIT.ok,
-      expect.stringContaining('back: CNY 525.35 of CNY 553.00'),
+      expect.stringContaining('refund: CNY 525.35 of CNY 553.00'),
     ]);
     const terminal = Object.assign(new FakeTerminal(), { inIsTty: true });
     expect((await runWith(['refund', REF, '--yes'], refunded(asked), terminal)).code).toBe(EXIT.ok);
@@ -259,7 +259,7 @@ describe('refund', () => {
     });
     expect(asked).toEqual([52_535, 52_535, 52_535]);
     expect((await runWith(['refund', REF, '--yes'], refunded([]))).stdout).toContain(
-      'back: CNY 525.35 on its way',
+      'refund: CNY 525.35 pending',
     );
   });
 });
@@ -272,9 +272,7 @@ it('a refund of paid tickets says that it needs an order service, and how to sta
     orders: { quoteRefund: () => Promise.reject(away) },
   });
   expect(ran.code).toBe(EXIT.unavailable);
-  expect(ran.stderr).toMatch(
-    /^error: nothing was given back: the tickets were paid for, and no order service/,
-  );
+  expect(ran.stderr).toMatch(/^error: nothing was refunded: the tickets were paid for, and no order service/);
   expect(ran.stderr).toContain('railkv services --cluster-id main-1 --sandbox');
 });
 
@@ -309,7 +307,7 @@ it('money that came in another currency goes back in that one', async () => {
     tickets: { order: () => Promise.resolve(order) },
     messages: { list: () => Promise.resolve([]) },
   });
-  expect(stdout).toContain('back: JPY 55300 on its way');
+  expect(stdout).toContain('refund: JPY 55300 pending');
   expect(stdout).toContain('owed back  JPY 55300');
 });
 
@@ -334,7 +332,7 @@ it('order shows what happened, when, and whether the buyer was told', async () =
     ]);
   const ran = await runWith(['order', REF], { tickets: { order }, messages: { list } });
   expect(ran.stdout).toContain(
-    '  2026-11-22 20:00:00  held\n  2026-11-22 20:01:00  sold  CNY 553.00  told\n',
+    '  2026-11-22 20:00:00  held\n  2026-11-22 20:01:00  sold  CNY 553.00  notified\n',
   );
 });
 

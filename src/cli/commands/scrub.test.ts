@@ -47,7 +47,7 @@ describe('railkv scrub', () => {
       apis(() => [done(0), done(2)]),
     );
     expect(ran.code).toBe(EXIT.ok);
-    expect(ran.stdout).toMatch(/n2 +2 +20 +4\.0 KiB +as written/);
+    expect(ran.stdout).toMatch(/n2 +2 +20 +4\.0 KiB +intact/);
     expect(ran.stdout).toContain('nothing found');
   });
 

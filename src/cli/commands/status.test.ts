@@ -84,7 +84,7 @@ describe('the nodes in railkv status', () => {
   it('are not to be started while somebody takes them out', async () => {
     const nodes = { n3: { node: { state: 2, health: 2 }, leftToMove: 3 } };
     const ran = await runWith(['status'], clusterOf({ nodes, silent: ['n3'] }));
-    expect(ran.stdout).toContain('it is being taken out');
+    expect(ran.stdout).toContain('it is being decommissioned');
     expect(ran.stdout).not.toContain('start it:');
   });
 
@@ -126,7 +126,7 @@ describe('the nodes in railkv status', () => {
     expect(rowOf(ran.stdout, 'n2')).toContain(' 13 days ');
     expect(rowOf(ran.stdout, 'n3')).toContain(' expired ');
     expect(ran.stdout).toContain('problem: a certificate of n2 expires in 13 days');
-    expect(ran.stdout).toContain('next: make a new one and put it in its place: railkv cert node n3 --force');
+    expect(ran.stdout).toContain('next: create a new one and replace the file: railkv cert node n3 --force');
     expect(ran.stdout).not.toContain('a certificate of n1');
   });
 
@@ -157,7 +157,7 @@ describe('the groups in railkv status', () => {
     const configuration = { ...sampleGroup(2, 1, 1).configuration, voters: [1], ackQuorum: 1 };
     const ran = await runWith(['status'], withGroup({ configuration }));
     expect(ran.code).toBe(EXIT.ok);
-    expect(ran.stdout).toContain('has 1 copy that votes, a sale of it is answered once 1 holds it');
+    expect(ran.stdout).toContain('has 1 voter and ack quorum 1');
     const whole = await runWith(['status', '-o', 'json'], withGroup({}));
     expect(JSON.parse(whole.stdout)).toMatchObject({ weakerGroups: [] });
   });
@@ -206,8 +206,8 @@ describe('railkv status of who may not ask', () => {
   it('names one node that refuses what the others let in, and does not say to remove it', async () => {
     const ran = await runWith(['status'], refusedBy('n2'));
     expect(ran.code).toBe(EXIT.attention);
-    expect(ran.stdout).toContain('n2 (127.0.0.1:7202) does not answer: a buyer may not');
-    expect(ran.stdout).toContain('give it the authorities and the token key');
+    expect(ran.stdout).toContain('n2 (127.0.0.1:7202) does not respond: a buyer may not');
+    expect(ran.stdout).toContain('give it the same CAs and token key');
     expect(ran.stdout).not.toContain('decommission');
   });
 });
@@ -221,12 +221,12 @@ describe('railkv status', () => {
     );
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('maintenance is on (rack 7, by olga): nothing is moved');
-    expect(ran.stdout).toContain('1 operator under way: railkv operator list\n');
+    expect(ran.stdout).toContain('1 operator in progress: railkv operator list\n');
   });
 
   it('says that lives of nodes are not known while the placement driver does not answer', async () => {
     const ran = await runWith(['status'], clusterOf({}));
-    expect(ran.stdout).toContain('the placement driver does not answer (group 0 elects a leader)');
+    expect(ran.stdout).toContain('the placement driver does not respond (group 0 elects a leader)');
     expect(rowOf(ran.stdout, 'n1')).toMatch(/^n1 +up /);
   });
 

@@ -12,13 +12,13 @@ describe('a complaint', () => {
     const complaint = complaintOf(new RailkvError('SOLD_OUT', 'no second class seat is left'), true);
     expect(complaint.exitCode).toBe(EXIT.refused);
     expect(renderComplaint(complaint, plain)).toBe(
-      'error: no second class seat is left (SOLD_OUT)\n next: see what else is free: railkv query --from A --to B --date DATE\n',
+      'error: no second class seat is left (SOLD_OUT)\n next: search for other seats: railkv query --from A --to B --date DATE\n',
     );
   });
 
   it('tells how long to wait when the node said so', () => {
     const error = new RailkvError('SERVER_BUSY', 'the queue is full', { retryAfterMs: 250 });
-    expect(renderComplaint(complaintOf(error, true), plain)).toContain('may be tried again in 250 ms');
+    expect(renderComplaint(complaintOf(error, true), plain)).toContain('retry in 250 ms');
   });
 
   it('prefers the next step of the command to the one of the reason', () => {
@@ -65,7 +65,7 @@ describe('a complaint', () => {
       error: {
         reason: 'UNKNOWN',
         message: 'no answer',
-        next: 'see whether all nodes are up: railkv status; then look at what it would have changed',
+        next: 'check that all nodes are up: railkv status; then check whether the change was applied',
         metadata: { requestId: 'r1' },
         retryAfterMs: 0,
         exitCode: 3,

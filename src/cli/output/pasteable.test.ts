@@ -27,7 +27,7 @@ describe('a suggested command', () => {
     const lines = () => Promise.reject(new RailkvError('NO_LEADER', 'nobody leads'));
     const apis = { tickets: { lines }, cluster: { routes: () => Promise.resolve([]) } };
     const args = ['timetable', 'list', '--cluster', 'h1:1'];
-    const next = 'see which nodes are silent: railkv status --cluster h1:1; then try again';
+    const next = 'check which nodes are down: railkv status --cluster h1:1; then try again';
     expect((await runWith(args, apis)).stderr).toContain(` next: ${next}\n`);
     const { stdout } = await runWith([...args, '-o', 'json'], apis);
     expect(JSON.parse(stdout)).toMatchObject({ error: { next } });

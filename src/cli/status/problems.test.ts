@@ -91,7 +91,9 @@ describe('the status of a cluster', () => {
     const nextOf = async (nodes: Nodes) =>
       problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {})).map(({ next }) => next);
     expect(await nextOf(owing({ messages: 3, messagesWaitMs: hourMs }))).toEqual([
-      expect.stringMatching(/^tell them: railkv services --cluster-id \S+ --only notifications/),
+      expect.stringMatching(
+        /^start the notification service: railkv services --cluster-id \S+ --only notifications/,
+      ),
     ]);
     expect(await nextOf(owing({ money: 1, moneyWaitsMs: hourMs }))).toEqual([
       expect.stringMatching(/: railkv services --cluster-id \S+ --sandbox;/),
@@ -104,7 +106,7 @@ describe('the status of a cluster', () => {
       ['status'],
       apisOf(owing({ messages: 3, messagesWaitMs: hourMs, followers: 1 })),
     );
-    expect(stdout).toContain('buyers of 3 orders are to be told of something (the first for 1h 00m');
+    expect(stdout).toContain('3 orders with pending notifications (the oldest for 1h 00m');
   });
 
   it('never says to start a node that a recovery declared lost', async () => {
@@ -145,7 +147,7 @@ describe('the status of a cluster', () => {
     const nodes = { n1: undefined, n2: undefined, n3: all['n3'] };
     const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
     const placement = problems.find(({ subject }) => subject === 'group 0');
-    expect(placement?.message).toContain('while sales go on');
+    expect(placement?.message).toContain('but sales continue');
     expect(placement?.next).toContain('railkv recover plan');
   });
 
@@ -168,7 +170,7 @@ describe('the status of a cluster', () => {
     const nodes = { n1: differing[0], n2: differing[1], n3: sampleNode('n3', [sampleGroup(0, 3, 1)]) };
     const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
     const next = problems.find(({ kind }) => kind === 'replicas-differ')?.next ?? '';
-    expect(next).toContain('n3 cannot decide');
+    expect(next).toContain('n3 cannot break the tie');
     expect(next).toContain('railkv group remove-replica 2 --node NODE --ack-quorum 1');
     expect(next).toContain('railkv group set-ack-quorum 2 2');
   });
@@ -187,7 +189,7 @@ describe('the status of a cluster', () => {
     const nodes = { ...all, n1: sampleNode('n1', [broken(1)]), n2: sampleNode('n2', [broken(2)]) };
     const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
     expect(problems.find(({ kind }) => kind === 'sales-refused')?.next).toBe(
-      'copies that are damaged are replaced by themselves where a node can take them; railkv group why 2 says what it waits for',
+      'corrupt replicas are replaced automatically if a node can host them; to check the progress: railkv group why 2',
     );
     expect(problems.find(({ kind }) => kind === 'replica-damaged')?.next).toContain('railkv group why 2');
   });
@@ -244,7 +246,7 @@ describe('railkv status', () => {
     expect(ran.stdout).toContain('railkv serve --node n3');
   });
 
-  it('names a group of which no node that answers has a copy: nothing of it can be bought', async () => {
+  it('names a group of which no node that answers has a copy: it cannot serve writes or sales', async () => {
     const replicas = [2, 3].map((id) => ({ replicaId: id, nodeId: `n${id}`, learner: false }));
     const epoch = { confVersion: 1, rangeVersion: 1 };
     const range = { start: lineKey('huning'), end: prefixEnd(lineKey('huning')) };
@@ -253,9 +255,9 @@ describe('railkv status', () => {
     const apis = { ...nodes, cluster: { ...nodes.cluster, routes: () => Promise.resolve([route]) } };
     const ran = await runWith(['status'], apis);
     expect(ran.code).toBe(EXIT.attention);
-    expect(ran.stdout).toContain('group 5 (huning) has no leader: nothing of it can be bought');
+    expect(ran.stdout).toContain('group 5 (huning) has no leader: it cannot serve writes or sales');
     expect(ran.stdout).toContain(
-      'start n2, n3: railkv serve --node n2; if they are lost for good: railkv recover plan',
+      'start n2, n3: railkv serve --node n2; if they are permanently lost: railkv recover plan',
     );
     expect(ran.stdout).toContain('3 groups, 1 with a leader');
   });

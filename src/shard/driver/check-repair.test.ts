@@ -52,11 +52,11 @@ describe('repair', () => {
     });
     expect(sim.decide()).toEqual([]);
     expect(sim.agenda.waiting.get(1)).toContain(
-      '1 of 3 copies answer and 2 must, so that nobody can change the group: the copies on n2 and n3 are damaged',
+      '1 of 3 replicas respond and 2 are needed, so the group cannot be changed: the replicas on n2 and n3 are corrupt',
     );
     sim.putNode(simNode('n2', { health: 'disconnected' }));
     sim.decide();
-    expect(sim.agenda.waiting.get(1)).toContain('start n2; the copy on n3 is damaged');
+    expect(sim.agenda.waiting.get(1)).toContain('start n2; the replica on n3 is corrupt');
   });
 
   it('says why it can do nothing when there is no other node', () => {
@@ -128,7 +128,7 @@ describe('repair', () => {
     );
     expect(sim.decide()).toEqual([]);
     expect(sim.agenda.waiting.get(1)).toBe(
-      'n1 is decommissioned, and no other node can take a copy: add a node, or free n4, which keeps one that does not vote (railkv group remove-replica 1 --node n4)',
+      'n1 is being decommissioned, and no other node can take a replica: add a node, or free n4, which hosts a learner (railkv group remove-replica 1 --node n4)',
     );
   });
 

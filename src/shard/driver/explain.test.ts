@@ -169,7 +169,7 @@ describe('explaining a group', () => {
     const nodes = nodePictures({ facts: cluster.machine, picture, hearing: cluster, times }, false);
     expect(nodes).toHaveLength(4);
     expect(nodes[3]).toMatchObject({ node: { nodeId: 'n4', health: 1 }, leaders: 0 });
-    expect(nodes[3]?.notes?.[0]).toContain('it has not been heard for a while');
+    expect(nodes[3]?.notes?.[0]).toContain('it has not reported recently');
     expect(nodes[3]?.silentMs).toBeGreaterThan(50_000);
   });
 });

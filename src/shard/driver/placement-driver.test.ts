@@ -147,7 +147,7 @@ describe('the driver', () => {
     expect(driven.machine.view.groups().filter(({ replicas }) => replicas[0]?.node === 'n1')).toEqual([]);
     expect(history(driven).find(({ kind }) => kind === 'node-drain')).toMatchObject({
       result: 'done',
-      message: 'n1 leads nothing: it can be stopped',
+      message: 'n1 leads no groups: it can be stopped',
     });
     setState(driven, 'n1', ACTIVE ?? 0);
     driven.run(60);
@@ -184,9 +184,7 @@ describe('the driver', () => {
     driven.hidden.set('n2', [99]);
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
-    expect(waitsFor('n2')).toBe(
-      'n2 says that it still carries a copy of group 99: it is removed once that is gone',
-    );
+    expect(waitsFor('n2')).toBe('n2 still hosts a replica of group 99: it is removed once that is gone');
     driven.hidden.delete('n2');
     driven.run(20);
     expect(stateOf('n2')).toBe('removed');
@@ -197,7 +195,7 @@ describe('the driver', () => {
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
     expect(waitsFor('n2')).toBe(
-      'n3 carries group 77, whose leader placement has not heard yet: n2 may have a copy of it',
+      'n3 hosts group 77, whose leader has not reported yet: n2 may have a replica of it',
     );
     driven.hidden.delete('n3');
     driven.run(20);
@@ -208,7 +206,7 @@ describe('the driver', () => {
     driven.ahead.add(4);
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
-    expect(waitsFor('n2')).toBe('group 4 has changed its members since placement knew them: n2 may be one');
+    expect(waitsFor('n2')).toBe('group 4 has changed its members since its last report: n2 may be a member');
     driven.ahead.delete(4);
     driven.run(20);
     expect(stateOf('n2')).toBe('removed');
@@ -219,7 +217,7 @@ describe('the driver', () => {
     emptied('n2');
     expect(stateOf('n2')).toBe('decommissioning');
     expect(waitsFor('n2')).toMatch(
-      /^n2 is silent and cannot say that it carries nothing: start it, or it is removed once it is down \(silent for 30 min\); if its disk is lost for good: railkv node decommission n2 --lost$/,
+      /^n2 is unreachable and cannot confirm that it is empty: start it, or it is removed once it is down \(unreachable for 30 min\); if its disk is permanently lost: railkv node decommission n2 --lost$/,
     );
     driven.run(30 * 60);
     expect(stateOf('n2')).toBe('removed');
@@ -233,7 +231,7 @@ describe('the driver', () => {
     setState(driven, 'n2', DECOMMISSIONING ?? 2);
     driven.run(30);
     const operator = driven.machine.operators.ofNode('n2');
-    expect(operator?.doing).toMatch(/^\d+ of \d+ copies left$/);
+    expect(operator?.doing).toMatch(/^\d+ of \d+ replicas left$/);
     expect(history(driven)[0]).toMatchObject({ result: 'failed', message: 'LAST_COPY: not today' });
   });
 

@@ -29,15 +29,15 @@ describe('a new copy', () => {
       });
       expect(target(simNode('n3', { zone: 'c', ...life }))).toEqual({
         kind: 'none',
-        why: 'no other node can take a copy: add a node',
+        why: 'no other node can take a replica: add a node',
         passes: false,
       });
     },
   );
 
   it.each([
-    ['was not heard for a while', { health: 'disconnected' }, 'it has not been heard for a while'],
-    ['is low on disk', { lowOnDisk: true }, 'it is low on disk: free some, or add a node'],
+    ['was not heard for a while', { health: 'disconnected' }, 'it has not reported recently'],
+    ['is low on disk', { lowOnDisk: true }, 'it is low on disk: free some space, or add a node'],
   ] as const)('waits for the best place where its node only %s', (_, life, why) => {
     expect(target(simNode('n3', { zone: 'c', ...life }), inZoneA)).toEqual({
       kind: 'none',

@@ -185,7 +185,7 @@ describe('railkv doctor', () => {
   it('exits 0 and says what it looked at', async () => {
     const ran = await runWith(['doctor'], apisOf({}));
     expect(ran.code).toBe(EXIT.ok);
-    expect(ran.stdout).toContain('ok  holds ended at their deadlines');
+    expect(ran.stdout).toContain('ok  holds expired at their deadlines');
     expect(ran.stdout).toContain('3 nodes, 3 groups: nothing found');
   });
 

@@ -145,7 +145,7 @@ describe('railkv group set-ack-quorum for many groups', () => {
     ]);
     const refused = await cluster.run('1', '--all');
     expect(refused.code).toBe(EXIT.refused);
-    expect(refused.stderr).toContain('4 groups of 3 voters: one lost disk can lose sales');
+    expect(refused.stderr).toContain('4 groups of 3 voters: one lost disk can lose acknowledged sales');
     expect(cluster.changed).toEqual([]);
     const raised = await cluster.run('2', '--all', '--only-raise');
     expect(raised.stdout).toContain('1 with a higher one left alone');

@@ -51,7 +51,7 @@ describe('the arithmetic of a group', () => {
   it('names what gets worse, and only that', () => {
     expect(losses({ voters: 3, ackQuorum: 2 }, { voters: 3, ackQuorum: 2 })).toEqual([]);
     expect(losses({ voters: 3, ackQuorum: 2 }, { voters: 3, ackQuorum: 1 })).toEqual([
-      'one lost disk can lose sales that were answered',
+      'one lost disk can lose acknowledged sales',
       'with any voter down no leader can be elected',
     ]);
     expect(describeVotes({ voters: 3, ackQuorum: 2 })).toContain('sells with 1 down');
@@ -115,7 +115,7 @@ describe('railkv group', () => {
     const fake = cluster({ after });
     const refused = await runWith(['group', 'set-ack-quorum', '2', '1'], { cluster: fake });
     expect(refused.code).toBe(EXIT.refused);
-    expect(refused.stderr).toContain('one lost disk can lose sales');
+    expect(refused.stderr).toContain('one lost disk can lose acknowledged sales');
     expect(fake.asked).toHaveLength(1);
     expect((await runWith(['group', 'set-ack-quorum', '2', '1', '--yes'], { cluster: fake })).code).toBe(
       EXIT.ok,

@@ -63,9 +63,9 @@ describe('railkv node', () => {
     const ran = await runWith(['node', 'drain', 'n2'], { operations });
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stderr).toContain('3 voters, ack quorum 2: sells with 1 down');
-    expect(ran.stderr).toContain('they sell with 0 more down');
+    expect(ran.stderr).toContain('they tolerate 0 more failures');
     expect(ran.stderr).toContain('2 left');
-    expect(ran.stdout).toContain('done n2 leads nothing');
+    expect(ran.stdout).toContain('done n2 leads no groups');
     expect(asked).toEqual([true, false]);
   });
 
@@ -88,7 +88,7 @@ describe('railkv node', () => {
     expect((await runWith(['node', 'decommission', 'n2'], fake, terminal)).code).toBe(EXIT.refused);
     expect(fake.asked).toEqual([true, true]);
     expect((await runWith(['node', 'decommission', 'n2', '--yes'], fake)).stdout).toContain(
-      'removed for good',
+      'removed permanently',
     );
   });
 
@@ -96,7 +96,7 @@ describe('railkv node', () => {
     const { operations } = changing('decommission');
     const few = { ...operations, nodes: nodes('a', 'b', 'c', 'c') };
     const ran = await runWith(['node', 'decommission', 'n2', '--dry-run'], { operations: few });
-    expect(ran.stderr).toContain('there are 2 zones for 3 copies');
+    expect(ran.stderr).toContain('there are 2 zones for 3 replicas');
   });
 
   it('does nothing for what is so already, a removed node included', async () => {
@@ -115,7 +115,7 @@ describe('railkv node', () => {
     const { operations } = changing('drain');
     const drain = () => answer({ node: { nodeId: 'n2', state: 1 }, operatorId: 7 });
     const ran = await runWith(['node', 'drain', 'n2'], { operations: { ...operations, drain } });
-    expect(ran.stderr).toContain('under way already: operator 7');
+    expect(ran.stderr).toContain('already in progress: operator 7');
     expect(ran.code).toBe(EXIT.ok);
   });
 
@@ -137,13 +137,13 @@ describe('railkv node', () => {
     });
     const ran = await runWith(['node', 'drain', 'n2'], once);
     expect(ran.code).toBe(EXIT.ok);
-    expect(ran.stderr).toContain('asking again');
+    expect(ran.stderr).toContain('retrying');
     const ever = changing('drain', () => {
       throw new RailkvError('UNREACHABLE', 'connection refused');
     });
     const lost = await runWith(['node', 'drain', 'n2'], ever);
     expect(lost.code).toBe(EXIT.unavailable);
-    expect(lost.stderr).toContain('go on watching: railkv operator show 7 --wait');
+    expect(lost.stderr).toContain('resume watching: railkv operator show 7 --wait');
   });
 
   it('stops watching when its time is up, and fails when the drain was taken back', async () => {
@@ -191,7 +191,7 @@ describe('railkv node', () => {
     });
     expect(ran.stdout).toContain('n2');
     expect(ran.stdout).not.toContain('n1 ');
-    expect(ran.stderr).toContain('1 operator under way: railkv operator list');
+    expect(ran.stderr).toContain('1 operator in progress: railkv operator list');
     const none = await runWith(['node', 'list', '--label', 'zone=x'], { operations });
     expect(none.code).toBe(EXIT.refused);
     expect(none.stderr).toContain('there are zone=a, zone=b');
@@ -308,7 +308,7 @@ describe('railkv maintenance, operator, group why and line', () => {
       Promise.resolve({ operators: asked?.node === 'n2' ? [ended] : [], more: false } as never);
     const node: Operations['node'] = () => Promise.resolve({ operators: [], leaving: [] } as never);
     const none = await runWith(['operator', 'history', '--node', 'n1'], { operations: { operators, node } });
-    expect(none).toMatchObject({ stdout: '', stderr: 'nothing on n1 has ended yet\n' });
+    expect(none).toMatchObject({ stdout: '', stderr: 'no operator on n1 has finished yet\n' });
     const some = await runWith(['operator', 'history', '--node', 'n2'], { operations: { operators } });
     expect(some.stdout).toMatch(/ENDED \+08:00 /);
     expect(some.stdout).toContain('1970-01-01 08:01:01');
@@ -318,7 +318,7 @@ describe('railkv maintenance, operator, group why and line', () => {
     const ended = { operator: { operatorId: 3, nodeId: '', group: 2, result: 1 }, changed: false };
     const cancelOperator = () => Promise.resolve(ended as never);
     const ran = await runWith(['operator', 'cancel', '3'], { operations: { cancelOperator } });
-    expect(ran.stdout).toContain('has ended already (done)');
+    expect(ran.stdout).toContain('has already finished (done)');
     expect((await runWith(['operator', 'cancel', 'x'])).code).toBe(EXIT.usage);
   });
 

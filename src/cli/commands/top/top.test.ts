@@ -100,7 +100,7 @@ describe('railkv top', () => {
   it('names a node that does not answer and exits 5', async () => {
     const ran = await runWith(['top', '--every', '100ms', '--count', '1'], apis('n3'));
     expect(ran.code).toBe(EXIT.attention);
-    expect(ran.stdout).toContain('n3 does not answer');
+    expect(ran.stdout).toContain('n3 does not respond');
   });
 
   it('is refused who may not look, and no node is called silent', async () => {
