@@ -12,7 +12,7 @@ describe('passengers', () => {
   });
 
   it.each([
-    [[], /nobody/],
+    [[], /no passenger/],
     [['a', 'b', 'c', 'd', 'e', 'f'], /too many/],
     [['a', 'a:window'], /twice/],
     [['a:widow'], /not a valid seat preference/],

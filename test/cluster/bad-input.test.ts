@@ -63,20 +63,20 @@ describe('the command', () => {
       'an unknown train',
       { train: 'G9' },
       1,
-      /train G9 does not run from 北京南 to 上海虹桥 on .* \(RUN_NOT_FOUND\)\n next: see what does: railkv query --from 北京南/,
+      /train G9 does not run from 北京南 to 上海虹桥 on .* \(RUN_NOT_FOUND\)\n next: list the trains: railkv query --from 北京南/,
     ],
     ['a day without trains', { date: '2030-01-01' }, 1, /on 2030-01-01 \(RUN_NOT_FOUND\)/],
     [
       'a day that there is not',
       { date: '2026-02-30' },
       2,
-      /'2026-02-30' is no date \(USAGE\)\n next: write a date as/,
+      /'2026-02-30' is not a valid date \(USAGE\)\n next: write a date as/,
     ],
     [
       'an unknown class',
       { class: 'sleeper' },
       1,
-      /no such class \(CLASS_NOT_FOUND\)\n next: see the classes of the train/,
+      /no such class \(CLASS_NOT_FOUND\)\n next: list the train's classes/,
     ],
     [
       'the way back',
@@ -88,7 +88,7 @@ describe('the command', () => {
       'a class sold out',
       { class: 'first' },
       1,
-      /too few seats are left .* \(SOLD_OUT\)\n next: see what else is free/,
+      /too few seats are left .* \(SOLD_OUT\)\n next: search for other seats/,
     ],
     [
       'a passenger who has a seat',
@@ -100,7 +100,7 @@ describe('the command', () => {
       'a closed sale',
       { train: 'G11' },
       1,
-      /closed for sale \(SALE_CLOSED\)\n next: open it: railkv sale open/,
+      /closed for sale \(SALE_CLOSED\)\n next: open the sale: railkv sale open/,
     ],
     [
       'a request id of another request',
@@ -108,12 +108,7 @@ describe('the command', () => {
       1,
       /\(REQUEST_ID_REUSED\)\n next: .*leave the id out/,
     ],
-    [
-      'no name of the caller',
-      { as: '' },
-      2,
-      /the caller has no name \(USAGE\)\n next: say who you are: --as CALLER/,
-    ],
+    ['no name of the caller', { as: '' }, 2, /the caller name is empty \(USAGE\)\n next: pass --as CALLER/],
     [
       'a cluster that is not there',
       { cluster: '127.0.0.1:1', timeout: '2s' },
@@ -129,10 +124,10 @@ describe('the command', () => {
     await refused(
       ['confirm', 'nonsense'],
       2,
-      /'nonsense' is no order reference \(USAGE\)\n next: .*LINE\/TRAIN\/DATE\/ID/,
+      /'nonsense' is not a valid order reference \(USAGE\)\n next: .*LINE\/TRAIN\/DATE\/ID/,
     );
     await refused(['refund', mine.reference, '--as', 'somebody'], 1, /\(ORDER_NOT_FOUND\)\n next: .*--as/);
-    await refused(['confirm', mine.reference], 1, /\(NOT_A_HOLD\)\n next: look at the order/);
+    await refused(['confirm', mine.reference], 1, /\(NOT_A_HOLD\)\n next: check the order/);
     expect(await cluster.books()).toBe(books);
   });
 
@@ -258,7 +253,7 @@ describe('the SDK', () => {
     await refused(
       ['confirm', held.reference],
       1,
-      /the hold ended at its deadline .* \(HOLD_EXPIRED\)\n next: .*buy anew/,
+      /the hold ended at its deadline .* \(HOLD_EXPIRED\)\n next: .*buy or hold them again/,
     );
     expect(await cluster.books()).toBe(books);
   });

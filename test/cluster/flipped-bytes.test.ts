@@ -149,7 +149,7 @@ describe('one flipped byte', () => {
     const { code, out } = await cluster.cli(['status']);
     expect(code).toBe(5);
     expect(out).toMatch(
-      new RegExp(`problem: the replica of group ${group} .* on ${NODE} is damaged and has stopped`),
+      new RegExp(`problem: the replica of group ${group} .* on ${NODE} is corrupt and has stopped`),
     );
     const scan = cluster.client.cluster.scanReplica(NODE, group!);
     await expect(

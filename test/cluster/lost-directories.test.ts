@@ -30,7 +30,7 @@ describe('a directory that is not what it was', () => {
     expect(await cluster.client.tickets.order(sold.reference)).toMatchObject({ state: 'sold' });
     const { code, out } = await cluster.cli(['status']);
     expect(code).toBe(5);
-    expect(out).toMatch(/problem: n2 \(\S+\) does not answer/);
+    expect(out).toMatch(/problem: n2 \(\S+\) does not respond/);
     expect(out).toMatch(/next: start it: railkv serve --node n2/);
   });
 

@@ -8,21 +8,33 @@ import { checkRanges } from './ranges.js';
 import { checkReplicas } from './replicas.js';
 
 export interface Check {
-  /** The statement that holds if the check finds nothing. */
+  /** The statement that holds if the check finds nothing, for the text output. */
+  readonly title: string;
+  /** Identifies the check in JSON output, so it must not change. */
   readonly claim: string;
   readonly run: (examination: Examination) => readonly Finding[];
 }
 
 const CHECKS: readonly Check[] = [
   {
-    claim: 'nodes respond, groups have leaders, and disk space, clocks and versions are fine',
+    claim: 'nodes answer, have leaders, room, clocks and versions that fit',
+    title: 'nodes respond, groups have leaders, and disk space, clocks and versions are fine',
     run: ({ view }) => nodeProblems(view),
   },
-  { claim: 'every key on sale has one group, and placement agrees with the groups', run: checkRanges },
-  { claim: 'replicas are on the right nodes, and identical at the same log index', run: checkReplicas },
-  { claim: 'holds expired at their deadlines', run: checkHolds },
   {
-    claim: 'pending payments, refunds and notifications are being processed',
+    claim: 'every key on sale has one group, and placement agrees with the groups',
+    title: 'every key on sale has one group, and placement agrees with the groups',
+    run: checkRanges,
+  },
+  {
+    claim: 'replicas are where they belong, and the same at the same index',
+    title: 'replicas are on the right nodes, and identical at the same log index',
+    run: checkReplicas,
+  },
+  { claim: 'holds ended at their deadlines', title: 'holds expired at their deadlines', run: checkHolds },
+  {
+    claim: 'somebody looks after what orders owe',
+    title: 'pending payments, refunds and notifications are being processed',
     run: ({ view }) => orderProblems(view),
   },
 ];

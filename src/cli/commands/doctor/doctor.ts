@@ -65,10 +65,10 @@ export function addDoctor(parent: Command, cli: Cli): void {
 }
 
 function render({ check, findings }: Diagnosis, { colours, terminal }: Invocation): string {
-  if (findings.length === 0) return `${colours.green('ok')}  ${check.claim}\n`;
+  if (findings.length === 0) return `${colours.green('ok')}  ${check.title}\n`;
   const lines = findings.map(
     ({ message, next }) =>
       `    ${hanging(colours.red(message), 4, terminal.columns)}\n    ${colours.cyan('next:')} ${hanging(next, 10, terminal.columns)}\n`,
   );
-  return `${colours.red('failed:')} ${check.claim}\n${lines.join('')}`;
+  return `${colours.red('failed:')} ${check.title}\n${lines.join('')}`;
 }
