@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { garbledWord } from './arguments.js';
 
-describe('the words of a command line', () => {
+describe('command-line arguments', () => {
   const bytes =
     (...parts: (string | number[])[]) =>
     () =>
       Buffer.concat(parts.map((part) => Buffer.from(part)));
 
-  it('are refused where they were no UTF-8, and taken where they are', () => {
+  it('are rejected only if they were not valid UTF-8', () => {
     const key = Buffer.from([0xb1, 0xb1]).toString();
     expect(garbledWord(['kv', 'get', key], bytes('kv\0get\0', [0xb1, 0xb1]))).toBe(key);
     expect(garbledWord(['kv', 'get', '\ufffd'], bytes('kv\0get\0\ufffd'))).toBeUndefined();

@@ -36,7 +36,7 @@ describe('dates on the command line', () => {
 describe('instants', () => {
   const instant = Date.UTC(2026, 10, 22, 18, 5, 9);
 
-  it('are told where the trains run', () => {
+  it('are shown in the time zone of the trains', () => {
     expect(dateIn('Asia/Shanghai', instant)).toBe('2026-11-23');
     expect(timeIn('Asia/Shanghai', instant)).toBe('02:05');
     expect(dateIn('UTC', instant)).toBe('2026-11-22');
@@ -49,12 +49,12 @@ describe('instants', () => {
     expect(Date.parse(isoIn('America/St_Johns', instant))).toBe(instant);
   });
 
-  it('refuse a zone that is none', () => {
+  it('reject an unknown time zone', () => {
     expect(() => checkTimezone('Mars/Base')).toThrow(UsageError);
   });
 });
 
-describe('spans of time', () => {
+describe('durations', () => {
   it.each([
     ['500ms', 500],
     ['30s', 30_000],

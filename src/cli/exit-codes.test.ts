@@ -3,7 +3,7 @@ import { ERRORS, type Reason } from '../proto/errors.js';
 import { EXIT, exitCodeOfReason } from './exit-codes.js';
 
 describe('exit codes', () => {
-  it('tell a refusal, an unknown outcome and an absence apart', () => {
+  it('distinguish a refusal, an unknown outcome and unavailability', () => {
     expect(exitCodeOfReason('SOLD_OUT', true)).toBe(EXIT.refused);
     expect(exitCodeOfReason('UNKNOWN', true)).toBe(EXIT.unknown);
     expect(exitCodeOfReason('ACK_QUORUM_AWAY', true)).toBe(EXIT.unavailable);
@@ -11,7 +11,7 @@ describe('exit codes', () => {
     expect(exitCodeOfReason('UNREACHABLE', false)).toBe(EXIT.unavailable);
   });
 
-  it('say unknown only of what may have changed something', () => {
+  it('report an unknown outcome only for commands that may change something', () => {
     for (const reason of Object.keys(ERRORS) as Reason[]) {
       expect(exitCodeOfReason(reason, false)).not.toBe(EXIT.unknown);
     }

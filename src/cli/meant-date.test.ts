@@ -47,7 +47,7 @@ const query = async (date: string, terminal = at(), ...more: string[]) => {
 };
 
 describe('tomorrow', () => {
-  it('is told by the clocks where the train leaves', async () => {
+  it('uses the time zone of the departure station', async () => {
     expect(await query('tomorrow')).toEqual({
       asked: ['2026-12-02', '2026-12-01'],
       shown: '2026-12-01',
@@ -55,16 +55,16 @@ describe('tomorrow', () => {
     });
   });
 
-  it('is what --timezone and RAILKV_TIMEZONE say', async () => {
+  it('uses --timezone or RAILKV_TIMEZONE if set', async () => {
     expect((await query('tomorrow', at(), '--timezone', 'Asia/Tokyo')).asked).toEqual(['2026-12-02']);
     expect((await query('today', at({ RAILKV_TIMEZONE: HONOLULU }))).asked).toEqual(['2026-11-30']);
   });
 
-  it('means nothing to a date that is written out', async () => {
+  it('does not affect an absolute date', async () => {
     expect((await query('2026-12-05')).asked).toEqual(['2026-12-05']);
   });
 
-  it('is found where no train runs on the other dates that it may be', async () => {
+  it('is resolved even if no train runs on the neighbouring dates', async () => {
     const asked: string[] = [];
     const tickets = {
       search: ({ date }: SearchRequest) => {
@@ -82,7 +82,7 @@ describe('tomorrow', () => {
     expect([ran.code, asked]).toEqual([EXIT.ok, ['2026-12-02', '2026-12-01']]);
   });
 
-  it('is so for the list of a line and for one run', async () => {
+  it('is resolved the same way for a line and for one run', async () => {
     const list = await runWith(
       ['timetable', 'list', 'oahu', '--date', 'today'],
       { tickets: trains([]) },

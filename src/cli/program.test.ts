@@ -46,7 +46,7 @@ describe('the command line', () => {
     }
   });
 
-  it('exits 2 on what it does not know, and suggests what may be meant', async () => {
+  it('exits 2 on an unknown command, and suggests a similar one', async () => {
     const ran = await runWith(['qeury']);
     expect(ran.code).toBe(EXIT.usage);
     expect(ran.stderr).toContain('Did you mean query?');
@@ -64,7 +64,7 @@ describe('the command line', () => {
     expect(ran.stderr).not.toContain('Exit codes:');
   });
 
-  it('shows the help of a command that there is by help too', async () => {
+  it('shows the help of a command through the help command too', async () => {
     expect((await runWith(['help', 'group'])).stdout).toContain('Usage: railkv group');
     expect((await runWith(['group', 'help', 'why'])).stdout).toContain('Usage: railkv group why');
   });

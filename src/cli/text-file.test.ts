@@ -45,7 +45,7 @@ describe.each(FORMS)('with %s', (_what, rewrite) => {
 });
 
 describe('a text file', () => {
-  it('whose values may be read in two ways is refused, unless its code page is named', () => {
+  it('with an ambiguous encoding is rejected, unless its code page is given', () => {
     const path = written(iconv.encode('class: première\n', 'windows-1252'));
     expect(() => readTextFile(path)).toThrow(TextFileError);
     expect(() => readTextFile(path)).toThrow(`${path}:1: the text is not UTF-8, and may be`);
@@ -59,7 +59,7 @@ describe('a text file', () => {
       expect(findSecurity({ ...source, token: written(saved), env: {} }).token).toBe(token);
   });
 
-  it('that is not there is said to be so', () => {
+  it('that does not exist is reported as missing', () => {
     expect(() => readTextFile('/nowhere/cluster.yaml')).toThrow(
       'cannot read /nowhere/cluster.yaml: there is no such file',
     );

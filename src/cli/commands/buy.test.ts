@@ -51,7 +51,7 @@ describe('buy', () => {
     expect(ran.closed).toBe(true);
   });
 
-  it('asks which where several trains have the number, and finds it by when it leaves', async () => {
+  it('reports several trains with one number, and selects one by departure time', async () => {
     const [early, late] = [0, 2].map((hours) =>
       sampleOffer({
         run: { line: 'jinghu', train: `G1/t${hours}`, date: '2026-12-01' },
@@ -97,7 +97,7 @@ describe('buy', () => {
     expect(ran.stderr).toContain('until 20:10 (10m left)\n       railkv confirm jinghu/G1/2026-12-01/o1\n');
   });
 
-  it('buys for a buyer whom a seller names, also when its outcome stays unknown', async () => {
+  it('buys on behalf of --buyer, and repeats that option if the outcome is unknown', async () => {
     const asked: unknown[] = [];
     const metadata = { requestId: 'r7', reference: 'jinghu/G1/2026-12-01/r7' };
     const tickets = {
@@ -173,7 +173,7 @@ describe('buy', () => {
     expect(ran.stderr).toContain('railkv query --from 北京南 --to 上海虹桥 --date 2026-12-01');
   });
 
-  it('does not call a train missing while its line is silent', async () => {
+  it('does not report a train as missing while its line is unreachable', async () => {
     const unanswered = [{ line: 'jinghu', reason: 'NO_LEADER', message: 'no leader' }];
     const ran = await runWith(['buy', ...G1, '--passenger', 'P1'], {
       tickets: { search: () => Promise.resolve({ offers: [], unanswered, ageMs: 0 }) },
@@ -181,7 +181,7 @@ describe('buy', () => {
     expect(ran.code).toBe(EXIT.unavailable);
   });
 
-  it('asks nothing of the cluster when the command line is wrong', async () => {
+  it('sends no request if the command line is invalid', async () => {
     for (const args of [
       ['buy', ...G1],
       ['buy', ...G1, '--passenger', 'P1:door'],

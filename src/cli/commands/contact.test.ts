@@ -47,7 +47,7 @@ describe('a contact', () => {
     expect(ran.stdout).toContain('alice@a.example  waiting: the railway has no mail server yet');
   });
 
-  it('can be set anew where what is kept is garbled', async () => {
+  it('can be set again if the stored value is corrupt', async () => {
     const { apis, set } = contacts({});
     apis.orders.contact = async () => {
       throw new RailkvError('INTERNAL', 'no contact', { metadata: { field: 'contact' } });
@@ -57,7 +57,7 @@ describe('a contact', () => {
     expect(await runWith(['contact'], apis)).not.toMatchObject({ code: EXIT.ok });
   });
 
-  it('says so where nobody is told', async () => {
+  it('reports that none is set', async () => {
     const ran = await runWith(['contact'], contacts({}).apis);
     expect(ran).toMatchObject({ code: EXIT.ok, stdout: '' });
     expect(ran.stderr).toBe(

@@ -8,7 +8,7 @@ const position = { group: 1, index: 5 };
 const asOf = { group: 1, index: 5, ageMs: 0, nodeId: 'n1' };
 
 describe('kv', () => {
-  it('gets a value as text, and bytes that are no text as base64', async () => {
+  it('prints a value as text, or as base64 if it is not UTF-8', async () => {
     const get = (key: string) =>
       Promise.resolve(key === 'a' ? { value: bytes('100'), asOf } : { value: Uint8Array.of(255), asOf });
     expect((await runWith(['kv', 'get', 'a'], { kv: { get } })).stdout).toBe('100\n');
@@ -40,7 +40,7 @@ describe('kv', () => {
     expect(String(put)).toBe('from a pipe');
   });
 
-  it('scans a prefix, and says where to go on', async () => {
+  it('scans a prefix, and prints the command for the next page', async () => {
     let range: unknown;
     const pairs = ['u/1', 'u/2', 'u/3'].map((key) => ({ key, value: bytes('x') }));
     const scan = (options?: object) => {
@@ -57,7 +57,7 @@ describe('kv', () => {
     expect((await runWith(['kv', 'scan', 'u/', '--keys'], { kv: { scan } })).stdout).toBe('u/1\nu/2\nu/3\n');
   });
 
-  it('goes on within a prefix, and says how without a word among the keys', async () => {
+  it('pages within a prefix, and keeps the hint out of standard output', async () => {
     let range: unknown;
     const keys = ['u/2', "u/it's"];
     const scan = (options?: object) => {

@@ -50,7 +50,7 @@ describe('messages', () => {
     );
   });
 
-  it('refuse what is no reference or number before asking anybody', async () => {
+  it('reject an invalid reference or limit before connecting', async () => {
     for (const args of [['o1'], ['--limit', '0'], ['--limit', '1001']])
       expect(await runWith(['messages', ...args])).toMatchObject({
         code: EXIT.usage,

@@ -17,7 +17,7 @@ describe('orders', () => {
     expect(ran.stdout).toContain('23B');
   });
 
-  it('refuse what is no reference before asking anybody', async () => {
+  it('reject an invalid reference before connecting', async () => {
     const ran = await runWith(['confirm', 'o1']);
     expect(ran).toMatchObject({ code: EXIT.usage, connectedWith: undefined });
   });
@@ -66,7 +66,7 @@ describe('orders', () => {
     expect(ran.stderr).toContain('as it was then, because it cannot be read now (NO_LEADER: nobody leads)');
   });
 
-  it('say who is in them when a refund names somebody else', async () => {
+  it('list their passengers when a refund names an unknown one', async () => {
     const refund = () =>
       Promise.reject(
         new RailkvError('ORDER_NOT_FOUND', 'you have no such order: check the reference', {
@@ -105,7 +105,7 @@ describe('orders', () => {
     ]);
   });
 
-  it('of a buyer are looked at and ended by a seller, and every next step names the buyer', async () => {
+  it('of a buyer can be read and cancelled by a seller, and every next step names the buyer', async () => {
     const done: unknown[] = [];
     const step = (name: string) => (reference: string, options?: object) => {
       done.push([name, reference, options]);
@@ -124,7 +124,7 @@ describe('orders', () => {
     expect(denied.stderr).toMatch(/next: docs\/security\.md lists the permissions of each role/);
   });
 
-  it('end in exit code 4 when nobody could serve them', async () => {
+  it('exit with 4 when the cluster is unavailable', async () => {
     const ran = await runWith(['confirm', REF], {
       tickets: { confirm: () => Promise.reject(new RailkvError('ACK_QUORUM_AWAY', 'one replica is up')) },
     });

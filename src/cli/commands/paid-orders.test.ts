@@ -71,7 +71,7 @@ const payable = (orders: FakeApis['orders'] = {}): FakeApis => ({
   },
 });
 
-describe('where tickets are paid for', () => {
+describe('with an order service', () => {
   it('query shows what each class costs', async () => {
     const fares = () =>
       Promise.resolve([{ currency: 'CNY', classes: [{ class: 'second', amount: 55_300 }] }]);
@@ -86,7 +86,7 @@ describe('where tickets are paid for', () => {
     expect(offers[0]?.classes).toMatchObject([{ price: 55_300, currency: 'CNY' }, { price: null }]);
   });
 
-  it('query shows seats all the same when nobody names prices, and says why', async () => {
+  it('query still shows seats when prices are unavailable, and explains why', async () => {
     const fares = () => Promise.reject(new RailkvError('UNREACHABLE', 'it does not answer'));
     const ran = await runWith(
       ['query', '--from', 'A', '--to', 'B', '--date', '2026-12-01'],
@@ -118,7 +118,7 @@ describe('where tickets are paid for', () => {
     expect(ran.stdout).toMatch(/^sold {2}CNY 553\.00 {2}G1/);
   });
 
-  it('what has no price is sold as where no order service runs, unless all has to be paid for', async () => {
+  it('a ticket without a fare is sold directly, unless the sales mode is paid', async () => {
     const place = () => Promise.reject(new RailkvError('NO_FARE', 'it has no price'));
     const sell = () => Promise.resolve(sampleOrder());
     const ran = async (sales: 'told' | 'paid', args: readonly string[]) => {
@@ -162,11 +162,11 @@ describe('pay', () => {
     expect((await runWith(['pay', REF, '--card', 'decline'], payable())).code).toBe(EXIT.usage);
   });
 
-  it('believes the order, not the bank whose answer is lost', async () => {
+  it('trusts the order when the response of the bank is lost', async () => {
     expect(await runWith(['pay', REF, '--card', 'lost'], payable())).toMatchObject({ code: EXIT.ok });
   });
 
-  it('says of tickets that were given back that they cannot be paid for again', async () => {
+  it('refuses to pay for refunded tickets', async () => {
     const pay = () => Promise.resolve({ payment: 'p1', url, amount: 55_300, currency: 'CNY', state: 'paid' });
     const debts = [{ number: 1, payment: 'p1', amount: 55_300, state: 'back' } as const];
     const back = placed({ state: 'refunded', money: money({ state: 'paid', paid: 55_300, debts }) });
@@ -183,7 +183,7 @@ describe('pay', () => {
     expect(ran.stderr).toContain('the order is already paid: nothing was charged');
   });
 
-  it('says that money goes back which came too late or was too little', async () => {
+  it('reports that a late or insufficient payment is refunded', async () => {
     const debt = { number: 1, payment: 'p1', amount: 55_299, state: 'owed' } as const;
     const get = () =>
       Promise.resolve(placed({ state: 'expired', money: money({ state: 'unpaid', debts: [debt] }) }));
@@ -235,7 +235,7 @@ describe('refund', () => {
     },
   });
 
-  it('shows first what comes back, and asks', async () => {
+  it('shows the quote first, and asks for confirmation', async () => {
     const asked: unknown[] = [];
     const terminal = Object.assign(new FakeTerminal(), { inIsTty: true, answer: 'n' });
     const ran = await runWith(['refund', REF], refunded(asked), terminal);
@@ -243,7 +243,7 @@ describe('refund', () => {
     expect(ran.stderr).toContain('refund: CNY 525.35 of CNY 553.00 (less 5 %)\nGo on? [y/N]');
   });
 
-  it('is made for what was quoted where nobody can be asked, and with --yes', async () => {
+  it('accepts the quote without a terminal, and with --yes', async () => {
     const asked: unknown[] = [];
     const script = await runWith(['refund', REF], refunded(asked));
     expect([script.code, script.stderr]).toEqual([
@@ -297,7 +297,7 @@ it('lists fit a narrow terminal, and leave out what the reference says', async (
   expect(stdout.split('\n')[0]).toMatch(/^TRAIN +DEPARTS +ARRIVES +TAKES +SECOND +CNY +BUSINESS +CNY$/);
 });
 
-it('money that came in another currency goes back in that one', async () => {
+it('a payment in another currency is refunded in that currency', async () => {
   const debts = [{ number: 1, payment: 'p1', amount: 55_300, currency: 'JPY', state: 'owed' } as const];
   const changes = [{ kind: 'owed back', atMs: now, amount: 55_300 }];
   const order = sampleOrder({ state: 'expired', money: money({ debts }), changes });
@@ -311,7 +311,7 @@ it('money that came in another currency goes back in that one', async () => {
   expect(stdout).toContain('owed back  JPY 55300');
 });
 
-it('order shows what happened, when, and whether the buyer was told', async () => {
+it('order shows each change, its time, and whether the buyer was notified', async () => {
   const changes = [
     { kind: 'held', atMs: now },
     { kind: 'sold', atMs: now + MINUTE, amount: 55_300 },

@@ -31,7 +31,7 @@ describe('query', () => {
     expect(ran.stderr).toBe('2 trains on 2026-12-01, as of 120 ms ago (stale read, answered by n2)\n');
   });
 
-  it('names lines that did not answer, and is then no success', async () => {
+  it('names the lines that did not respond, and fails', async () => {
     const unanswered = [{ line: 'jingguang', reason: 'NO_LEADER', message: 'an election is under way' }];
     const ran = await runWith(ARGS, answer({ offers: [sampleOffer()], unanswered }));
     expect(ran.code).toBe(EXIT.unavailable);
@@ -47,7 +47,7 @@ describe('query', () => {
     });
   });
 
-  it('says what it looked for where other trains may run', async () => {
+  it('names the filters that may hide other trains', async () => {
     const ran = await runWith([...ARGS, '--train', 'G9', '--class', 'gold'], answer({}));
     expect(ran.stderr).toBe(
       'no train from 北京南 to 上海虹桥 on 2026-12-01 with --train G9 and --class gold; without it there may be others\n',
@@ -68,7 +68,7 @@ describe('query', () => {
     expect(ran.stdout).toContain('closed');
   });
 
-  it('asks at the freshness it was told', async () => {
+  it('uses the requested read level', async () => {
     let read: unknown;
     await runWith([...ARGS, '--read', 'linearizable'], {
       tickets: {

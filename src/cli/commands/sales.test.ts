@@ -17,8 +17,8 @@ function apis(over: Partial<typeof sampleCluster> = {}) {
   };
 }
 
-describe('sales', () => {
-  it('are shown, with the services that follow', async () => {
+describe('railkv sales', () => {
+  it('shows the mode and the connected services', async () => {
     const { set, ...cluster } = apis({ sales: 'paid', services: ['orders.example:7300'] });
     const { stdout } = await runWith(['sales'], cluster);
     expect(stdout).toContain('sales mode is paid: buyers must order through the order service');
@@ -26,14 +26,14 @@ describe('sales', () => {
     expect(set).toEqual([]);
   });
 
-  it.each(['notify', 'told'])('accept the mode %s, which JSON calls told', async (mode) => {
+  it.each(['notify', 'told'])('accepts the mode %s, which JSON calls told', async (mode) => {
     const { set, ...cluster } = apis();
     const ran = await runWith(['sales', mode, '-o', 'json'], cluster);
     expect(JSON.parse(ran.stdout)).toMatchObject({ sales: 'told', changed: true });
     expect(set).toEqual([{ sales: 2 }]);
   });
 
-  it('are set once, and name what buyers then need', async () => {
+  it('sets the mode once, and suggests starting an order service', async () => {
     const { set, ...cluster } = apis();
     const ran = await runWith(['sales', 'paid', '-o', 'json'], cluster);
     expect(JSON.parse(ran.stdout)).toEqual({ sales: 'paid', changed: true, services: [] });

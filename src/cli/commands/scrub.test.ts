@@ -41,7 +41,7 @@ const apis = (reads: Reads, asked: number[][] = []): FakeApis => ({
 });
 
 describe('railkv scrub', () => {
-  it('says what every node read, and exits 0 when all is as it was written', async () => {
+  it('prints the totals of every node, and exits 0 if all data is intact', async () => {
     const ran = await runWith(
       ['scrub'],
       apis(() => [done(0), done(2)]),
@@ -60,7 +60,7 @@ describe('railkv scrub', () => {
     expect(asked).toEqual([[2, 3]]);
   });
 
-  it('refuses a group that the cluster has not, rather than finding each node at fault', async () => {
+  it('rejects an unknown group instead of blaming each node', async () => {
     const ran = await runWith(
       ['scrub', '--group', '99'],
       apis(() => new RailkvError('GROUP_NOT_FOUND', 'node n1 has no replica of group 99')),
@@ -70,7 +70,7 @@ describe('railkv scrub', () => {
     expect(ran.stdout).toBe('');
   });
 
-  it('is refused who may not scrub, and no node is found at fault', async () => {
+  it('reports a permission error instead of blaming the nodes', async () => {
     const ran = await runWith(
       ['scrub'],
       apis(() => new RailkvError('PERMISSION_DENIED', 'a buyer may not call Admin/Scrub')),
@@ -95,7 +95,7 @@ describe('railkv scrub', () => {
     expect((await runWith(['scrub'], other(41))).code).toBe(EXIT.ok);
   });
 
-  it('is not content with a node that could not be read to the end', async () => {
+  it('reports a node whose scrub did not finish', async () => {
     const ran = await runWith(
       ['scrub', '-o', 'json'],
       apis((node) => (node === 'n1' ? new RailkvError('UNREACHABLE', 'gone') : [done(2)])),

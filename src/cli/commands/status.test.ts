@@ -74,21 +74,21 @@ describe('railkv status during a rolling upgrade', () => {
 });
 
 describe('the nodes in railkv status', () => {
-  it('have no column for what there is nothing to say about', async () => {
+  it('have no empty optional columns', async () => {
     const ran = await runWith(['status'], clusterOf({ nodes: {} }));
     expect(ran.stdout).toMatch(/^NODE {2}STATE {2}LEADS {2}FOLLOWS +MEMORY {2}DISK FREE +UP {2}CLIENT$/m);
     expect(ran.stdout).toContain('level 2, version 0.1.0');
     expect(ran.stdout).not.toMatch(/maintenance|operator/);
   });
 
-  it('are not to be started while somebody takes them out', async () => {
+  it('are not suggested for a restart while they are being decommissioned', async () => {
     const nodes = { n3: { node: { state: 2, health: 2 }, leftToMove: 3 } };
     const ran = await runWith(['status'], clusterOf({ nodes, silent: ['n3'] }));
     expect(ran.stdout).toContain('it is being decommissioned');
     expect(ran.stdout).not.toContain('start it:');
   });
 
-  it('say where they are in their life', async () => {
+  it('show their lifecycle state', async () => {
     const nodes = {
       n1: { node: { state: 1 }, leftToMove: 3 },
       n2: { node: { state: 2 }, leftToMove: 2, copiesLeaving: 1 },
@@ -101,7 +101,7 @@ describe('the nodes in railkv status', () => {
     expect(ran.stdout).toMatch(/ MOVING /);
   });
 
-  it('tell one that answers people but is not heard by the placement driver', async () => {
+  it('show a node that responds but does not report to the placement driver', async () => {
     const ran = await runWith(['status'], clusterOf({ nodes: { n2: { node: { health: 1 } } } }));
     expect(rowOf(ran.stdout, 'n2')).toMatch(/^n2 +up, disconnected /);
     expect(rowOf(ran.stdout, 'n1')).toMatch(/^n1 +up +0/);
@@ -153,7 +153,7 @@ describe('the groups in railkv status', () => {
     expect(ran.stdout).toMatch(/^ +2 +jinghu from G5 +n1 /m);
   });
 
-  it('are named where they keep a sale on fewer disks than the cluster does, which is no problem', async () => {
+  it('are mentioned, without counting as a problem, if they are below the default redundancy', async () => {
     const configuration = { ...sampleGroup(2, 1, 1).configuration, voters: [1], ackQuorum: 1 };
     const ran = await runWith(['status'], withGroup({ configuration }));
     expect(ran.code).toBe(EXIT.ok);
@@ -162,7 +162,7 @@ describe('the groups in railkv status', () => {
     expect(JSON.parse(whole.stdout)).toMatchObject({ weakerGroups: [] });
   });
 
-  it('are named where their time is ahead of the clocks, which a purchase mends', async () => {
+  it('are mentioned if their time is ahead of the clocks', async () => {
     const hours = 8 * 3_600_000;
     const ahead = withGroup({ timeMs: NOW + hours });
     const ran = await runWith(['status'], ahead);
@@ -174,7 +174,7 @@ describe('the groups in railkv status', () => {
   });
 });
 
-describe('railkv status of who may not ask', () => {
+describe('railkv status with rejected credentials', () => {
   const denied = new RailkvError('PERMISSION_DENIED', 'a buyer may not call Admin/NodeStatus');
   const refusedBy = (...nodes: readonly string[]): FakeApis => {
     const apis = clusterOf({ nodes: {} });
@@ -188,14 +188,14 @@ describe('railkv status of who may not ask', () => {
     };
   };
 
-  it('is refused, rather than that of a cluster whose nodes are all to be started or removed', async () => {
+  it('reports the rejection instead of listing every node as unreachable', async () => {
     const ran = await runWith(['status'], refusedBy('n1', 'n2', 'n3'));
     expect(ran.code).toBe(EXIT.refused);
     expect(ran.stderr).toContain('PERMISSION_DENIED');
     expect(ran.stdout).toBe('');
   });
 
-  it('is refused also while a node is away besides', async () => {
+  it('reports the rejection even if another node is down', async () => {
     const apis = refusedBy('n1', 'n2', 'n3');
     const away = new RailkvError('UNREACHABLE', 'nobody listens there');
     const nodeStatus = (node: string) => Promise.reject(node === 'n1' ? away : denied);
@@ -203,7 +203,7 @@ describe('railkv status of who may not ask', () => {
     expect(ran.code).toBe(EXIT.refused);
   });
 
-  it('names one node that refuses what the others let in, and does not say to remove it', async () => {
+  it('names a single node that rejects the caller, and does not suggest removing it', async () => {
     const ran = await runWith(['status'], refusedBy('n2'));
     expect(ran.code).toBe(EXIT.attention);
     expect(ran.stdout).toContain('n2 (127.0.0.1:7202) does not respond: a buyer may not');
@@ -224,7 +224,7 @@ describe('railkv status', () => {
     expect(ran.stdout).toContain('1 operator in progress: railkv operator list\n');
   });
 
-  it('says that lives of nodes are not known while the placement driver does not answer', async () => {
+  it('reports that node states are unknown while the placement driver does not respond', async () => {
     const ran = await runWith(['status'], clusterOf({}));
     expect(ran.stdout).toContain('the placement driver does not respond (group 0 elects a leader)');
     expect(rowOf(ran.stdout, 'n1')).toMatch(/^n1 +up /);

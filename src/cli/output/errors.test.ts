@@ -7,7 +7,7 @@ import { CommandFailed, complaintOf, renderComplaint, renderComplaintJson } from
 
 const plain = coloursFor(false, {});
 
-describe('a complaint', () => {
+describe('a printed error', () => {
   it('says what is wrong, why, and what to do next', () => {
     const complaint = complaintOf(new RailkvError('SOLD_OUT', 'no second class seat is left'), true);
     expect(complaint.exitCode).toBe(EXIT.refused);
@@ -34,7 +34,7 @@ describe('a complaint', () => {
     expect(complaintOf(new UsageError("'x' is no date", 'write a date'), true).exitCode).toBe(EXIT.usage);
   });
 
-  it('has a next step for every reason of the table, and for what the system refuses', () => {
+  it('has a next step for every reason and for system errors', () => {
     for (const reason of Object.keys(ERRORS) as Reason[])
       expect(complaintOf(new RailkvError(reason, 'no'), false).next, reason).toMatch(/\w{3}/);
     const missing = Object.assign(new Error("ENOENT: no such file or directory, open 'x'"), {
@@ -48,12 +48,12 @@ describe('a complaint', () => {
     expect(complaintOf(error, false)).toMatchObject({ exitCode: EXIT.unavailable, reason: 'LOCKED' });
   });
 
-  it('takes a certificate that does not fit its key for one that is being renewed: the node may start later', () => {
+  it('treats a certificate that does not match its key as temporary, because it may be mid-renewal', () => {
     const error = Object.assign(new Error('n1.key is not the key of n1.crt'), { code: 'CREDENTIALS' });
     expect(complaintOf(error, false)).toMatchObject({ exitCode: EXIT.unavailable, reason: 'CREDENTIALS' });
   });
 
-  it('shows the trace of a fault of our own, and never as a refusal', () => {
+  it('shows the stack trace of a bug, and never reports it as a refusal', () => {
     const complaint = complaintOf(new TypeError('undefined is not a function'), true);
     expect(complaint.exitCode).toBe(EXIT.internal);
     expect(renderComplaint(complaint, plain)).toContain('errors.test.ts');

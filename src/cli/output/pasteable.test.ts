@@ -19,7 +19,7 @@ describe('a suggested command', () => {
     expect(stderr).toContain(`railkv order ${REF} --buyer alice\n`);
   });
 
-  it('is as short as it can be where nothing was', async () => {
+  it('is unchanged if no options were typed', async () => {
     expect((await runWith(['order', REF], { tickets })).stderr).toBe(` next: railkv refund ${REF}\n`);
   });
 
@@ -33,7 +33,7 @@ describe('a suggested command', () => {
     expect(JSON.parse(stdout)).toMatchObject({ error: { next } });
   });
 
-  it('gets only what it takes', async () => {
+  it('gets only the options that it accepts', async () => {
     const lines = () => Promise.reject(new RailkvError('UNREACHABLE', 'nobody answers'));
     const apis = { tickets: { lines }, cluster: { routes: () => Promise.resolve([]) } };
     const { stderr } = await runWith(['line', 'list', '--cluster', 'h1:1', '--as', 'me'], apis);
@@ -51,7 +51,7 @@ describe('a suggested command', () => {
     expect(stderr.match(/--cluster h1:1/g)).toHaveLength(1);
   });
 
-  it('is coloured by where it is written, not by where the answer is', async () => {
+  it('is coloured according to standard error, not standard output', async () => {
     const terminal = new FakeTerminal();
     terminal.outIsTty = true;
     expect((await runWith(['order', REF], { tickets }, terminal)).stderr).toBe(

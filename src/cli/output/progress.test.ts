@@ -22,7 +22,7 @@ describe('a progress bar', () => {
     back();
   });
 
-  it('leaves the end to whoever listens too', () => {
+  it('leaves the exit to another signal handler if there is one', () => {
     const back = aside('SIGINT');
     const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
     const stopInOrder = vi.fn();

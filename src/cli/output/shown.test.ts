@@ -5,7 +5,7 @@ import { harmless, shown, shownLines } from './shown.js';
 
 const ESC = '\u001b';
 
-describe('text of others', () => {
+describe('untrusted text', () => {
   it('has its control characters shown, and everything else as it is', () => {
     expect(shown(`a${ESC}[31mb\u0007\n\t\u009bc\u202e\u007f`)).toBe(
       'a\\u001b[31mb\\u0007\\n\\t\\u009bc\\u202e\\u007f',
@@ -14,13 +14,13 @@ describe('text of others', () => {
     expect(shownLines(`a\n\tb\r${ESC}`)).toBe('a\n\tb\\r\\u001b');
   });
 
-  it('is harmless within what a command says, whose own colours stay', () => {
+  it('is escaped in the output of a command, whose own colours are kept', () => {
     expect(harmless(`${ESC}[32mdone${ESC}[39m ${ESC}]0;title\u0007\n`)).toBe(
       `${ESC}[32mdone${ESC}[39m \\u001b]0;title\\u0007\n`,
     );
   });
 
-  it('hides nothing, as a colour that the command does not use could', () => {
+  it('cannot hide text with other colour codes', () => {
     expect(harmless(`by ${ESC}[8mnobody${ESC}[30;40m`)).toBe('by \\u001b[8mnobody\\u001b[30;40m');
   });
 

@@ -35,7 +35,7 @@ describe('a table', () => {
     expect(widths(coloured)).toEqual(widths(bare));
   });
 
-  it('leaves out spare columns where the terminal is narrow, and says all where there is none', () => {
+  it('drops spare columns on a narrow terminal, and keeps all without a terminal', () => {
     const columns = [
       { title: 'NODE' },
       { title: 'MEMORY', spare: 2 },
@@ -60,7 +60,7 @@ describe('a table', () => {
     expect(lines.slice(2).every((line) => line.startsWith(' '.repeat(9)))).toBe(true);
   });
 
-  it('breaks no line within a command, which would run by halves when it is pasted', () => {
+  it('never wraps inside a command, so that it can be pasted', () => {
     const text =
       'see who is silent: railkv group show --cluster 127.0.0.1:7201 2; then look again, a while later';
     expect(wrap(text, 30)).toEqual([

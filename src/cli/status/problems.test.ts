@@ -71,11 +71,11 @@ describe('the status of a cluster', () => {
     });
   });
 
-  it('names a silent node; the groups it followed sell on', async () => {
+  it('names an unreachable node, while its groups keep selling', async () => {
     expect(await kindsOf({ ...all, n2: undefined })).toEqual(['node-silent n2']);
   });
 
-  it('says what orders owe where nobody looks after it, or only a person can', async () => {
+  it('reports outbox tasks that no service processes or that need manual action', async () => {
     const { owed } = sampleNode('n1', []);
     const owing = (over: Partial<typeof owed>): Nodes => {
       const n3 = sampleNode('n3', [sampleGroup(0, 3, 1), sampleGroup(2, 3, 3, jinghu)], {
@@ -137,13 +137,13 @@ describe('the status of a cluster', () => {
     ]);
   });
 
-  it('says that sales are refused when fewer replicas are up than have to hold one', async () => {
+  it('reports refused sales when fewer replicas are up than the ack quorum', async () => {
     const alone = await kindsOf({ n1: undefined, n2: undefined, n3: all['n3'] });
     expect(alone).toContain('sales-refused group 2');
     expect(alone).toContain('group-without-leader group 0');
   });
 
-  it('says of placement what stops while nobody leads it, and what to do if its nodes do not come back', async () => {
+  it('explains the effect of a leaderless placement group, and how to recover it', async () => {
     const nodes = { n1: undefined, n2: undefined, n3: all['n3'] };
     const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
     const placement = problems.find(({ subject }) => subject === 'group 0');
@@ -164,7 +164,7 @@ describe('the status of a cluster', () => {
     expect(problems[0]?.next).toContain('n2');
   });
 
-  it('says which copy cannot decide, and the command that ends the dispute, where the third one has no rows', async () => {
+  it('names a replica without rows that cannot break a tie, and the command that resolves it', async () => {
     const told = { dispute: 'as of entry 17 replicas have different rows' };
     const differing = ([1, 2] as const).map((id) => sampleNode(`n${id}`, [sampleGroup(2, id, 2, told)]));
     const nodes = { n1: differing[0], n2: differing[1], n3: sampleNode('n3', [sampleGroup(0, 3, 1)]) };
@@ -175,7 +175,7 @@ describe('the status of a cluster', () => {
     expect(next).toContain('railkv group set-ack-quorum 2 2');
   });
 
-  it('takes the copy that cannot decide away first where placement itself differs, whose ack quorum is its majority', async () => {
+  it('removes that replica first in the placement group, whose ack quorum is its majority', async () => {
     const told = { dispute: 'as of entry 17 replicas have different rows' };
     const differing = ([1, 2] as const).map((id) => sampleNode(`n${id}`, [sampleGroup(0, id, 2, told)]));
     const nodes = { n1: differing[0], n2: differing[1], n3: sampleNode('n3', []) };
@@ -184,7 +184,7 @@ describe('the status of a cluster', () => {
     expect(next).toMatch(/remove-replica 0 --node n3\); then .*remove-replica 0 --node NODE$/);
   });
 
-  it('says of copies that are damaged that they are replaced, and of no node that runs that it is to be started', async () => {
+  it('reports that corrupt replicas are replaced, and does not suggest starting a running node', async () => {
     const broken = (id: 1 | 2) => sampleGroup(2, id, 3, { role: 'damaged', damage: 'entry 17: CRC' });
     const nodes = { ...all, n1: sampleNode('n1', [broken(1)]), n2: sampleNode('n2', [broken(2)]) };
     const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
@@ -194,7 +194,7 @@ describe('the status of a cluster', () => {
     expect(problems.find(({ kind }) => kind === 'replica-damaged')?.next).toContain('railkv group why 2');
   });
 
-  it('says of three copies with rows of their own that one of them goes first, and no ack quorum', async () => {
+  it('suggests removing one of three different replicas, without changing the ack quorum', async () => {
     const told = { dispute: 'as of entry 17 replicas have different rows' };
     const nodes = Object.fromEntries(
       ([1, 2, 3] as const).map((id) => [`n${id}`, sampleNode(`n${id}`, [sampleGroup(2, id, 2, told)])]),
@@ -204,7 +204,7 @@ describe('the status of a cluster', () => {
     expect(next).toMatch(/remove-replica 2 --node NODE$/);
   });
 
-  it('shows damage with what the replica said', async () => {
+  it('shows corruption with the message of the replica', async () => {
     const broken = sampleGroup(2, 2, 3, { role: 'damaged', damage: 'entry 17: CRC' });
     const kinds = await kindsOf({ ...all, n2: sampleNode('n2', [sampleGroup(0, 2, 1), broken]) });
     expect(kinds).toEqual(['replica-damaged group 2 on n2']);
@@ -246,7 +246,7 @@ describe('railkv status', () => {
     expect(ran.stdout).toContain('railkv serve --node n3');
   });
 
-  it('names a group of which no node that answers has a copy: it cannot serve writes or sales', async () => {
+  it('names a group that has no replica on a reachable node', async () => {
     const replicas = [2, 3].map((id) => ({ replicaId: id, nodeId: `n${id}`, learner: false }));
     const epoch = { confVersion: 1, rangeVersion: 1 };
     const range = { start: lineKey('huning'), end: prefixEnd(lineKey('huning')) };

@@ -4,7 +4,7 @@ import { parseClusterConfig } from '../../../server/config/cluster-config.js';
 import { sampleCluster } from '../../testing/samples.js';
 import { differencesOf } from './differences.js';
 
-it('a file that says nothing of sales differs from no cluster in that', () => {
+it('reports the sales mode only if the file sets a different one, by either of its names', () => {
   const inFile = (sales: string, cluster: Cluster['sales']): string[] => {
     const text = `cluster: { name: mine, replicas: 1, ackQuorum: 1${sales} }
 insecure: true

@@ -66,7 +66,7 @@ async function found(fault: Fault): Promise<string[]> {
 }
 
 describe('doctor', () => {
-  it('finds nothing in a cluster that is well', async () => {
+  it('finds nothing in a healthy cluster', async () => {
     expect(await found({})).toEqual([]);
   });
 
@@ -113,7 +113,7 @@ describe('doctor', () => {
     expect(await found({ routes })).toEqual(['epoch-disagreement group 2']);
   });
 
-  it('takes a group that is ahead of placement for a change that is under way', async () => {
+  it('treats a group that is ahead of the routing table as a change in progress', async () => {
     const group = (id: number) => (id === 2 ? { epoch: { confVersion: 6, rangeVersion: 2 } } : undefined);
     expect(await found({ group })).toEqual([]);
   });
@@ -161,13 +161,13 @@ describe('doctor', () => {
     expect(await found({ group: due })).toEqual([]);
   });
 
-  it('finds what status finds: room, versions, clocks', async () => {
+  it('includes the problems of status: disk space, versions and clocks', async () => {
     expect(await found({ node: { lowOnDisk: true } })).toEqual(['low-disk n1', 'low-disk n2', 'low-disk n3']);
     const peers = ['n7', 'n8'].map((nodeId) => ({ nodeId, heard: true, silentMs: 1, clockOffsetMs: -9_000 }));
     expect(await found({ node: { peers } })).toContain('clock n2');
   });
 
-  it('tells what was there both times', () => {
+  it('reports only problems found both times', () => {
     const check = { claim: 'c', run: () => [] };
     const finding = (subject: string, message: string) => ({
       kind: 'range-hole' as const,
@@ -182,7 +182,7 @@ describe('doctor', () => {
 });
 
 describe('railkv doctor', () => {
-  it('exits 0 and says what it looked at', async () => {
+  it('exits 0 and lists its checks', async () => {
     const ran = await runWith(['doctor'], apisOf({}));
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout).toContain('ok  holds expired at their deadlines');

@@ -84,7 +84,7 @@ class Cluster {
 }
 
 describe('railkv group set-ack-quorum for many groups', () => {
-  it('changes every group but the placement driver, a few at a time, with the arithmetic in sum', async () => {
+  it('changes every group except 0, a few at a time, after printing the combined effect', async () => {
     const cluster = new Cluster([
       [1, 3, 2],
       [40, 3, 1],
@@ -164,7 +164,7 @@ describe('railkv group set-ack-quorum for many groups', () => {
     expect(cluster.changed).toEqual([]);
   });
 
-  it('takes lines and numbers of groups, and refuses what it does not know', async () => {
+  it('selects groups by line or number, and rejects unknown ones', async () => {
     const cluster = new Cluster([[6, 3, 1]]);
     await cluster.run('2', '--line', 'l2,l3', '--yes');
     await cluster.run('2', '--groups', '5', '--yes');

@@ -33,7 +33,7 @@ function cluster(plan: Partial<GroupChangeProgress>) {
   };
 }
 
-describe('the arithmetic of a group', () => {
+describe('the fault tolerance of a group', () => {
   it.each([
     [3, 1, 2, 0, 0],
     [3, 2, 1, 1, 1],
@@ -76,7 +76,7 @@ describe('railkv group split', () => {
     };
   };
 
-  it('takes no train that the line has not: groups are never merged again', async () => {
+  it('rejects a train that does not exist, because groups are never merged', async () => {
     const slip = await split('--train', 'G50');
     expect(slip.code).toBe(EXIT.refused);
     expect(slip.stderr).toContain('no train G50 runs on jinghu');
@@ -86,7 +86,7 @@ describe('railkv group split', () => {
     expect((await split('--at', 'jinghu/G50')).cuts).toContainEqual(trainKey('jinghu', 'G50'));
   });
 
-  it('takes a plain key as it is typed, and nothing about lines beside it', async () => {
+  it('accepts a plain key as typed, but not together with line options', async () => {
     expect((await split('--plain-key', 'user/50%')).cuts).toContainEqual(plainKey('user/50%'));
     for (const args of [[''], ['k'.repeat(257)], ['m', '--train', 'G5']])
       expect(await split('--plain-key', ...args)).toMatchObject({ code: EXIT.usage, cuts: [] });
@@ -110,7 +110,7 @@ describe('railkv group', () => {
     expect(fake.asked.map(({ dryRun }) => dryRun)).toEqual([true, false]);
   });
 
-  it('refuses what makes something worse where nobody can be asked, unless told --yes', async () => {
+  it('requires --yes without a terminal if fault tolerance would drop', async () => {
     const after = { voters: 3, ackQuorum: 1 };
     const fake = cluster({ after });
     const refused = await runWith(['group', 'set-ack-quorum', '2', '1'], { cluster: fake });
@@ -133,7 +133,7 @@ describe('railkv group', () => {
     expect((await runWith(command, { cluster: fake }, terminal)).code).toBe(EXIT.ok);
   });
 
-  it('does nothing for a dry run, and nothing for what is so already', async () => {
+  it('changes nothing in a dry run, or if the change is already in effect', async () => {
     const fake = cluster({ done: true, doing: '' });
     const ran = await runWith(['group', 'transfer-leader', '2', '--to', 'n1', '-o', 'json'], {
       cluster: fake,
@@ -168,7 +168,7 @@ describe('railkv group', () => {
     expect(stdout).toContain('2 of 2  n1 n2 n4 (learner)\n');
   });
 
-  it('exits 2 for what is no group and no count', async () => {
+  it('exits 2 for an invalid group number or count', async () => {
     expect((await runWith(['group', 'show', 'jinghu'])).code).toBe(EXIT.usage);
     expect((await runWith(['group', 'set-ack-quorum', '2', 'two'])).code).toBe(EXIT.usage);
   });

@@ -58,7 +58,7 @@ function changing(verb: 'drain' | 'decommission', seen: (look: number) => object
 }
 
 describe('railkv node', () => {
-  it('drains: says the arithmetic first, watches to the end, and says what is so then', async () => {
+  it('drains: prints the effect, waits for completion, and reports the result', async () => {
     const { operations, asked } = changing('drain');
     const ran = await runWith(['node', 'drain', 'n2'], { operations });
     expect(ran.code).toBe(EXIT.ok);
@@ -69,7 +69,7 @@ describe('railkv node', () => {
     expect(asked).toEqual([true, false]);
   });
 
-  it('begins nothing for a dry run, and prints the operator where nobody waits', async () => {
+  it('starts nothing in a dry run, and prints the operator with --no-wait', async () => {
     const dry = changing('drain');
     await runWith(['node', 'drain', 'n2', '--dry-run'], dry);
     expect(dry.asked).toEqual([true]);
@@ -77,7 +77,7 @@ describe('railkv node', () => {
     expect(JSON.parse(ran.stdout)).toMatchObject({ node: 'n2', operator: 7, changed: true });
   });
 
-  it('decommissions only when told yes', async () => {
+  it('decommissions only after confirmation', async () => {
     const fake = changing('decommission');
     const refused = await runWith(['node', 'decommission', 'n2'], fake);
     expect(refused.code).toBe(EXIT.refused);
@@ -99,7 +99,7 @@ describe('railkv node', () => {
     expect(ran.stderr).toContain('there are 2 zones for 3 replicas');
   });
 
-  it('does nothing for what is so already, a removed node included', async () => {
+  it('does nothing if the node is already in that state, or already removed', async () => {
     const drained = { drain: () => answer({ node: { nodeId: 'n2', state: 1 } }) };
     const ran = await runWith(['node', 'drain', 'n2'], { operations: drained });
     expect(ran).toMatchObject({ code: EXIT.ok });
@@ -111,7 +111,7 @@ describe('railkv node', () => {
     expect(again).toMatchObject({ code: EXIT.ok, stdout: 'nothing to do: n2 was removed\n' });
   });
 
-  it('goes on watching what is under way already, without beginning it anew', async () => {
+  it('resumes watching a change in progress without starting it again', async () => {
     const { operations } = changing('drain');
     const drain = () => answer({ node: { nodeId: 'n2', state: 1 }, operatorId: 7 });
     const ran = await runWith(['node', 'drain', 'n2'], { operations: { ...operations, drain } });
@@ -130,7 +130,7 @@ describe('railkv node', () => {
     expect(ran.stderr).toContain(next);
   });
 
-  it('asks again after a lost connection, and says how to go on when nobody answers', async () => {
+  it('retries after a lost connection, and explains how to resume if it gives up', async () => {
     const once = changing('drain', (look) => {
       if (look === 1) throw new RailkvError('UNREACHABLE', 'connection refused');
       return {};
@@ -146,7 +146,7 @@ describe('railkv node', () => {
     expect(lost.stderr).toContain('resume watching: railkv operator show 7 --wait');
   });
 
-  it('stops watching when its time is up, and fails when the drain was taken back', async () => {
+  it('stops watching at the timeout, and fails if the drain was cancelled', async () => {
     const slow = await runWith(
       ['node', 'drain', 'n2', '--timeout', '2s'],
       changing('drain', () => ({ result: 0 })),
@@ -233,7 +233,7 @@ describe('railkv node show', () => {
     expect(plain.stdout).not.toContain('CERTIFICATE');
   });
 
-  it('has labels, life and the days left of the certificate, and no such line without TLS', async () => {
+  it('shows labels, state and the days left of the certificate, which is omitted without TLS', async () => {
     const day = 86_400_000;
     const wallClockMs = sampleNode('n1', []).wallClockMs;
     const withTls = () =>
@@ -285,7 +285,7 @@ describe('railkv maintenance, operator, group why and line', () => {
     expect((await runWith(['maintenance', 'off'], { operations })).stdout).toContain('nothing to do');
   });
 
-  it('keeps why maintenance is on when somebody only makes sure that it is', async () => {
+  it('keeps the reason when maintenance is turned on again without options', async () => {
     const told: unknown[] = [];
     const operations: Operations = {
       settings: () => Promise.resolve({ maintenance: { on: true, repairs: true, reason: 'rack 7' } }),
@@ -302,7 +302,7 @@ describe('railkv maintenance, operator, group why and line', () => {
     expect(told).toEqual([{ on: true, repairs: false, reason: 'rack 8' }]);
   });
 
-  it('says whose history is empty, and in which zone its times are', async () => {
+  it('names the filter of an empty history, and the time zone of its times', async () => {
     const ended = { operatorId: 3, nodeId: 'n2', result: 1, startedMs: 1_000, endedMs: 61_000 };
     const operators: Operations['operators'] = (asked) =>
       Promise.resolve({ operators: asked?.node === 'n2' ? [ended] : [], more: false } as never);
@@ -314,7 +314,7 @@ describe('railkv maintenance, operator, group why and line', () => {
     expect(some.stdout).toContain('1970-01-01 08:01:01');
   });
 
-  it('cancels once, and refuses what is no operator', async () => {
+  it('cancels once, and rejects an invalid operator id', async () => {
     const ended = { operator: { operatorId: 3, nodeId: '', group: 2, result: 1 }, changed: false };
     const cancelOperator = () => Promise.resolve(ended as never);
     const ran = await runWith(['operator', 'cancel', '3'], { operations: { cancelOperator } });
@@ -322,7 +322,7 @@ describe('railkv maintenance, operator, group why and line', () => {
     expect((await runWith(['operator', 'cancel', 'x'])).code).toBe(EXIT.usage);
   });
 
-  it('says why a group stays, and what to do for an unknown one', async () => {
+  it('explains the placement of a group, and suggests a next step for an unknown one', async () => {
     const explained = {
       group: { group: 2, replicas: [{ nodeId: 'n1' }], ackQuorum: 1 },
       wantedReplicas: 3,

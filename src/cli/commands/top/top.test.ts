@@ -34,8 +34,8 @@ const lookOf = (...nodes: NodeTraffic[]) => ({
   silent: [],
 });
 
-describe('rates between two looks', () => {
-  it('are differences by the time of each node', () => {
+describe('rates between two samples', () => {
+  it('use the clock of each node', () => {
     const later = traffic('n1', {
       monotonicMs: 12_000,
       outcomes: { DONE: 300, SOLD_OUT: 14, SERVER_BUSY: 6 },
@@ -60,7 +60,7 @@ describe('rates between two looks', () => {
     ]);
   });
 
-  it('of a node that began anew count nothing twice and nothing below zero', () => {
+  it('of a restarted node are neither counted twice nor negative', () => {
     const before = traffic('n1', { orders: 1_000 });
     const anew = traffic('n1', { incarnation: 2, monotonicMs: 500, orders: 3 });
     expect(ratesBetween(lookOf(before), lookOf(anew)).nodes[0]?.ordersPerSecond).toBe(0);
@@ -88,7 +88,7 @@ const apis = (silent?: string) => ({
 });
 
 describe('railkv top', () => {
-  it('shows as many looks as were asked for, each node and all together', async () => {
+  it('shows the requested number of samples, per node and in total', async () => {
     const ran = await runWith(['top', '--every', '100ms', '--count', '2'], apis());
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout.match(/railkv top {2}cluster test-1/g)).toHaveLength(2);
@@ -103,7 +103,7 @@ describe('railkv top', () => {
     expect(ran.stdout).toContain('n3 does not respond');
   });
 
-  it('is refused who may not look, and no node is called silent', async () => {
+  it('reports a permission error instead of listing the nodes as unreachable', async () => {
     const { cluster } = apis();
     const nodeTraffic = () => Promise.reject(new RailkvError('PERMISSION_DENIED', 'only operator may'));
     const ran = await runWith(['top', '--count', '1'], { cluster: { ...cluster, nodeTraffic } });
@@ -111,7 +111,7 @@ describe('railkv top', () => {
     expect(ran.stdout).toBe('');
   });
 
-  it('gives a JSON document a look', async () => {
+  it('prints one JSON document per sample', async () => {
     const ran = await runWith(['top', '--every', '100ms', '--count', '2', '-o', 'json'], apis());
     const documents = ran.stdout
       .trim()
@@ -121,7 +121,7 @@ describe('railkv top', () => {
     expect(documents[0]).toMatchObject({ clusterId: 'test-1', all: { groupsLed: 6, queryP99: null } });
   });
 
-  it('refuses to look all the time', async () => {
+  it('rejects an interval that is too short', async () => {
     expect((await runWith(['top', '--every', '1ms'], apis())).code).toBe(EXIT.usage);
   });
 });
