@@ -1,7 +1,8 @@
-// Formatting and fast rules are biome's. Here: the rules that need types, the arrows between folders, and purity.
+// Biome handles formatting and the fast lint rules. This file has the rules that need type information, the allowed imports
+// between folders, and the rules that keep the core deterministic.
 import tseslint from 'typescript-eslint';
 
-/** Folders of src and what each may import from the others. */
+/** The folders of src, each with the folders that it may import. */
 const ARROWS = {
   env: [],
   proto: ['env'],
@@ -21,7 +22,7 @@ const forbidden = (folder) =>
     .filter((other) => other !== folder && !ARROWS[folder].includes(other))
     .map((other) => ({
       group: [`**/${other}/*`, `**/${other}/**`, '!**/commands/**'], // `railkv store` has a folder of that name
-      message: `src/${folder} may import only: ${ARROWS[folder].join(', ') || 'nothing of ours'}.`,
+      message: `src/${folder} may import only: ${ARROWS[folder].join(', ') || 'no other folder of src'}.`,
     }));
 
 const arrows = Object.keys(ARROWS).map((folder) => ({
@@ -29,7 +30,7 @@ const arrows = Object.keys(ARROWS).map((folder) => ({
   rules: { 'no-restricted-imports': ['error', { patterns: forbidden(folder) }] },
 }));
 
-/** Folders of src/server/host, each above those that it may import. Files beside them serve all. */
+/** The layers of src/server/host, lowest first. A layer may import only earlier ones. All may import the files in host/ itself. */
 const HOST = ['replica', 'peers', 'commands', 'owed', 'state', 'membership', 'placement', 'node'];
 const hostArrows = HOST.map((folder, at) => ({
   files: [`src/server/host/${folder}/**/*.ts`],
@@ -42,7 +43,7 @@ const hostArrows = HOST.map((folder, at) => ({
           ...forbidden('server'),
           ...HOST.slice(at + 1).map((above) => ({
             group: [`**/${above}/*.js`, '!**/shard/**'],
-            message: `src/server/host/${folder} lies below ${above}: it is told what it needs, and asks nobody above.`,
+            message: `src/server/host/${folder} is a lower layer than ${above} and must not import it. Pass the dependency as a parameter.`,
           })),
         ],
       },
@@ -50,7 +51,7 @@ const hostArrows = HOST.map((folder, at) => ({
   },
 }));
 
-/** What a deterministic file may not touch; it takes clock, randomness, disk and network as parameters. */
+/** Globals that deterministic code must not use. It takes its clock, randomness, disk and network as parameters. */
 const AMBIENT = [
   'setTimeout',
   'setInterval',
@@ -73,7 +74,7 @@ const purity = {
   ],
   ignores: [
     '**/*.test.ts',
-    'src/store/level/**', // the LevelDB and file adapters: the one place of the store that meets a disk
+    'src/store/level/**', // the LevelDB and file adapters, which are the only store code that accesses a disk
     'src/edge/{grpc,http}/**',
     'src/server/transport/**',
     'src/server/grpc/**',
@@ -88,20 +89,23 @@ const purity = {
     'no-restricted-globals': ['error', ...AMBIENT],
     'no-restricted-properties': [
       'error',
-      { object: 'Date', property: 'now', message: 'Take a Clock.' },
-      { object: 'Math', property: 'random', message: 'Take a Random.' },
+      { object: 'Date', property: 'now', message: 'Use an injected Clock.' },
+      { object: 'Math', property: 'random', message: 'Use an injected Random.' },
     ],
     'no-restricted-syntax': [
       'error',
-      { selector: "NewExpression[callee.name='Date'][arguments.length=0]", message: 'Take a Clock.' },
+      {
+        selector: "NewExpression[callee.name='Date'][arguments.length=0]",
+        message: 'Use an injected Clock.',
+      },
       {
         selector:
           'ImportDeclaration[source.value=/^node:(fs|net|http|http2|tls|dgram|timers|os|child_process|worker_threads|crypto|process)/]',
-        message: 'Take a disk, a network or a clock.',
+        message: 'Use an injected disk, network or clock.',
       },
       {
         selector: 'ImportDeclaration[source.value=/^(level|classic-level|@grpc|@nats-io|nodemailer)/]',
-        message: 'Only adapters meet the disk and the network.',
+        message: 'Only adapters may access the disk and the network.',
       },
     ],
   },
@@ -138,7 +142,7 @@ export default tseslint.config(
   ...arrows,
   ...hostArrows,
   {
-    // Commands that run a node, or look at a node's directory while none runs.
+    // These commands run a node or open a stopped node's data directory, so they may import server and store code.
     files: [
       'src/cli/commands/config/**',
       'src/cli/commands/start/**',

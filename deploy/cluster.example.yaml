@@ -1,4 +1,4 @@
-# The cluster of compose.yaml. Relative paths are relative to this file.
+# The cluster file for compose.yaml. Relative paths are relative to this file.
 cluster: { name: look, replicas: 3, ackQuorum: 2 }
 security:
   peer: { ca: certs/peer-ca.crt, cert: 'certs/{node}.peer.crt', key: 'certs/{node}.peer.key' }

@@ -1,17 +1,18 @@
-# Three nodes on one machine, for a look; production wants a node a machine. In this folder, with railkv installed, as root:
+# Three nodes on one machine, for evaluation. In production, run one node per machine.
+# With railkv installed, run these commands as root in this folder:
 #   mkdir -p site && cp cluster.example.yaml site/cluster.yaml
 #   railkv cert ca --cluster-name look --dir site/certs && railkv cert client operator --role operator --dir site/certs
 #   for n in 1 2 3; do railkv cert node n$n --host 10.79.0.1$n --dir site/certs; done
 #   railkv init --config site/cluster.yaml
 #   for n in 1 2 3; do mkdir -p site/n$n && mv site/data/n$n site/n$n/; done
-#   rm site/certs/*-ca.key && chown -R 10001 site     # the user in the image; the authorities' keys belong elsewhere
+#   rm site/certs/*-ca.key && chown -R 10001 site     # 10001 is the image's user. Keep the CA keys elsewhere.
 #   podman-compose up      (or docker compose up)
 x-node: &node
   image: railkv
   build: { context: .., dockerfile: deploy/Containerfile }
   restart: on-failure
   stop_grace_period: 60s
-  # As in the image, for builds that leave it out there.
+  # Repeats the image's health check, because some builders drop it.
   healthcheck:
     test: ['CMD', 'node', '-e', 'fetch("http://" + process.env.HTTP_ADDRESS + "/healthz").then((a) => process.exit(a.ok ? 0 : 1), () => process.exit(1))']
     interval: 10s

@@ -1,14 +1,14 @@
-# Rules for orders: what is left out is as it stands here, which is as 12306 has it. docs/orders.md explains them.
+# Order rules. The values shown are the defaults, which follow China Railway's 12306. docs/orders.md explains them.
 
-timeToPay: # how long seats wait for the money, by time before departure
+timeToPay: # how long seats are held for payment, by time before departure
   - { before: 2h, time: 30m }
   - { before: 0m, time: 10m }
 
-passengersAnOrder: 5
-unpaidOrders: 1 # that a buyer may have at once
-droppedADay: 3 # cancelled or not paid in time; then the buyer places none until the next day
+passengersAnOrder: 5 # the maximum number of passengers per order
+unpaidOrders: 1 # how many unpaid orders a buyer may have at the same time
+droppedADay: 3 # after this many cancelled or expired orders in a day, the buyer cannot order until the next day
 
-refundFee: # what the railway keeps, by time before departure
+refundFee: # the share of the price that the railway keeps, by time before departure
   - { before: 8d, percent: 0 }
   - { before: 48h, percent: 5 }
   - { before: 24h, percent: 10 }
@@ -16,4 +16,4 @@ refundFee: # what the railway keeps, by time before departure
 
 freeRefund: { afterPaying: 30m, before: 4h, aDay: 1 }
 
-timezone: Asia/Shanghai # where it is midnight
+timezone: Asia/Shanghai # the daily limits reset at midnight in this time zone

@@ -1,4 +1,4 @@
-# Rules for orders as `railkv start` has them, for trying things out: nobody who lets go of orders is kept from placing more. What is
-# left out is as order-rules.yaml shows it.
+# The order rules that `railkv start` uses. The limits are high, so that unpaid or cancelled orders do not block your experiments.
+# All other rules have the defaults shown in order-rules.yaml.
 unpaidOrders: 1000
 droppedADay: 1000

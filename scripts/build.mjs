@@ -1,5 +1,5 @@
-// Compiles everything to dist/: the codec from the protos, what tsc does not copy, then TypeScript (incremental).
-// Does nothing when nothing has changed since the last build that succeeded, so that a second start is quick.
+// Builds dist/: generates the protobuf codec, copies the files that tsc does not copy, and compiles TypeScript incrementally. It
+// does nothing if no input has changed since the last successful build, so that a second start is quick.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -17,20 +17,20 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Runs a step of the build; its own words are the error, so a failure ends the build without a stack. */
+/** Runs one build step. The step prints its own errors, so a failure exits without a stack trace. */
 function step(...args) {
   const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }
 
 const INPUTS = ['src', 'test', 'bench', 'examples', 'proto', 'scripts', 'tsconfig.json', 'package-lock.json'];
-// `npm ci --omit=dev` in a checkout installs what runs railkv, not what builds it.
+// `npm ci --omit=dev` in a checkout installs no compiler, so skip the build.
 if (process.env.npm_lifecycle_event === 'prepare' && !existsSync(join(root, 'node_modules/typescript')))
   process.exit(0);
 
 const stampFile = join(root, 'dist/.built');
 
-/** Path, size and time of every file that the build reads. */
+/** Hashes the path, size and modification time of every input file. */
 function stamp() {
   const hash = createHash('sha256');
   const add = (path) => {
@@ -47,7 +47,7 @@ function stamp() {
   return hash.digest('hex');
 }
 
-/** The codec is committed with the protos that it was made from (`npm run lint` checks it): only an edit makes it anew. */
+/** The generated codec is committed and `npm run lint` checks it, so it is regenerated only after a proto file was edited. */
 function protosAreNewer() {
   const modified = (path) => statSync(join(root, path)).mtimeMs;
   const protos = readdirSync(join(root, 'proto'), { recursive: true }).map((name) =>
@@ -67,5 +67,5 @@ for (const name of ['generated.js', 'generated.d.ts', 'protobuf.js']) {
 }
 step(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(root, 'tsconfig.json'));
 
-// Generated files are inputs too: the stamp is taken after them. A file that changed meanwhile is built next time.
+// The stamp is taken last, because the generated files are inputs too.
 writeFileSync(stampFile, stamp());

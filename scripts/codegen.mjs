@@ -26,14 +26,16 @@ const flags = [
   '--no-service',
 ];
 
-/** The same codec without work that cannot matter, each piece of which costs more than the field that it guards. */
+/** Removes redundant checks from the generated codec. Each of them costs more than encoding or decoding the field that it guards. */
 function trimmed(code) {
   return (
     code
-      // A message inherits only defaults: before a check for the default, and where that is null, it need not be asked what it owns.
+      // A message inherits only default values. hasOwnProperty is therefore redundant before a comparison with the default, and
+      // for a field whose default is null.
       .replaceAll(/\$Object\.hasOwnProperty\.call\(message, "\w+"\) && /g, '')
       .replaceAll(/ && \$Object\.hasOwnProperty\.call\(message, "\w+"\)(?=\)\n +\$root\.)/g, '')
-      // To name a member of a oneof deletes all the others. A new message has none before its first.
+      // Setting a oneof's case deletes all of its other members. Skip that for the first member of a new message, which has no
+      // others.
       .replaceAll(/let end, message(.*?)return message;/gs, (decoder, body) => {
         const guarded = body.replaceAll(/message\.\w+ = "\w+";/g, 'if (members++ || _target) $&');
         return guarded === body ? decoder : `let members = 0, end, message${guarded}return message;`;
@@ -64,7 +66,7 @@ try {
     if (!check) writeFileSync(target, made);
     else if (readFileSync(target, 'utf8') !== made) {
       console.error(
-        `src/proto/${name} is not what proto/ gives: run "npm run codegen" and commit the result`,
+        `src/proto/${name} is out of date with proto/: run "npm run codegen" and commit the result`,
       );
       process.exitCode = 1;
     }

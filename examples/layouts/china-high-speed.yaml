@@ -1,20 +1,20 @@
-# Seats of China's high-speed trains (G, D and C), and the layout that railkv uses when none is named.
+# Seat layouts of China's high-speed trains (G, D and C). railkv uses this file when no layout file is given.
 #
-# `layouts` are trains as they are built. Each entry of `coaches` is one coach, or a span of equal coaches:
-#   coach    its number, or a span such as 3-8
-#   class    one word; what a purchase names
-#   rows     numbered from 1
+# `layouts` describes the train types. Each entry of `coaches` is one coach, or a range of identical coaches:
+#   coach    the coach number, or a range such as 3-8
+#   class    the seat class that a purchase names, as one word
+#   rows     the number of rows, which are numbered from 1
 #   letters  the seats of a row, from one side to the other
-#   windows  which of them are at a window (optional)
-#   aisles   which are at the aisle (optional)
-#   missing  seats that are not there, such as [1A, 17F] (optional)
+#   windows  the letters of the window seats (optional)
+#   aisles   the letters of the aisle seats (optional)
+#   missing  seats that do not exist, such as [1A, 17F] (optional)
 #
-# `rules` say which train has which layout; the first that fits decides, and a train that none fits is not published:
-#   trains   number patterns: * is anything, ? one character; C2909/C2912 fits when either number does
-#   lines    ids of lines
-#   routes   route_id of the timetable
-#   layout   its name
-# A rule that names neither trains, lines nor routes fits every train.
+# `rules` assigns layouts to trains. The first matching rule applies, and a train that matches no rule is not published:
+#   trains   train number patterns, where * matches any text and ? one character. C2909/C2912 matches if either number does.
+#   lines    line ids
+#   routes   route_id values of the timetable
+#   layout   the name of the layout
+# A rule without trains, lines or routes matches every train.
 layouts:
   sixteen-coaches: # 24 business, 112 first, 1,045 second
     coaches:
@@ -33,5 +33,5 @@ layouts:
       - { coach: 6-8, class: second, rows: 17, letters: ABCDF, windows: AF, aisles: CD }
 
 rules:
-  - { trains: [G?, G??, G???], layout: sixteen-coaches } # three digits or fewer: between the railway's bureaus
+  - { trains: [G?, G??, G???], layout: sixteen-coaches } # up to three digits: long-distance trains between railway bureaus
   - { trains: [G*, D*, C*], layout: eight-coaches }

@@ -1,33 +1,39 @@
-/** The API of a node as functions: what grpc/ adapts and the simulator calls. Free of transport, certificates and
- *  status codes. Calls fail with a `RailkvError`. */
+/**
+ * The API of a node as plain functions. grpc/ adapts it to the network, and the simulator calls it directly. It knows nothing
+ * about transports, certificates or status codes. Calls fail with a `RailkvError`.
+ *
+ * Every `deadlineMs` is an absolute wall-clock time in milliseconds since the epoch, or Infinity if the caller set no deadline.
+ */
 import type { pb } from '../proto/index.js';
 import type { Caller } from '../proto/principal.js';
 import type { PLACEMENT, Served, ServedAll, TICKETS } from '../proto/services.js';
 
-/** May be called several times, as parts of a batch finish, each outcome exactly once. Never called synchronously. */
+/**
+ * Receives each outcome of a batch exactly once. It may be called several times as parts finish, and is never called
+ * synchronously.
+ */
 export type Reply = (outcomes: pb.Outcome.$Properties[]) => void;
 
-/** Everywhere: @param deadlineMs absolute, wall-clock ms since the epoch; Infinity when the caller set none. */
 export interface TicketsService {
-  /** Resolves with an answer (which may be a recorded refusal) or a failure; rejects only for a broken invariant. */
+  /** Resolves with a result (which may be a recorded rejection) or a failure. It rejects only if an invariant is broken. */
   readonly execute: Served<typeof TICKETS.execute>;
-  /** One log entry per group and batch, no promise per command. */
+  /** Executes a batch with one log entry per group. It uses a callback, because a promise per command would be too costly. */
   executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void;
-  /** What many ask is encoded once. @returns an encoded QueryLineResponse */
+  /** @returns An encoded QueryLineResponse. It is returned as bytes, because popular responses are cached in encoded form. */
   queryLine(request: pb.QueryLineRequest.$Properties, deadlineMs: number): Promise<Buffer>;
-  /** @returns an encoded GetRunResponse */
+  /** @returns An encoded GetRunResponse. */
   getRun(request: pb.GetRunRequest.$Properties, deadlineMs: number): Promise<Buffer>;
   listRuns(
     request: pb.ListRunsRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ListRunsResponse.$Properties>;
-  /** A caller sees only its own orders; a seller also those of the buyer whom it names. */
+  /** A caller sees only its own orders. A seller also sees the orders of the buyer that it names. */
   readonly getOrder: Served<typeof TICKETS.getOrder>;
 }
 
 export interface KvService {
   get(request: pb.KvGetRequest.$Properties, deadlineMs: number): Promise<pb.KvGetResponse.$Properties>;
-  /** @param withServiceKeys else they are left out */
+  /** @param withServiceKeys Whether to include the keys that are reserved for services. */
   scan(
     request: pb.KvScanRequest.$Properties,
     deadlineMs: number,
@@ -40,32 +46,39 @@ export interface PlacementService {
   getRoutes(request: pb.GetRoutesRequest.$Properties): Promise<pb.GetRoutesResponse.$Properties>;
   /** @throws RailkvError NOT_LEADER with metadata leader_node and leader_address when another node leads group 0. */
   readonly registerLines: Served<typeof PLACEMENT.registerLines>;
-  /** @returns an encoded FindStationsResponse */
+  /** @returns An encoded FindStationsResponse. */
   findStations(request: pb.FindStationsRequest.$Properties, deadlineMs: number): Promise<Buffer>;
   listLines(request: pb.ListLinesRequest.$Properties): Promise<pb.ListLinesResponse.$Properties>;
 }
 
 export interface AdminService {
   nodeStatus(request: pb.NodeStatusRequest.$Properties): Promise<pb.NodeStatusResponse.$Properties>;
-  /** Ending the iteration frees what the scan holds. */
+  /** Streams the rows of a replica at one log index. Ending the iteration releases the scan's resources. */
   scanReplica(request: pb.ScanReplicaRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties>;
-  /** Begins a change of a group that this node leads, or says how far it is: ask again until `done`. See group-change.ts.
-   *  @throws RailkvError NOT_LEADER, GROUP_NOT_FOUND; CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NODE_REMOVED,
-   *    NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID, INVALID_REQUEST: nothing was changed by this call */
+  /**
+   * Starts a change of a group that this node leads, or reports its progress. Repeat the call until `done`. See group-change.ts.
+   * @throws RailkvError NOT_LEADER, GROUP_NOT_FOUND, CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NODE_REMOVED, NOT_A_MEMBER,
+   *   ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID or INVALID_REQUEST. In each case, this call changed nothing.
+   */
   changeGroup(
     caller: Caller,
     request: pb.ChangeGroupRequest.$Properties,
   ): Promise<pb.ChangeGroupResponse.$Properties>;
-  /** Carries out this node's part of a recovery from lost quorum. Safe to repeat. See server/recovery.
-   *  @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, CHANGE_PENDING */
+  /**
+   * Performs this node's part of a recovery from lost quorum. It is idempotent. See server/recovery.
+   * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, CHANGE_PENDING
+   */
   recover(request: pb.RecoverRequest.$Properties): Promise<pb.RecoverResponse.$Properties>;
-  /** @throws RailkvError GROUP_NOT_FOUND for a group that was named and is not here */
+  /** @throws RailkvError GROUP_NOT_FOUND if a requested group has no replica on this node. */
   scrub(request: pb.ScrubRequest.$Properties): AsyncIterable<pb.ScrubProgress.$Properties>;
   nodeTraffic(request: pb.NodeTrafficRequest.$Properties): Promise<pb.NodeTrafficResponse.$Properties>;
 }
 
 export interface OwedService {
-  /** @param send what orders owe that groups led here have sold; never called before `take` has returned */
+  /**
+   * Subscribes a consumer to the outbox tasks of the groups that this node leads.
+   * @param send Delivers a batch of tasks. It is never called before `take` has returned.
+   */
   follow(send: (batch: pb.OwedBatch.$Properties) => void): OwedStream;
   listOwed(
     request: pb.ListOwedRequest.$Properties,
@@ -73,10 +86,10 @@ export interface OwedService {
   ): Promise<pb.ListOwedResponse.$Properties>;
 }
 
-/** What one follower says. */
+/** The messages from one outbox consumer to the node. */
 export interface OwedStream {
   take(request: pb.FollowRequest): void;
-  /** It is gone: what it has in hand goes to others. */
+  /** Reports that the consumer has disconnected. Its unfinished tasks are redelivered to other consumers. */
   end(): void;
 }
 
@@ -93,8 +106,10 @@ type Operations = Pick<
   | 'setSettings'
 >;
 
-/** Each is answered by the leader of group 0 alone. @throws RailkvError NOT_PLACEMENT or NOT_LEADER elsewhere, with who leads
- *  in the metadata; NO_LEADER while it is elected */
+/**
+ * Only the leader of group 0 serves these methods. Other nodes throw NOT_PLACEMENT or NOT_LEADER, with a leader hint in the
+ * error's metadata. During an election, the error is NO_LEADER.
+ */
 export interface OperationsService extends ServedAll<Operations> {
   listNodes(request: pb.ListNodesRequest.$Properties): Promise<pb.ListNodesResponse.$Properties>;
   getNode(request: pb.GetNodeRequest.$Properties): Promise<pb.GetNodeResponse.$Properties>;

@@ -1,5 +1,10 @@
-/** A node, from its data directory to its API. `serve` runs it on sockets and LevelDB, the simulator on neither.
- *  Starts in the order store, replicas, peers, time; stops in the order leaders, peers, checkpoints, store. */
+/**
+ * A whole node, from its data directory to its API. `railkv serve` runs it on sockets and LevelDB, and the simulator runs it on a
+ * simulated network and disk.
+ *
+ * It starts the store, the replicas, the peer transport and the timers, in that order. To stop, it transfers its leaderships,
+ * stops the transport, writes checkpoints and closes the store.
+ */
 
 import { endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
@@ -36,11 +41,11 @@ export interface RailNodeOptions {
   readonly memory?: ClusterMemory;
 }
 
-/** How long a graceful stop waits for others to take over. */
+/** How long a graceful stop waits for leadership transfers to complete. */
 const HAND_OVER_MS = 3_000;
-const HAND_OVER_LOOK_MS = 50;
+const HAND_OVER_POLL_MS = 50;
 const CHECKPOINTS_MS = 5_000;
-const CHECKPOINTS_AT_ONCE = 16;
+const CHECKPOINT_CONCURRENCY = 16;
 
 export class RailNode implements NodeRef {
   readonly #options: RailNodeOptions;
@@ -61,8 +66,11 @@ export class RailNode implements NodeRef {
     };
   }
 
-  /** Makes a node's data directory, and on a placement node group 0 as every such node makes it. Once in a node's life.
-   *  @throws StoreError ALREADY_EXISTS */
+  /**
+   * Creates a node's data directory. It is called once per node. A placement node also gets its replica of group 0, whose initial
+   * state is the same on every placement node.
+   * @throws StoreError ALREADY_EXISTS
+   */
   static async init(
     options: Pick<RailNodeOptions, 'config' | 'env' | 'disk' | 'storeLimits'>,
   ): Promise<void> {
@@ -80,7 +88,7 @@ export class RailNode implements NodeRef {
     await store.close();
   }
 
-  /** @throws StoreError with the remedy, when the directory is not this node's, is damaged, or is in use */
+  /** @throws StoreError If the data directory belongs to another node, is corrupt or is in use. The message names the remedy. */
   async start(): Promise<void> {
     const { config, env, disk, transport, storeLimits, memory } = this.#options;
     const store = await NodeStore.open(disk, {
@@ -123,14 +131,14 @@ export class RailNode implements NodeRef {
     }
   }
 
-  /** What the host itself sees; for the API and tests. */
+  /** The node's internal state, for the API services and for tests. */
   get core(): NodeCore {
     if (this.#core === undefined)
       throw new RailkvError('NO_LEADER', 'the node is starting: try again shortly', { retryAfterMs: 500 });
     return this.#core;
   }
 
-  /** @returns why it cannot serve yet, or undefined */
+  /** @returns The reason why the node cannot serve yet, or undefined if it is ready. */
   notReady(): string | undefined {
     return this.#core === undefined ? 'the node is starting' : this.#core.notReady();
   }
@@ -143,7 +151,7 @@ export class RailNode implements NodeRef {
     return await this.services.admin.nodeStatus({ groups });
   }
 
-  /** Graceful: hands over, writes what is applied, closes. */
+  /** Stops gracefully: transfers leaderships, checkpoints the applied state, and closes the store. */
   async stop(): Promise<void> {
     const core = this.#core;
     if (core === undefined) return;
@@ -157,7 +165,7 @@ export class RailNode implements NodeRef {
     core.env.log.info({}, 'node stopped');
   }
 
-  /** What is not written now is replayed from the log at the next start: worth a moment, not a long wait. */
+  /** Checkpoints replicas for a limited time. This only speeds up the next start, which replays the rest from the log. */
   async #checkpointAll(core: NodeCore): Promise<void> {
     const { clock } = core.env;
     const untilMs = clock.monotonicMs() + CHECKPOINTS_MS;
@@ -169,10 +177,10 @@ export class RailNode implements NodeRef {
         await core.checkpoints.ensure(next).catch(() => undefined);
       }
     };
-    await Promise.all(Array.from({ length: CHECKPOINTS_AT_ONCE }, worker));
+    await Promise.all(Array.from({ length: CHECKPOINT_CONCURRENCY }, worker));
   }
 
-  /** Takes no new commands, and has others lead the groups led here. */
+  /** Stops accepting commands, and transfers the leadership of this node's groups to other nodes. */
   async handOver(): Promise<void> {
     const core = this.#core;
     if (core === undefined) return;
@@ -183,10 +191,10 @@ export class RailNode implements NodeRef {
       const left = core.leadership.shed();
       if (left === 0) return;
       if (clock.monotonicMs() >= untilMs) {
-        log.warn({ groups: left }, 'stopping as a leader: nobody took over in time');
+        log.warn({ groups: left }, 'leadership transfer timed out; stopping while still the leader');
         return;
       }
-      await new Promise<void>((resolve) => clock.after(HAND_OVER_LOOK_MS, resolve));
+      await new Promise<void>((resolve) => clock.after(HAND_OVER_POLL_MS, resolve));
     }
   }
 }

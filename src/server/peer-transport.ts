@@ -1,17 +1,19 @@
-/** How a node reaches the other nodes: frames that may be lost, and bulk that the receiver pulls. The gRPC adapter
- *  (`transport/`) and the simulated network (`test/sim/network.ts`) implement it; the host knows neither. */
+/**
+ * The interface through which a node reaches its peers. It carries frames, which may be lost, and bulk data, which the receiver
+ * pulls. The gRPC adapter (`transport/`) and the simulated network (`test/sim/network.ts`) implement it.
+ */
 import type { pb } from '../proto/index.js';
 
-/** A node as the transport dials it. */
+/** The addresses at which the transport dials a node. */
 export interface PeerAddress {
   readonly nodeId: string;
   /** host:port of its peer listener. */
   readonly address: string;
-  /** Tried in turn when nobody of that name answers there. */
+  /** Fallback addresses, tried in turn if the node does not respond at `address`. */
   readonly alsoAt?: readonly string[];
 }
 
-/** Why a handshake is refused, with the remedy in the message: it travels back and ends the dialling side's hopes. */
+/** The reason why a handshake is rejected. It is sent back to the dialling node, and its message names the remedy. */
 export interface HelloRefusal {
   readonly reason:
     | 'WRONG_CLUSTER'
@@ -27,35 +29,50 @@ export interface HelloRefusal {
   readonly message: string;
 }
 
-/** What the host answers. All are called on the event loop; none of them throws for a peer's mistake. */
+/** The host's callbacks. They all run on the event loop, and none of them throws because of a peer's mistake. */
 export interface PeerHandlers {
-  /** What this node says of itself first on every stream it opens, and in answer to a Hello. */
+  /** Builds this node's Hello, which is the first message on each stream that it opens and the response to a peer's Hello. */
   hello(toNode: string): pb.Hello.$Properties;
-  /** Looks at a Hello, of either direction, before anything else of that stream is believed. `undefined`: welcome. */
+  /**
+   * Validates a peer's Hello, in either direction, before any other message of the stream is trusted. Returns undefined to
+   * accept.
+   */
   checkHello(hello: pb.Hello.$Properties): HelloRefusal | undefined;
-  /** A peer refused our Hello. */
+  /** Reports that a peer rejected this node's Hello. */
   refused(byNode: string, refusal: HelloRefusal): void;
-  /** The process of a peer has ended, or another has taken its place: its connections were closed, and nobody listens where it did.
-   *  A machine that is gone without a word, and a process that is merely slow, are never told so. May be said again. */
+  /**
+   * Reports that a peer's process has exited or was replaced: its connections closed, and its address refuses new ones. It is
+   * never called for a machine that vanished silently or a process that is only slow. It may be called more than once for one
+   * exit.
+   */
   ended(node: string): void;
-  /** A frame of an accepted stream. `bytes` fields may be views: the host copies what it keeps. */
+  /**
+   * Delivers a frame from an accepted stream. Its `bytes` fields may be views of a shared buffer, so the host copies any that it
+   * keeps.
+   */
   frame(fromNode: string, incarnation: number, frame: pb.PeerFrame.$Properties): void;
   pullSnapshot(request: pb.PullSnapshotRequest.$Properties): AsyncIterable<pb.SnapshotChunk.$Properties>;
   pullPlacement(request: pb.PullPlacementRequest.$Properties): Promise<pb.PlacementDelta.$Properties>;
 }
 
 export interface PeerTransport {
-  /** Listens and begins to dial. */
+  /** Starts listening, and starts dialling the peers. */
   start(handlers: PeerHandlers): Promise<void>;
   stop(): Promise<void>;
   /** The whole set of peers, itself left out; called again when it changes. */
   setPeers(peers: readonly PeerAddress[]): void;
-  /** Ends the stream on which a node sends to this one, if there is one, and tells it why. */
+  /** Closes the incoming stream from `node`, if there is one, and sends the reason to that node. */
   refuse(node: string, refusal: HelloRefusal): void;
-  /** Lossy; ordered per peer while a stream lives. Drops the frame, heartbeats excepted, when the peer's queue (bytes) is
-   *  full, and answers whether it was taken: a false lets Raft count the peer as unreachable. */
+  /**
+   * Sends a frame. Frames may be lost, but arrive in order within one stream. If the peer's send queue is full, every frame
+   * except a heartbeat is dropped.
+   * @returns False if the frame was dropped, so that Raft can treat the peer as unreachable.
+   */
   send(node: string, frame: pb.PeerFrame.$Properties): boolean;
-  /** @throws RailkvError UNREACHABLE, or what the other side refused with. Ending the iteration cancels the pull. */
+  /**
+   * Streams a snapshot from a peer. Ending the iteration cancels the pull.
+   * @throws RailkvError UNREACHABLE, or the error with which the peer rejected the request.
+   */
   pullSnapshot(
     node: string,
     request: pb.PullSnapshotRequest.$Properties,

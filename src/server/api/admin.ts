@@ -1,4 +1,4 @@
-/** What a node holds, for operators; and the rows of a replica at one index, for auditors. */
+/** The Admin service: a node's status and traffic, replica scans for audits and backups, scrubs, group changes and recovery. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
@@ -33,7 +33,7 @@ function owedStatus(core: NodeCore): pb.OwedFigures.$Properties {
   };
 }
 
-/** How long a scan waits for a replica to reach the index that others were scanned at. */
+/** How long a scan waits for this replica to apply the index at which the other replicas were scanned. */
 const CATCH_UP_MS = 5_000;
 
 export class NodeAdminService implements AdminService {
@@ -121,12 +121,16 @@ export class NodeAdminService implements AdminService {
     return changeGroup(this.node.core, caller, request);
   }
 
-  /** One call of the kind at a time: what it compares must not change under it. */
+  /** Only one call runs at a time, because the replicas must not change while they are compared with the recovery plan. */
   async recover(request: pb.RecoverRequest.$Properties): Promise<pb.RecoverResponse.$Properties> {
     if (this.#recovering)
-      throw new RailkvError('CHANGE_PENDING', 'a recovery is being applied here already: ask again shortly', {
-        retryAfterMs: 500,
-      });
+      throw new RailkvError(
+        'CHANGE_PENDING',
+        'a recovery is already being applied on this node: retry shortly',
+        {
+          retryAfterMs: 500,
+        },
+      );
     this.#recovering = true;
     try {
       return await recoverReplicas(this.node.core, request);
@@ -194,7 +198,8 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
       core.view.level >= LEVEL_OF.keyRanges &&
       core.roster.tickets(replica.group)?.replica.machine.canSplitKeys === false,
     checkpointIndex: checkpoint,
-    // Else it would have to encode all that changed since: hundreds of groups at once, for a look.
+    // The digest is reported only if the checkpoint is current. Otherwise one status request would have to encode every row that
+    // changed since the checkpoint, in hundreds of groups.
     digest: checkpoint === replica.applied.index ? formatDigest(replica.state.digest()) : '',
   };
 }

@@ -1,10 +1,13 @@
-/** Deadlines of calls: absolute wall-clock times at the edge, durations on the monotonic clock within. */
+/** Converts call deadlines. The API takes absolute wall-clock times, and the node uses the monotonic clock internally. */
 import type { Clock } from '../../env/env.js';
 
-/** However patient the caller: past this it is told UNKNOWN, so that nothing waits for ever. */
+/** The longest that a call may wait, whatever its deadline. After that, its outcome is reported as unknown. */
 const CALL_MS_MAX = 60_000;
 
-/** @param deadlineMs wall-clock ms since the epoch, or Infinity. @returns monotonic ms */
+/**
+ * @param deadlineMs Wall-clock milliseconds since the epoch, or Infinity.
+ * @returns The deadline in monotonic milliseconds.
+ */
 export function monotonicDeadline(clock: Clock, deadlineMs: number): number {
   return clock.monotonicMs() + Math.min(CALL_MS_MAX, deadlineMs - clock.wallMs());
 }

@@ -1,14 +1,18 @@
-/** Admin.ChangeGroup: members, ack quorum and leader of a group that this node leads.
+/**
+ * Admin.ChangeGroup: changes the members, the ack quorum or the leader of a group that this node leads.
  *
- *  How to change a live cluster from a program (the simulator's included): find the node that leads the group, then
+ * To change a live cluster from a program (including the simulator), find the node that leads the group and call, for example:
  *
- *      services.admin.changeGroup({ id: 'anybody', role: 'operator' }, { group, setAckQuorum: { ackQuorum: 3 } })
- *      services.admin.changeGroup({ id: 'anybody', role: 'operator' }, { group, moveReplica: { fromNodeId: 'n1', toNodeId: 'n4' } })
+ *     services.admin.changeGroup({ id: 'admin', role: 'operator' }, { group, setAckQuorum: { ackQuorum: 3 } })
+ *     services.admin.changeGroup({ id: 'admin', role: 'operator' }, { group, moveReplica: { fromNodeId: 'n1', toNodeId: 'n4' } })
  *
- *  and the very same call again, at whoever leads then, until the answer says `done`: each call begins the change, joins it
- *  or goes on with what an earlier leader left half done. The leader goes on by itself between calls, so a caller may also
- *  ask once and watch. Others: addReplica, removeReplica, transferLeader; `dryRun` only says whether it would be refused.
- *  What is thrown is a RailkvError: NOT_LEADER, NO_LEADER and CHANGE_PENDING pass by themselves, the others say what to do. */
+ * Repeat the same call on the current leader until the response has `done` set. The call is idempotent: it starts the change,
+ * joins it, or resumes a change that an earlier leader left unfinished. The leader keeps working between calls, so a caller may
+ * also call once and then watch the group. Other changes are addReplica, removeReplica and transferLeader. `dryRun` only checks
+ * whether the change would be rejected.
+ *
+ * Failures are RailkvErrors. NOT_LEADER, NO_LEADER and CHANGE_PENDING are transient. The other errors name the next step.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
@@ -21,7 +25,7 @@ import { beginningAt } from '../host/replica/siblings.js';
 
 const ASKING_ID_MAX = 64;
 
-/** For operators alone: `edge/identity/permissions.ts`. */
+/** Only the operator role may call this (see `edge/identity/permissions.ts`). */
 export function changeGroup(
   core: NodeCore,
   caller: Caller,
@@ -33,7 +37,7 @@ export function changeGroup(
   if (replica === undefined) throw core.gates.absent(group);
   if (!replica.isLeader) throw core.gates.notLeader(replica);
   if (core.stopping)
-    throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: ask the next leader');
+    throw new RailkvError('SHUTTING_DOWN', 'this node is shutting down: retry on the next leader');
   if (!replica.isCurrentLeader)
     throw new RailkvError('NO_LEADER', `group ${group} has only just elected its leader: try again`, {
       retryAfterMs: 200,
@@ -42,7 +46,7 @@ export function changeGroup(
   const { done, doing, now, after } = core.changes.ask(replica, change, { dryRun, asker: askerOf(request) });
   if (!dryRun) {
     core.reports.changed(group);
-    core.env.log.debug({ group, change, caller: caller.id, done }, 'change of a group asked for');
+    core.env.log.debug({ group, change, caller: caller.id, done }, 'group change requested');
   }
   return {
     done,
@@ -61,12 +65,12 @@ function askerOf({ askingId }: pb.ChangeGroupRequest.$Properties): string {
   if (asker.length > ASKING_ID_MAX)
     throw new RailkvError(
       'INVALID_REQUEST',
-      `asking_id has ${asker.length} characters, at most ${ASKING_ID_MAX}: draw a shorter one`,
+      `asking_id has ${asker.length} characters, and the maximum is ${ASKING_ID_MAX}: use a shorter id`,
     );
   return asker;
 }
 
-/** Of the group that begins at the key, from its own log where it is here. */
+/** Returns the route of the group that starts at `key`. A local replica is preferred, because the placement view may lag. */
 function childRoute(core: NodeCore, key: Uint8Array): pb.Route.$Properties | null {
   const child = beginningAt(core.host.replicas(), key);
   if (child !== undefined) return routeOf(child);

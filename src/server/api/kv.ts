@@ -1,4 +1,4 @@
-/** Reads of plain keys. */
+/** The read methods of the key-value service. Writes are commands, and go through the tickets service. */
 import { pb } from '../../proto/index.js';
 import { kvScan, missingKvScan } from '../../store/tickets/keys/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads.js';

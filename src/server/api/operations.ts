@@ -1,5 +1,9 @@
-/** What operators ask of the placement driver: answered by the leader of group 0, whose memory holds what nodes tell. What
- *  changes something is an entry of its log, so each is safe to repeat. */
+/**
+ * The operator API of the placement driver: nodes, placement operators, maintenance mode and settings.
+ *
+ * Only the leader of group 0 serves it, because only the leader keeps the nodes' reports in memory. Every change is an idempotent
+ * entry in the log of group 0, so every call is safe to retry.
+ */
 
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -34,7 +38,7 @@ export class NodeOperationsService implements OperationsService {
     const { driving, hearing, env } = core;
     const { picture, agenda, sinceMs } = driving.driver;
     if (picture === undefined || agenda === undefined || sinceMs === undefined)
-      throw new RailkvError('NO_LEADER', 'the leader of group 0 has only just begun: try again', {
+      throw new RailkvError('NO_LEADER', 'the leader of group 0 was only just elected: try again', {
         retryAfterMs: 500,
       });
     const nowMs = env.clock.monotonicMs();
@@ -79,11 +83,11 @@ export class NodeOperationsService implements OperationsService {
     const group = request.group ?? 0;
     const explained = explainGroup(this.#live(), group);
     if (explained !== undefined) return explained;
-    // Not GROUP_NOT_FOUND: that is said of a node, and a client goes on asking others.
+    // GROUP_NOT_FOUND would be wrong here. It means that one node has no replica, so the client would try the other nodes.
     throw new RailkvError('NO_SUCH_GROUP', `the cluster has no group ${group}: railkv group list shows them`);
   }
 
-  /** Whether every node knows of machines that come back with another disk, or elsewhere. */
+  /** Whether the cluster level allows a node to come back with a new disk or at a new address. */
   get #nodesMove(): boolean {
     return this.node.core.view.level >= LEVEL_OF.moves;
   }
@@ -170,22 +174,27 @@ export class NodeOperationsService implements OperationsService {
     return { node: nodeToWire(answer.node), operatorId: running, changed: answer.changed };
   }
 
-  /** An operator's word that a disk is gone is not taken of a node that was heard just now.
-   *  @throws RailkvError INVALID_REQUEST, NODE_STATE_CONFLICT */
+  /**
+   * Rejects an operator's claim that a node's disk is lost if the node was reachable recently.
+   * @throws RailkvError INVALID_REQUEST, NODE_STATE_CONFLICT
+   */
   #checkSilent(nodeId: string, state: NodeState): void {
     if (state !== 'decommissioning')
-      throw new RailkvError('INVALID_REQUEST', 'only a node that is decommissioned can be called lost');
+      throw new RailkvError('INVALID_REQUEST', 'a node can be declared lost only when it is decommissioned');
     const { facts, hearing, nowMs } = this.#live();
     const heard = hearing.node(nodeId);
     const agoMs = heard === undefined ? Number.POSITIVE_INFINITY : nowMs - heard.atMs;
     if (agoMs >= facts.settings.disconnectedAfterMs) return;
     throw new RailkvError(
       'NODE_STATE_CONFLICT',
-      `node ${nodeId} was heard ${Math.round(agoMs / 1_000)} s ago and is not lost: decommission it without --lost, or stop it for good and wait until it has been silent for ${Math.ceil(facts.settings.disconnectedAfterMs / 1_000)} s`,
+      `node ${nodeId} was reachable ${Math.round(agoMs / 1_000)} s ago and is not lost: decommission it without --lost, or stop it permanently and wait until it has been unresponsive for ${Math.ceil(facts.settings.disconnectedAfterMs / 1_000)} s`,
     );
   }
 
-  /** @throws RailkvError with what the change itself would be refused for */
+  /**
+   * Performs a dry run of a node state change.
+   * @throws RailkvError The error with which the real change would be rejected.
+   */
   #previewState(asked: pb.SetNodeState.$Properties, state: NodeState): pb.ChangeNodeResponse.$Properties {
     const machine = this.#machine;
     const checked = machine.checkNodeState(asked);
@@ -228,7 +237,7 @@ export class NodeOperationsService implements OperationsService {
     if (operator === undefined)
       throw new RailkvError(
         'OPERATOR_NOT_FOUND',
-        `no operator ${id} runs or is remembered: railkv operator list and railkv operator history show them`,
+        `operator ${id} is neither running nor in the history: see railkv operator list and railkv operator history`,
       );
     return { operator: operatorToWire(operator) };
   }
@@ -253,7 +262,8 @@ export class NodeOperationsService implements OperationsService {
       deadlineMs,
     );
     const [result] = results;
-    if (result === undefined) throw new RailkvError('INTERNAL', 'group 0 answered another command');
+    if (result === undefined)
+      throw new RailkvError('INTERNAL', 'group 0 returned the result of a different command');
     if (result.kind === 'refused') throw new RailkvError(result.reason, result.message);
     return { operator: operatorToWire(result.operator), changed: result.changed };
   }

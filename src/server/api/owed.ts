@@ -1,4 +1,7 @@
-/** What orders owe, of the groups that this node leads: given out to services, and listed for people. */
+/**
+ * The outbox service (`Owed` in gRPC) for the groups that this node leads. It streams pending payment and notification tasks to
+ * the services, and lists them for operators.
+ */
 import type { pb } from '../../proto/index.js';
 import type { BucketId } from '../../store/bucket.js';
 import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/owed-orders.js';
@@ -9,16 +12,16 @@ import type { NodeRef } from '../host/node/node-core.js';
 import { haltIfUnreadable } from '../host/replica/unreadable.js';
 import type { OwedService, OwedStream } from '../node-api.js';
 
-/** By the kind of the wire: what waits for a service, and what for a person. */
+/** For each task kind on the wire: the kind for tasks that wait for a service, and the kind for tasks that were given up. */
 const KINDS: readonly { readonly wire: number; readonly waits: OwedKind; readonly givenUp: OwedKind }[] = [
   { wire: 1, waits: 'money', givenUp: 'failedMoney' },
   { wire: 2, waits: 'messages', givenUp: 'untold' },
 ];
 const LISTED = 100;
-/** Kept of the deadline, so that what was found by then is told. */
+/** The search stops this long before the deadline, so that the orders found so far still reach the caller. */
 const MARGIN_MS = 500;
 
-/** Orders of one run that owe the same kind. */
+/** The orders of one run that have pending tasks of the same kind. */
 interface Part {
   readonly replica: TicketReplica;
   readonly run: BucketId;
@@ -63,7 +66,7 @@ export class NodeOwedService implements OwedService {
     };
   }
 
-  /** Runs that are not in memory are loaded one after the other: nobody else shall wait for them. */
+  /** Returns the `max` oldest tasks. Runs that are not cached are loaded one at a time, so that other loads are not delayed. */
   async #oldest(parts: Part[], max: number, untilMs: number): Promise<pb.OwedOrder.$Properties[]> {
     let found: (pb.OwedOrder.$Properties & OwedTask)[] = [];
     parts.sort((a, b) => a.sinceMs - b.sinceMs);
@@ -77,7 +80,7 @@ export class NodeOwedService implements OwedService {
   }
 }
 
-/** Empty if the replica has lost the run or the leadership meanwhile, or has halted. */
+/** Returns no tasks if the replica has meanwhile lost the run or the leadership, or has halted. */
 async function tasksOf(
   replica: TicketReplica,
   bucket: BucketId,

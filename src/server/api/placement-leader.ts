@@ -1,4 +1,4 @@
-/** The replica of group 0, for what only nodes that have one can answer, and its leader for what changes something. */
+/** Finds this node's replica of group 0 (the placement group) for API calls. Reads need a replica, and changes need the leader. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -9,7 +9,7 @@ import type { NodeCore } from '../host/node/node-core.js';
 import { type PlacementReplica, proposePlacement } from '../host/placement/placement-proposals.js';
 import { monotonicDeadline } from './call-deadline.js';
 
-/** @throws RailkvError NOT_PLACEMENT, which names a node that has one */
+/** @throws RailkvError NOT_PLACEMENT if this node has no replica of group 0. The error names a node that has one. */
 export function placementHere({ placement, view, config }: NodeCore): PlacementReplica {
   if (placement !== undefined) return placement;
   const group = view.group(PLACEMENT_GROUP);
@@ -18,7 +18,7 @@ export function placementHere({ placement, view, config }: NodeCore): PlacementR
     (leader ?? group?.replicas[0])?.node ?? config.nodes.find((each) => each.placement)?.nodeId ?? '';
   const address =
     view.node(node)?.clientAddress ?? config.nodes.find(({ nodeId }) => nodeId === node)?.clientAddress ?? '';
-  throw new RailkvError('NOT_PLACEMENT', `node ${config.nodeId} carries no replica of group 0: ask ${node}`, {
+  throw new RailkvError('NOT_PLACEMENT', `node ${config.nodeId} has no replica of group 0: ask ${node}`, {
     metadata: leaderHintMetadata({ nodeId: node, address }),
   });
 }
@@ -38,8 +38,11 @@ export function placementLeader(core: NodeCore): PlacementReplica {
 type Kind = PlacementAnswer['kind'];
 type Of<K extends Kind> = Extract<PlacementAnswer, { readonly kind: K }>;
 
-/** An entry of group 0's log, which is safe to repeat. @param kind of its answer
- *  @throws RailkvError what it is refused for, and as `placementLeader` */
+/**
+ * Proposes a command to group 0 and waits for its result. Placement commands are idempotent.
+ * @param kind The expected kind of result.
+ * @throws RailkvError The reason why the command was rejected, or any error of `placementLeader`.
+ */
 export async function changePlacement<K extends Kind>(
   core: NodeCore,
   kind: K,
@@ -51,7 +54,8 @@ export async function changePlacement<K extends Kind>(
   const deadline = monotonicDeadline(env.clock, deadlineMs);
   const answer = await proposePlacement(placementLeader(core), env, caller.id, command, deadline);
   if (isOf(answer, kind)) return answer;
-  if (answer.kind !== 'refused') throw new RailkvError('INTERNAL', 'group 0 answered another command');
+  if (answer.kind !== 'refused')
+    throw new RailkvError('INTERNAL', 'group 0 returned the result of a different command');
   const { reason, message } = answer;
   if (reason !== 'RECOVERY_PENDING') throw new RailkvError(reason, message);
   const { waitsFor } = core.driving;

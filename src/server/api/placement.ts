@@ -1,5 +1,7 @@
-/** Group 0 as callers see it: routes and nodes from applied state, everywhere; lines and stations where group 0 has a
- *  replica; changes at its leader only. */
+/**
+ * The client-facing part of the Placement service. Every node serves routes and the node list from its placement view. Lines and
+ * stations are served by nodes that have a replica of group 0, and changes only by the leader of group 0.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { salesToWire } from '../../proto/placement-names.js';
@@ -26,7 +28,7 @@ export class NodePlacementService implements PlacementService {
     const services = handingOut.followers.addresses;
     if (placement?.machine.bootstrapped === true)
       return { ...placement.machine.cluster(config.nodeId), services };
-    // Before anything was pulled, what the cluster started with still helps a client to find the others.
+    // Until the first placement data has been pulled, return the configured nodes, so that a client can still find the others.
     const nodes =
       view.revision > 0
         ? view.nodes().map(nodeToWire)

@@ -1,5 +1,7 @@
-/** Reads what replicas here keep on disk, row by row, and checks it: each seal, each bucket's digest, their sum. What is wrong
- *  stops its replica before anybody needs it, as when the slow scrubber finds it. */
+/**
+ * Admin.Scrub: reads the stored rows of this node's replicas and verifies each row's checksum, each bucket's digest and the sum
+ * of the digests. Like the background scrubber, it halts a corrupt replica before a request needs the corrupt data.
+ */
 
 import { describe } from '../../env/describe.js';
 import type { pb } from '../../proto/index.js';
@@ -8,11 +10,13 @@ import { formatDigest } from '../../store/digest.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 
-/** So that whoever watches sees a large group move. */
-const TELL_MS = 500;
+/** The interval between progress reports while one group is scrubbed. */
+const PROGRESS_INTERVAL_MS = 500;
 
-/** @param asked none: every group here
- *  @throws RailkvError GROUP_NOT_FOUND */
+/**
+ * @param asked The groups to scrub. If it is empty, every group on this node is scrubbed.
+ * @throws RailkvError GROUP_NOT_FOUND
+ */
 export async function* scrub(
   core: NodeCore,
   asked: readonly GroupId[],
@@ -34,7 +38,7 @@ async function* scrubReplica(
 ): AsyncGenerator<pb.ScrubProgress.$Properties, void> {
   const { group } = replica;
   const { clock } = core.env;
-  let told = clock.monotonicMs();
+  let reportedMs = clock.monotonicMs();
   let index = 0;
   let rows = 0;
   let bytes = 0;
@@ -48,13 +52,20 @@ async function* scrubReplica(
       }
       if (chunk.footer)
         digest = formatDigest({ high: chunk.footer.digestHigh ?? 0, low: chunk.footer.digestLow ?? 0 });
-      if (clock.monotonicMs() - told < TELL_MS) continue;
-      told = clock.monotonicMs();
+      if (clock.monotonicMs() - reportedMs < PROGRESS_INTERVAL_MS) continue;
+      reportedMs = clock.monotonicMs();
       yield { group, rows, bytes, index };
     }
   } catch (error) {
     if (replica.closed) {
-      yield { group, rows, bytes, index, done: true, skipped: 'the replica left this node meanwhile' };
+      yield {
+        group,
+        rows,
+        bytes,
+        index,
+        done: true,
+        skipped: 'the replica was removed from this node during the scrub',
+      };
       return;
     }
     const damage = `the scrubber found damage: ${describe(error)}`;

@@ -1,5 +1,10 @@
-/** Answers that many ask for, computed and encoded once. Each is exactly as of the entry that was applied last, so nobody is told
- *  anything older than this replica is. Kept by machine: a split, a snapshot or a replica that goes ends all of them. */
+/**
+ * A cache of encoded query responses, so that a popular query is computed and encoded once.
+ *
+ * A cached response is used only if it was computed at the replica's current applied index, so the cache never adds staleness.
+ * Entries are keyed by the state machine object. A split, a snapshot install or the removal of a replica therefore drops them
+ * all.
+ */
 import type { pb } from '../../proto/index.js';
 import type { LogIndex } from '../../raft/ids.js';
 import type { PreparedAnswer, Question } from '../../store/tickets/question.js';
@@ -9,27 +14,34 @@ import { type Look, type RoutedRead, readTickets } from './reads.js';
 
 interface Kept {
   readonly answer: EncodedAnswer;
-  /** Of a question about a line, and what it was prepared from. */
+  /** For a query about a line: the prepared query, and the timetable from which it was prepared. */
   readonly prepared?: PreparedAnswer;
   readonly timetable?: object;
 }
 
 type Generation = WeakMap<object, Map<string, Kept>>;
 
-/** What an answer weighs with its parts, in its own size; and its objects. */
+/** An entry's memory use is estimated as WEIGHT times its encoded size, plus WEIGHT_MIN bytes for its objects. */
 const WEIGHT = 4;
 const WEIGHT_MIN = 1_024;
 const CHARACTER_BYTES = 2;
 
 export class SharedAnswers {
-  /** Two generations, each of half the bytes: what is asked for moves to the young one, and the old one goes as a whole. */
+  /**
+   * The cache approximates LRU with two generations of half the budget each. A hit moves the entry to the young generation. When
+   * the young generation is full, it replaces the old one, which is dropped.
+   */
   #young: Generation = new WeakMap();
   #old: Generation = new WeakMap();
   #youngBytes = 0;
 
   constructor(private readonly bytesMax: number) {}
 
-  /** @param response as which it is told  @throws as `readTickets` */
+  /**
+   * Returns the encoded response to a query, from the cache if possible.
+   * @param response The codec of the response message.
+   * @throws RailkvError Any error of `readTickets`.
+   */
   async tell(
     core: NodeCore,
     request: RoutedRead,
@@ -43,7 +55,7 @@ export class SharedAnswers {
     return value.told(asOf, response);
   }
 
-  /** @param index up to which the machine has applied */
+  /** @param index The last log index that the state machine has applied. */
   look(machine: TicketMachine, index: LogIndex, question: Question): Look<EncodedAnswer> {
     const { state } = machine;
     const kept = this.#find(machine, question.name);
@@ -72,7 +84,7 @@ export class SharedAnswers {
     };
   }
 
-  /** Of a machine that holds all there is to tell in memory. */
+  /** Caches a response of a state machine that keeps all of its data in memory, so that no buckets need loading. */
   whole(machine: object, index: LogIndex, name: string, encode: () => Buffer): Buffer {
     const kept = this.#find(machine, name);
     if (kept?.answer.index === index) return kept.answer.encoded;
@@ -108,20 +120,20 @@ export class SharedAnswers {
   }
 }
 
-/** Callers choose what stands in a name. */
+/** The name counts towards the size, because callers control its length. */
 const weightOf = (name: string, kept: Kept | undefined): number =>
   kept === undefined ? 0 : WEIGHT_MIN + CHARACTER_BYTES * name.length + WEIGHT * kept.answer.encoded.length;
 
 const NONE = [] as const;
 
-/** The codec of a message that says what it is as of. */
+/** The codec of a response message that has an `asOf` field. */
 interface DatedResponse {
   encode(message: { readonly asOf: pb.AsOf.$Properties }): { finish(): Uint8Array };
 }
 
-/** A response as of one position of the log, encoded but for how old it is. */
+/** A response at one log index. It is fully encoded except for the `asOf` field, whose age changes between requests. */
 export class EncodedAnswer {
-  /** As it was told last: a thousand who ask in one millisecond are told the same. */
+  /** The last complete response. Requests that see the same age, in the same millisecond, share its bytes. */
   #told: { readonly ageMs: number; readonly bytes: Buffer } | undefined;
 
   constructor(

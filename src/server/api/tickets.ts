@@ -1,4 +1,4 @@
-/** Trains on sale: commands go to the group's queue, queries to whatever replica is here. */
+/** The Tickets service. Commands go to the proposal queue of their group, and queries go to the local replica in any role. */
 
 import { failureOf } from '../../edge/failure.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
@@ -84,7 +84,7 @@ export class NodeTicketsService implements TicketsService {
 
 const NOTHING = new Uint8Array(0);
 
-/** Commands of a batch for one group and one buyer. */
+/** The commands of a batch that are for one group and one buyer. */
 interface Part {
   readonly group: number;
   readonly buyer: string;
@@ -94,7 +94,7 @@ interface Part {
 const groupOf = ({ routed }: pb.SequencedCommand.$Properties): number => routed?.group ?? 0;
 const buyerOf = ({ routed }: pb.SequencedCommand.$Properties): string => routed?.buyer ?? '';
 
-/** Nearly always all of a batch are for one group, and the caller's own. */
+/** Splits a batch by group and buyer. There is a fast path, because nearly every batch has only one group and one buyer. */
 function partsOf(commands: readonly pb.SequencedCommand.$Properties[]): readonly Part[] {
   const [first] = commands;
   if (first === undefined) return [];

@@ -1,5 +1,7 @@
-/** The server for clients: every service of the node, health and reflection, on the node's client address. Adapts and
- *  guards; decides nothing about tickets. */
+/**
+ * The gRPC server on the node's client address. It serves every client service, health checks and reflection. It authenticates,
+ * admits and relays calls, and contains no ticket logic.
+ */
 import type { UntypedHandleCall } from '@grpc/grpc-js';
 import { workOf } from '../../edge/admission/command-kind.js';
 import type { Work } from '../../edge/admission/node-limit.js';
@@ -66,17 +68,20 @@ export class ClientServer {
     }
   }
 
-  /** @returns the address it listens on. @throws ListenError */
+  /**
+   * @returns The bound address.
+   * @throws ListenError
+   */
   start(address: string): Promise<string> {
     return this.#listener.start(address);
   }
 
-  /** What grpc.health.v1 says of the node and each of its services. */
+  /** Sets the status that grpc.health.v1 reports for the node and each of its services. */
   setServing(serving: boolean): void {
     this.#listener.setServing(serving);
   }
 
-  /** Refuses new calls, lets those in progress end within `limits.drain`, then closes. */
+  /** Rejects new calls, waits up to `limits.drain` for the calls in progress, and then closes. */
   async stop(): Promise<void> {
     this.#commands.drain();
     this.#queries.drain();
@@ -93,7 +98,7 @@ export class ClientServer {
   }
 }
 
-/** What operators ask is never shed: they have to see, and to change, an overloaded cluster. */
+/** Classifies a method for load shedding. Operator calls are never shed, because an overloaded cluster must stay manageable. */
 function workOfMethod(path: string): Work {
   if (QUERIES.has(path) || path === KV.scan.path || path === PLACEMENT.getCluster.path) return 'query';
   return path === PLACEMENT.registerLines.path ? 'sale' : 'settle';

@@ -1,4 +1,4 @@
-/** ExecuteStream: batches of commands in, batches of outcomes out, with no promise or timer a command. */
+/** ExecuteStream: receives batches of commands and returns batches of outcomes, without a promise or a timer per command. */
 
 import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { decodeRequest, type HandlerParts } from '../../edge/grpc/method-handlers.js';
@@ -13,11 +13,14 @@ import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 
 const { path, requestDeserialize, responseDeserialize } = TICKETS.executeStream;
 
-/** Beyond so many the node sets the pace: admission counts commands, and others shall not wait behind thousands of large ones. */
+/**
+ * With this many bytes in progress, the stream is read only as fast as the node processes it. Admission control counts commands
+ * and not bytes, so other callers could otherwise wait behind thousands of large commands.
+ */
 const READ_AHEAD_BYTES = 2 ** 20;
 
 export interface CommandParts extends HandlerParts {
-  /** So many were not let in; a metric. */
+  /** Counts the commands that admission control rejected, for a metric. */
   readonly refused: (commands: number) => void;
 }
 
@@ -29,7 +32,7 @@ export const takeCommands =
   };
 
 class CommandsOfStream {
-  /** Of commands in progress. */
+  /** The total size of the commands in progress. */
   #bytes = 0;
 
   constructor(
@@ -70,7 +73,10 @@ class CommandsOfStream {
     if (this.#bytes >= READ_AHEAD_BYTES) this.relay.caughtUp(this.stream.hold());
   }
 
-  /** Usually none is, and nothing is made. @throws RailkvError INVALID_REQUEST where it could not be told whose outcome is whose */
+  /**
+   * Returns the commands that belong in the audit log, by sequence number. Usually there are none, and no map is allocated.
+   * @throws RailkvError INVALID_REQUEST if the sequence numbers could not match each outcome to its command.
+   */
   #auditedAmong(commands: readonly pb.SequencedCommand.$Properties[]): Map<number, AuditedAct> | undefined {
     const { caller, from } = this.stream;
     let found: Map<number, AuditedAct> | undefined;
@@ -85,12 +91,12 @@ class CommandsOfStream {
     if (sequences.includes(2 ** 64))
       throw new RailkvError(
         'INVALID_REQUEST',
-        'a sequence is too large to be told back: keep them below 2^53',
+        'a sequence number is too large to be returned exactly: keep sequence numbers below 2^53',
       );
     if (new Set(sequences).size < commands.length)
       throw new RailkvError(
         'INVALID_REQUEST',
-        'two commands of one message have the same sequence: number them anew, outcomes are told by it',
+        'two commands of one message have the same sequence number: give each its own, because outcomes are matched by it',
       );
     return found;
   }
@@ -102,7 +108,7 @@ class CommandsOfStream {
     }
   }
 
-  /** Answers what is refused. @returns the message of the rest */
+  /** Rejects the sales that exceed the caller's capacity (`room`), and returns a message with the remaining commands. */
   #refuseBeyond(room: number, bytes: Buffer): Buffer {
     const { admission, audit } = this.parts;
     const { caller, from } = this.stream;

@@ -1,4 +1,4 @@
-/** Follow: what a service says on its stream, and the orders that it is given. */
+/** The Follow stream: relays an outbox consumer's requests to the node's thread, and the node's task batches to the consumer. */
 
 import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { OWED } from '../../proto/services.js';

@@ -1,14 +1,16 @@
-/** What there is no room for in a message of commands. Under overload most are refused, and each shall cost far less than a sale: nothing
- *  of it is decoded but its number. */
+/**
+ * Rejects the commands of a batch that exceed the caller's capacity, without fully decoding them. Under overload most commands
+ * are rejected, so a rejection must cost far less than a sale.
+ */
 import { bodyAmong, settles } from '../../edge/admission/command-kind.js';
 import { COMMAND_ROLES } from '../../edge/identity/permissions.js';
 import { Fields } from '../../proto/fields.js';
 import { pb } from '../../proto/index.js';
 
-/** Of CommandBatch, SequencedCommand and Routed. */
+/** Protobuf field numbers in CommandBatch, SequencedCommand and Routed. */
 const FIELD = { commands: 1, sequence: 1, routed: 2, command: 3, buyer: 4 } as const;
 
-/** @returns how many commands are in the message, without a look into them */
+/** Counts the commands in an encoded CommandBatch without decoding them. */
 export function countCommands(message: Buffer): number {
   let count = 0;
   for (const fields = new Fields(message); fields.next(); ) if (fields.number === FIELD.commands) count += 1;
@@ -16,27 +18,30 @@ export function countCommands(message: Buffer): number {
 }
 
 export interface Refusing {
-  /** The message of those that are taken. */
+  /** An encoded CommandBatch with the accepted commands. */
   readonly taken: Buffer;
-  /** Sequences of the others. */
+  /** The sequence numbers of the rejected commands. */
   readonly refused: readonly number[];
-  /** Those of them that are not a caller's purchase for itself: the audit log may want them. */
+  /** The rejected commands other than a caller's own purchases. They may need a line in the audit log. */
   readonly unusual: readonly { readonly buyer: string; readonly command: Uint8Array }[];
 }
 
-/** Bytes that are no message are taken: whoever decodes them says so.
- *  @param room for so many sales; what settles is never refused */
+/**
+ * Splits a batch into accepted and rejected commands. A malformed message is accepted whole, so that the decoder reports the
+ * error.
+ * @param room How many sales to accept. Commands that settle an existing order are never rejected.
+ */
 export function refuseBeyond(room: number, message: Buffer): Refusing {
   const taken: { readonly from: number; to: number }[] = [];
   const refused: number[] = [];
   const unusual: Refusing['unusual'][number][] = [];
   const fields = new Fields(message);
-  const glance = new Glance(message);
+  const peek = new CommandPeek(message);
   let start = 0;
   let left = room;
   for (; fields.next(); start = fields.to) {
     if (fields.number !== FIELD.commands) continue;
-    const { sequence, buyer, from, to, body } = glance.at(fields);
+    const { sequence, buyer, from, to, body } = peek.at(fields);
     const isSale = !settles(body);
     if (isSale && left === 0) {
       refused.push(sequence);
@@ -53,8 +58,11 @@ export function refuseBeyond(room: number, message: Buffer): Refusing {
   return { taken: Buffer.concat(taken.map(({ from, to }) => message.subarray(from, to))), refused, unusual };
 }
 
-/** An OutcomeBatch that tells each of them the same. One outcome is encoded and repeated, and only its number is written anew: protobuf
- *  lets a small number take as many bytes as the largest. */
+/**
+ * Encodes an OutcomeBatch with the same failure for each sequence number. One outcome is encoded and copied, and only the
+ * sequence number is overwritten in each copy. This works because protobuf allows a small varint to be padded to the length of
+ * the largest.
+ */
 export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Properties): Buffer {
   const largest = sequences.reduce((most, sequence) => Math.max(most, sequence), 1);
   const one = pb.OutcomeBatch.encode({
@@ -66,7 +74,7 @@ export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Pr
   const message = Buffer.allocUnsafe(one.length * sequences.length).fill(one);
   let start = 0;
   for (const sequence of sequences) {
-    let left = sequence < 2 ** 64 ? sequence : 0; // the largest are rounded to it, and wrap as in the codec
+    let left = sequence < 2 ** 64 ? sequence : 0; // the largest uint64 values round to 2^64, and wrap to 0 as they do in the codec
     const last = start + field.to - 1;
     for (let at = start + field.from; at < last; at += 1, left = Math.floor(left / 128))
       message[at] = left | 0x80;
@@ -76,14 +84,14 @@ export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Pr
   return message;
 }
 
-/** What has to be known of a SequencedCommand, for one after the other of a message. */
-class Glance {
+/** Reads the few fields of an encoded SequencedCommand that admission needs. One instance is reused for a whole batch. */
+class CommandPeek {
   sequence = 0;
   buyer = '';
-  /** Its command stands at [from, to). */
+  /** The encoded command occupies the bytes [from, to) of the message. */
   from = 0;
   to = 0;
-  /** The field that says which kind it is. */
+  /** The number of the oneof field that gives the command's kind. */
   body = 0;
   readonly #outer: Fields;
   readonly #inner: Fields;

@@ -1,4 +1,4 @@
-/** For the tests of this folder: a ClientServer on a port of its own with services made up by the test, and a client. */
+/** Test helpers: a ClientServer on a free port with stub services that the test supplies, and a client for it. */
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { Admission } from '../../edge/admission/admission.js';
 import { callerMetadata, railkvError, testEnv } from '../../edge/grpc/testing.js';
@@ -12,7 +12,7 @@ import { ClientServer } from './client-server.js';
 
 type Partly<T> = { readonly [K in keyof T]?: Partial<T[K]> };
 
-/** A method the test did not provide fails it as a fault would. */
+/** Stands in for a method that the test did not supply. A call to it fails like an internal error. */
 function missing(): never {
   throw new TypeError('the test provides no such method');
 }
@@ -81,7 +81,7 @@ export class TestServer {
 export interface TestStream {
   send(...sequences: number[]): void;
   half(): void;
-  /** Outcomes so far. */
+  /** The outcomes received so far. */
   readonly outcomes: pb.Outcome.$Properties[];
   pause(): void;
   resume(): void;

@@ -15,7 +15,7 @@ export class AuditLog {
   readonly #administration: RotatingFile;
   readonly #orders: RotatingFile;
 
-  /** @param directory the node's data directory */
+  /** @param directory The node's data directory. */
   constructor(
     private readonly env: Env,
     directory: string,

@@ -1,10 +1,10 @@
-/** How callers prove who they are, by the certificate and key files of whoever listens. */
+/** Builds the TLS policy and the caller authentication of a client listener from its certificate and key files. */
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { clientGate, SecureIdentity } from '../../edge/grpc/secure-identity.js';
 import type { Env } from '../../env/env.js';
 import type { CredentialFiles } from './credential-files.js';
 
-/** @param cluster its name */
+/** @param cluster The cluster's name. */
 export function clientSecurity(
   credentials: Pick<CredentialFiles, 'client' | 'tokenKeys'>,
   cluster: string,

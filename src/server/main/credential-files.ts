@@ -1,5 +1,7 @@
-/** The certificates and keys of whoever listens, as files: read and checked at the start, looked at again every few seconds, and taken up
- *  when they have changed and are right. What is wrong then is said and leaves the old ones in place. */
+/**
+ * Loads a server's certificates and keys from files, and reloads them without a restart. The files are validated at start and
+ * polled every few seconds. If changed files are invalid, the error is logged and the old credentials stay in use.
+ */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
@@ -16,46 +18,49 @@ import { readKeyFile } from '../../text/text-file.js';
 import type { ClusterConfig, ConfiguredTls } from '../config/cluster-config.js';
 import { NodeStartError } from './start-error.js';
 
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 const DAY_MS = 86_400_000;
-/** Said once a day from then on. */
+/** A warning is logged once a day when a certificate expires in fewer than this many days. */
 const WARN_DAYS = 30;
 
-/** When a certificate ends. */
+/** The expiry time of a certificate. */
 export interface CertificateEnd {
-  /** peer or client: whose listener. */
+  /** The listener that uses the certificate. */
   readonly use: 'peer' | 'client';
   readonly notAfterMs: number;
 }
 
-/** One set of files, and what was read from it last. */
+/** A set of files that are read together, and the last valid value read from them. */
 class FileSet<T> {
   #stamp = '';
   #failed = '';
   value: T;
   readonly listeners: (() => void)[] = [];
 
-  /** @throws Error what is wrong with the files */
+  /** @throws Error If the files are missing or invalid. */
   constructor(
     private readonly paths: readonly string[],
     private readonly read: () => T,
   ) {
-    this.#stamp = this.#look();
+    this.#stamp = this.#readStamp();
     this.value = read();
   }
 
-  /** @returns what happened, or undefined when nothing has changed */
-  again(): 'taken' | { readonly wrong: string } | undefined {
+  /**
+   * Rereads the files if they have changed.
+   * @returns 'taken' after a reload, the error if it is a new one, and otherwise undefined.
+   */
+  reload(): 'taken' | { readonly wrong: string } | undefined {
     let stamp = '';
     try {
-      stamp = this.#look();
+      stamp = this.#readStamp();
       if (stamp === this.#stamp || stamp === this.#failed) return undefined;
       this.value = this.read();
     } catch (error) {
       const wrong = describe(error);
-      const news = this.#failed !== (stamp === '' ? wrong : stamp);
+      const isNewError = this.#failed !== (stamp === '' ? wrong : stamp);
       this.#failed = stamp === '' ? wrong : stamp;
-      return news ? { wrong } : undefined;
+      return isNewError ? { wrong } : undefined;
     }
     this.#stamp = stamp;
     this.#failed = '';
@@ -63,7 +68,7 @@ class FileSet<T> {
     return 'taken';
   }
 
-  #look(): string {
+  #readStamp(): string {
     return this.paths
       .map((path) => {
         const { mtimeMs, size, ino } = statSync(path);
@@ -77,16 +82,16 @@ interface CheckedTls extends TlsMaterial {
   readonly notAfterMs: number;
 }
 
-/** Which files they are. */
+/** The paths of a server's credential files. */
 export interface CredentialPaths {
-  /** Absent: no other node is spoken to. */
+  /** Absent for a process that has no peers. */
   readonly peer?: TlsPaths & { readonly holder: { readonly cluster: string; readonly node: string } };
   readonly client: TlsPaths;
-  /** Public keys of tokens; absent: none is taken. */
+  /** The file with the public keys that verify tokens. If it is absent, no token is accepted. */
   readonly tokens?: string | undefined;
-  /** For messages: where the files are named. */
+  /** Where these paths are configured, for error messages. */
   readonly namedIn: string;
-  /** For messages: what makes new ones. */
+  /** The command that renews the certificates, for the expiry warning. */
   readonly renewal: string;
 }
 
@@ -123,7 +128,7 @@ export class CredentialFiles {
   #timer: Timer | undefined;
   readonly #warned = new Map<string, number>();
 
-  /** @throws NodeStartError CREDENTIALS when a file is missing or wrong */
+  /** @throws NodeStartError CREDENTIALS if a file is missing or invalid. */
   constructor(
     private readonly env: Env,
     private readonly paths: CredentialPaths,
@@ -138,26 +143,26 @@ export class CredentialFiles {
     } catch (error) {
       throw new NodeStartError(
         'CREDENTIALS',
-        `${describe(error)} (${namedIn}; railkv cert makes such files)`,
+        `${describe(error)} (configured by ${namedIn}; railkv cert creates these files)`,
       );
     }
   }
 
-  /** For who speaks to other nodes. */
+  /** The credentials for connections between nodes. Only a node has them. */
   get peer(): TlsSource {
-    return sourceOf(this.#peerFiles ?? fail('these credentials are for no peers'));
+    return sourceOf(this.#peerFiles ?? fail('no peer credentials are configured'));
   }
 
   get client(): TlsSource {
     return sourceOf(this.#clientFiles);
   }
 
-  /** The same array until the file changes. */
+  /** Returns the same array until the file changes, so callers can detect a change by identity. */
   tokenKeys(): readonly KeyObject[] {
     return this.#tokenFile?.value ?? NO_KEYS;
   }
 
-  /** @param listener called after they have changed */
+  /** @param listener Called after the token keys have changed. */
   onTokenKeys(listener: () => void): void {
     this.#tokenFile?.listeners.push(listener);
   }
@@ -168,10 +173,10 @@ export class CredentialFiles {
     return [{ use: 'peer', notAfterMs: this.#peerFiles.value.notAfterMs }, client];
   }
 
-  /** Looks at the files from now on. */
+  /** Starts polling the files. */
   start(): void {
-    this.#warnOfEnds();
-    this.#timer = this.env.clock.after(LOOK_MS, () => {
+    this.#warnOfExpiry();
+    this.#timer = this.env.clock.after(POLL_MS, () => {
       this.lookAgain();
       this.start();
     });
@@ -181,26 +186,24 @@ export class CredentialFiles {
     this.#timer?.cancel();
   }
 
-  /** As the timer does. */
+  /** Checks the files for changes now, without waiting for the next poll. */
   lookAgain(): void {
     const sets = { peer: this.#peerFiles, client: this.#clientFiles, tokens: this.#tokenFile };
     for (const [use, files] of Object.entries(sets)) {
-      const news = files?.again();
-      if (news === 'taken')
-        this.env.log.info({ use }, 'took up new credentials; connections from now on use them');
-      else if (news !== undefined)
-        this.env.log.error({ use, why: news.wrong }, 'new credentials are wrong: going on with the old ones');
+      const result = files?.reload();
+      if (result === 'taken') this.env.log.info({ use }, 'credentials reloaded; new connections use them');
+      else if (result !== undefined)
+        this.env.log.error({ use, why: result.wrong }, 'new credentials are invalid; keeping the old ones');
     }
   }
 
-  #warnOfEnds(): void {
+  #warnOfExpiry(): void {
     for (const { use, notAfterMs } of this.ends()) {
       const daysLeft = Math.floor((notAfterMs - this.env.clock.wallMs()) / DAY_MS);
       if (daysLeft >= WARN_DAYS || this.#warned.get(use) === daysLeft) continue;
       this.#warned.set(use, daysLeft);
       const until = new Date(notAfterMs).toISOString();
-      if (daysLeft < 0)
-        this.env.log.error({ use, until }, 'a certificate has expired: nobody connects any more');
+      if (daysLeft < 0) this.env.log.error({ use, until }, 'a certificate has expired: new connections fail');
       else this.env.log.warn({ use, until, daysLeft }, `a certificate expires soon: ${this.paths.renewal}`);
     }
   }
@@ -219,8 +222,11 @@ function sourceOf(files: FileSet<CheckedTls>): TlsSource {
   };
 }
 
-/** @param expected who the certificate has to name; absent: any server's will do, clients check it by address
- *  @throws Error */
+/**
+ * @param expected The node that the certificate must name. If it is absent, any server certificate is accepted, because clients
+ *   verify that certificate by its address.
+ * @throws Error If a file is missing or invalid.
+ */
 function readTls(
   paths: { readonly ca: string; readonly cert: string; readonly key: string },
   expected: { readonly cluster: string; readonly node: string } | undefined,
@@ -229,16 +235,16 @@ function readTls(
   const cert = readText(paths.cert);
   const key = readText(paths.key);
   const authorities = parsed(paths.ca, () => certificatesOf(ca));
-  if (authorities.length === 0) throw new Error(`${paths.ca} holds no certificate of an authority`);
+  if (authorities.length === 0) throw new Error(`${paths.ca} contains no CA certificate`);
   const own = parsed(paths.cert, () => new X509Certificate(cert));
   const privateKey = parsed(paths.key, () => createPrivateKey(key));
   if (!own.checkPrivateKey(privateKey)) throw new Error(`${paths.key} is not the key of ${paths.cert}`);
   const principal = principalOfNames(own.subjectAltName);
   if (expected !== undefined && !isNode(principal, expected))
     throw new Error(
-      `${paths.cert} ${principal === undefined ? 'names nobody' : `is of ${describePrincipal(principal)}`}, and this is node ${expected.node} of cluster ${expected.cluster}`,
+      `${paths.cert} ${principal === undefined ? 'names no railkv identity' : `belongs to ${describePrincipal(principal)}`}, but this is node ${expected.node} of cluster ${expected.cluster}`,
     );
-  createSecureContext({ ca, cert, key }); // what TLS itself has to say
+  createSecureContext({ ca, cert, key }); // throws if the TLS library rejects the files
   return { ca, cert, key, notAfterMs: Date.parse(own.validTo) };
 }
 

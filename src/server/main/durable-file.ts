@@ -1,9 +1,11 @@
-/** Small files beside the databases, for what is known before a store is opened: written whole, durable when the call
- *  returns, and never half there after a crash. Synchronous: they change a few times in a node's life. */
+/**
+ * Reads and writes small files that are needed before the store is opened. A write replaces the file atomically and is durable
+ * when the call returns. The calls are synchronous, because these files change rarely.
+ */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** @throws whatever the disk says */
+/** @throws Error Any file system error. */
 export function writeDurably(path: string, text: string): void {
   const fresh = `${path}.new`;
   const file = openSync(fresh, 'w');
@@ -22,7 +24,7 @@ export function writeDurably(path: string, text: string): void {
   }
 }
 
-/** @returns undefined when there is none */
+/** @returns The file's text, or undefined if the file does not exist. */
 export function readIfThere(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');

@@ -1,15 +1,16 @@
-/** How V8 collects in a node. Measured by `npm run bench -- --overload`. */
+/** Tunes V8's garbage collector for a node. The settings were measured with `npm run bench -- --overload`. */
 import { setFlagsFromString } from 'node:v8';
 
-/** Of the whole process; before its threads are started. */
+/** Affects the whole process. Call it before any worker thread is started. */
 export function tuneGarbageCollector(): void {
-  // Where cores are short, the listener would wait many times as long for its helpers as it takes alone.
+  // With few cores, the listener thread waits far longer for V8's helper threads than a scavenge takes on one thread.
   setFlagsFromString('--no-parallel-scavenge');
-  // Purchases outlive a collection while they wait. V8 would conclude that all of them live long, and keep twice the heap.
+  // Purchases that wait for their commit survive a collection. V8 would conclude that all purchases are long-lived and allocate
+  // them in the old generation, which doubles the heap.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // V8 takes marking by its helpers for free, and would go through the whole heap whenever that has grown by a tenth.
+  // V8 treats concurrent marking as free, and would mark the whole heap each time that it grows by a tenth.
   setFlagsFromString('--heap-growing-percent=100');
-  // For heaps made from here on, the listener's: in a flood the buffers of a fifth of a second weigh as much as all else in it, and V8
-  // would go through it whole each time, while refusals wait.
+  // This applies to heaps created from now on, which means the listener's. Under a flood of requests, 200 ms of buffers are as
+  // large as the rest of that heap. V8 would run a full collection each time, and delay the rejections.
   setFlagsFromString('--initial-old-space-size=72');
 }

@@ -1,8 +1,8 @@
-/** The limits of cluster.yaml that the host works with, under its names. */
+/** Maps the `limits` section of cluster.yaml to the names that the host uses. */
 import type { Limits } from '../config/limits.js';
 import type { HostLimits } from '../host/node-config.js';
 
-/** @param cacheBytesMax What `limits.cache` comes to on this machine. */
+/** @param cacheBytesMax The value of `limits.cache` in bytes, resolved for this machine. */
 export function hostLimits(limits: Limits, cacheBytesMax: number): HostLimits {
   return {
     tickMs: limits.tick,

@@ -1,5 +1,9 @@
-/** What a node last knew of its cluster, in a file beside its store: whom to ask at its next start, when the nodes that it
- *  began with may all be gone, and whether it was removed. Group 0 is the truth; this is where to find it. */
+/**
+ * Stores the last known cluster membership in a file beside the node's data directory, and whether this node was removed.
+ *
+ * At its next start, the node uses the file to find its peers, because the nodes in cluster.yaml may all have been replaced.
+ * Group 0 remains the source of truth, and this file only helps to reach it.
+ */
 import { z } from 'zod';
 import { unusable } from '../../store/level/unusable.js';
 import type { NodeAddress } from '../host/node-config.js';
@@ -8,9 +12,9 @@ import { NodeStartError } from './start-error.js';
 
 const shape = z.object({
   clusterId: z.string(),
-  /** Of group 0. */
+  /** The revision of group 0 at which the node list was read. */
   revision: z.int(),
-  /** Why this node may not start again; empty while it may. */
+  /** The reason why this node must not start again. It is empty unless the node was removed. */
   removed: z.string(),
   nodes: z.array(
     z.object({
@@ -30,11 +34,13 @@ export interface KnownCluster {
   readonly nodes: readonly NodeAddress[];
 }
 
-/** @param directory the node's own */
+/** @param directory The node's data directory. */
 const knownClusterPath = (directory: string): string => `${directory.replace(/\/+$/, '')}.cluster.json`;
 
-/** @returns undefined when nothing was written yet, or by a node of another cluster.
- *  @throws NodeStartError when the file is none of ours; StoreError UNUSABLE */
+/**
+ * @returns Undefined if the file does not exist or belongs to another cluster.
+ * @throws NodeStartError KNOWN_CLUSTER if the file is malformed, or StoreError UNUSABLE if it cannot be read.
+ */
 export function readKnownCluster(directory: string, clusterId: string): KnownCluster | undefined {
   const path = knownClusterPath(directory);
   const text = readOrRefuse(path);
@@ -43,12 +49,12 @@ export function readKnownCluster(directory: string, clusterId: string): KnownClu
   if (!read.success)
     throw new NodeStartError(
       'KNOWN_CLUSTER',
-      `${path} cannot be read: remove it, and the node asks those it began with`,
+      `${path} cannot be read: remove it, and the node contacts the nodes in its cluster file instead`,
     );
   return read.data.clusterId === clusterId ? read.data : undefined;
 }
 
-/** Ids of the nodes that one knew of last, itself included, whatever its cluster. */
+/** Returns the ids of the nodes that a node last knew, including its own. The cluster id is not checked. */
 export function nodesKnownAt(directory: string): readonly string[] {
   const read = shape.safeParse(parse(readIfThere(knownClusterPath(directory)) ?? ''));
   return read.success ? read.data.nodes.map(({ nodeId }) => nodeId) : [];

@@ -1,4 +1,7 @@
-/** What a node and the thread of its client listener write each other beside calls. Files and the log are the node's alone. */
+/**
+ * The control messages between the node's thread and the client listener's thread. Calls have their own messages (`relay/`). Only
+ * the node's thread reads files and writes logs.
+ */
 import type { KeyObject } from 'node:crypto';
 import type { ListenError } from '../../edge/grpc/listener.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
@@ -7,21 +10,21 @@ import type { Limits } from '../config/limits.js';
 import type { ScrapedFigures } from '../http/metrics.js';
 import type { Taken } from '../relay/backpressure.js';
 
-/** What the thread is started with. */
+/** The `workerData` of the listener thread. */
 export interface ListenerSetup {
   readonly clusterId: string;
   readonly clusterName: string;
   readonly limits: Limits;
-  /** Absent: plain text. */
+  /** Undefined if the listener uses plaintext. */
   readonly credentials: { readonly tls: TlsMaterial; readonly tokenKeys: readonly KeyObject[] } | undefined;
   readonly taken: Taken;
 }
 
 export interface ListenerReport {
   readonly figures: ScrapedFigures;
-  /** Prometheus text. */
+  /** The call metrics in Prometheus text format. */
   readonly calls: string;
-  /** Of streams, since the last report. */
+  /** The number of streamed commands that admission control rejected since the last report. */
   readonly refusedCommands: number;
 }
 
@@ -43,7 +46,7 @@ export interface FromListener {
   cannotListen(code: ListenError['code'], message: string): void;
   reported(report: ListenerReport): void;
   drained(): void;
-  /** Its last letter. */
+  /** The last message that the listener thread sends. */
   finished(): void;
   audit(line: AuditLine): void;
   log(level: LogLevel, fields: Readonly<Record<string, unknown>>, message: string): void;

@@ -1,5 +1,7 @@
-/** What runs in the thread of the client listener: TLS, HTTP/2, who calls, and how much is let in. Nothing here waits for a sale to be
- *  applied, so a refusal does not. listener-thread.ts starts it. */
+/**
+ * The entry point of the client listener's thread, which handles TLS, HTTP/2, authentication and admission control. It runs apart
+ * from the node's thread so that a rejection never waits for sales to be applied. listener-thread.ts starts it.
+ */
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { Admission } from '../../edge/admission/admission.js';
@@ -25,7 +27,9 @@ import { cryptoRandom, realClock } from './real-env.js';
 import { raisePriority } from './thread-priority.js';
 
 const { clusterId, clusterName, limits, credentials, taken } = workerData as ListenerSetup;
-const mailbox = new Mailbox(withBackpressure(parentPort ?? fail('only a node starts this'), taken));
+const mailbox = new Mailbox(
+  withBackpressure(parentPort ?? fail('the client listener must run as a worker thread of a node'), taken),
+);
 const write = mailbox.writer<FromListener>();
 
 function logger(own: object): Logger {
@@ -37,7 +41,7 @@ function logger(own: object): Logger {
 
 const env: Omit<Env, 'fatal'> = { clock: realClock, random: cryptoRandom(), log: logger({}) };
 
-/** Follows the node, which looks at the files. */
+/** Builds the listener's security from credentials that the node's thread sends whenever the files change. */
 function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSecurity {
   const listeners: (() => void)[] = [];
   const client = { current: first.tls, onChange: (listener: () => void) => listeners.push(listener) };
@@ -89,7 +93,7 @@ async function report(): Promise<ListenerReport> {
 async function listen(address: string): Promise<void> {
   try {
     write('listening', await server.start(address));
-    env.log.debug({ raised: raisePriority() }, 'the priority of the client listener');
+    env.log.debug({ raised: raisePriority() }, 'tried to raise the priority of the client listener');
   } catch (error) {
     if (!(error instanceof ListenError)) throw error;
     write('cannotListen', error.code, error.message);
@@ -101,7 +105,7 @@ mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys'>>({
   serving: (isServing) => server.setServing(isServing),
   report: () => void report().then((made) => write('reported', made)),
   drain: () => void server.stop().then(() => write('drained')),
-  // Calls that the node has just ended leave their lines for the audit log in this turn.
+  // Wait one turn of the event loop, because calls that the node has just ended send their audit lines during this turn.
   finish: () => setImmediate(() => write('finished')),
 });
 write('loaded');

@@ -1,4 +1,4 @@
-/** The client listener as its node sees it: a thread that runs listener-program.ts. What ends that thread unasked ends the process. */
+/** The node's handle on the worker thread that runs listener-program.ts. If that thread exits unexpectedly, the process exits. */
 import { Worker } from 'node:worker_threads';
 import { ListenError } from '../../edge/grpc/listener.js';
 import type { Audit } from '../../edge/identity/audit.js';
@@ -19,22 +19,25 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
   readonly audit: Audit;
 }
 
-/** Half of V8's default. Each collection copies the calls under way: with a quarter that is a fifth of the thread's time. */
+/**
+ * The size of the thread's young generation, half of V8's default. Each scavenge copies the calls in progress. At a quarter of
+ * the default, scavenges took a fifth of the thread's time.
+ */
 const YOUNG_MB = 24;
 
-/** It posts something every two seconds at least (relay/backpressure.ts). */
-const LOOK_MS = 1_000;
-const SILENT_LOOKS_MAX = 20;
+/** The interval of the watchdog. A healthy listener posts a message at least every two seconds (relay/backpressure.ts). */
+const WATCHDOG_MS = 1_000;
+const SILENT_CHECKS_MAX = 20;
 
 const NO_REPORT: ListenerReport = { figures: {}, calls: '', refusedCommands: 0 };
 
 export class ListenerThread {
-  /** Resolves once it could listen at once. */
+  /** Resolves once the thread has loaded its code and can listen without delay. */
   readonly loaded: Promise<void>;
   readonly #mailbox: Mailbox;
   readonly #write: Write<ToListener>;
   readonly #worker: Worker;
-  /** Who waits for one, in the order of asking. */
+  /** The callers that wait for a report, in the order of their requests. */
   readonly #reports: ((report: ListenerReport) => void)[] = [];
   #isServing = false;
   #isExiting = false;
@@ -51,8 +54,10 @@ export class ListenerThread {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
     });
     worker.on('error', (error) => env.fatal('the client listener failed', error));
-    worker.on('messageerror', (error) => env.fatal('the client listener is not understood', error));
-    worker.once('exit', () => this.#isExiting || env.fatal('the client listener has ended'));
+    worker.on('messageerror', (error) =>
+      env.fatal('a message from the client listener could not be deserialised', error),
+    );
+    worker.once('exit', () => this.#isExiting || env.fatal('the client listener exited unexpectedly'));
     this.#worker = worker;
     this.#mailbox = new Mailbox(takenInTurns(worker, setup.taken));
     this.#write = this.#mailbox.writer<ToListener>();
@@ -68,18 +73,23 @@ export class ListenerThread {
     credentials?.onTokenKeys(() => this.#write('tokenKeys', credentials.tokenKeys()));
   }
 
-  /** A node whose listener hangs would go on leading, out of everybody's reach. Counts looks, not time: a process that was stopped as a
-   *  whole has missed none. */
-  #watch(env: Env, taken: Taken, silentLooks: number): void {
-    if (silentLooks === SILENT_LOOKS_MAX) env.fatal('the client listener hangs');
+  /**
+   * Ends the process if the listener hangs, because the node would otherwise keep leading groups that no client can reach. It
+   * counts checks instead of elapsed time, so that pausing the whole process does not trigger it.
+   */
+  #watch(env: Env, taken: Taken, silentChecks: number): void {
+    if (silentChecks === SILENT_CHECKS_MAX) env.fatal('the client listener hangs');
     if (this.#isExiting) return;
     const before = Atomics.load(taken, 0);
-    this.#watchTimer = env.clock.after(LOOK_MS, () =>
-      this.#watch(env, taken, Atomics.load(taken, 0) === before ? silentLooks + 1 : 0),
+    this.#watchTimer = env.clock.after(WATCHDOG_MS, () =>
+      this.#watch(env, taken, Atomics.load(taken, 0) === before ? silentChecks + 1 : 0),
     );
   }
 
-  /** @returns the address it listens on. @throws ListenError */
+  /**
+   * @returns The bound address.
+   * @throws ListenError
+   */
   listen(address: string): Promise<string> {
     this.#write('listen', address);
     return new Promise((listening, reject) =>
@@ -90,7 +100,7 @@ export class ListenerThread {
     );
   }
 
-  /** What grpc.health.v1 says of the node and each of its services. */
+  /** Sets the status that grpc.health.v1 reports for the node and each of its services. */
   setServing(isServing: boolean): void {
     if (isServing !== this.#isServing) this.#write('serving', isServing);
     this.#isServing = isServing;
@@ -102,13 +112,13 @@ export class ListenerThread {
     return new Promise((resolve) => this.#reports.push(resolve));
   }
 
-  /** Refuses new calls, lets those in progress end within `limits.drain`, then closes the connections. */
+  /** Rejects new calls, waits up to `limits.drain` for the calls in progress, and then closes the connections. */
   drain(): Promise<void> {
     this.#write('drain');
     return new Promise((drained) => this.#mailbox.read<Pick<FromListener, 'drained'>>({ drained }));
   }
 
-  /** Once the node has ended all calls: what is audited of them still comes through this thread. */
+  /** Ends the thread. Call it only after the node has ended all calls, because their audit lines pass through this thread. */
   async exit(): Promise<void> {
     this.#isExiting = true;
     this.#watchTimer?.cancel();

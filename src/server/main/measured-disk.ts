@@ -1,7 +1,7 @@
-/** A Disk whose synced writes are timed: the number an operator looks at first when sales become slow. */
+/** Wraps a Disk to time its synced writes. Their latency is the first thing to check when sales become slow. */
 import type { Disk, Engine, SyncedFile } from '../../store/engine.js';
 
-/** @param elapsedMs from the call until the bytes were durable */
+/** @param elapsedMs The time from the call until the bytes were durable. */
 export type WriteMeasured = (database: string, rows: number, elapsedMs: number) => void;
 
 export function measuredDisk(disk: Disk, nowMs: () => number, measured: WriteMeasured): Disk {

@@ -1,13 +1,18 @@
-/** What the file of a node says of it, beside what others go by: said in the node's log, with the command that makes them agree.
- *  Pure. */
+/**
+ * Compares a node's entry in the cluster file with the replicated labels and with the node's certificate. Each function returns a
+ * warning for the log that includes the command to fix the mismatch.
+ */
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { parseAddress } from '../../edge/address.js';
 import type { ConfiguredNode } from '../config/cluster-config.js';
 import type { NodeAddress } from '../host/node-config.js';
 
-/** Labels say where copies go: the cluster's count, and a file that is behind must not undo them.
- *  @returns undefined where they agree */
+/**
+ * The cluster's labels take precedence, because labels decide where replicas are placed and an outdated file must not revert
+ * them.
+ * @returns A warning, or undefined if the labels agree.
+ */
 export function labelProblem(
   own: ConfiguredNode,
   file: string,
@@ -18,17 +23,19 @@ export function labelProblem(
     ([key, value]) => held !== undefined && held[key] !== value,
   );
   if (other.length === 0) return undefined;
-  const say = other.map(([key, value]) => `${key}=${value}`).join(' ');
+  const configured = other.map(([key, value]) => `${key}=${value}`).join(' ');
   const real = other.map(([key]) => `${key}=${held?.[key] ?? ''}`).join(' ');
-  return `${file} says ${say} of ${own.id}, and the cluster goes by ${real}: correct the file, or change the cluster: railkv node label ${own.id} ${say}`;
+  return `${file} gives ${own.id} the labels ${configured}, but the cluster uses ${real}: correct the file, or change the cluster: railkv node label ${own.id} ${configured}`;
 }
 
-/** Clients compare the address that they dial with the certificate: after a move they refuse it.
- *  @returns undefined where it is for the address */
+/**
+ * Clients check the certificate against the address that they dial, so they reject it after the node has moved.
+ * @returns A warning, or undefined if the certificate is valid for the node's client address.
+ */
 export function certificateProblem({ id, client }: ConfiguredNode, certificate: string): string | undefined {
   const host = parseAddress(client)?.host ?? '';
   const shown = new X509Certificate(certificate);
   const fits = isIP(host) === 0 ? shown.checkHost(host) : shown.checkIP(host);
   if (fits !== undefined) return undefined;
-  return `the certificate for clients is not for ${host}, and whoever dials ${client} refuses it: railkv cert node ${id} --host ${host} --force`;
+  return `the client listener's certificate is not valid for ${host}, so clients that dial ${client} reject it: railkv cert node ${id} --host ${host} --force`;
 }

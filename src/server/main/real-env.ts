@@ -1,11 +1,11 @@
-/** The machine's clock, randomness, log and end: what a running node is given where a simulated one gets the seed's. */
+/** The production Env: the real clock, randomness, logger and process exit. The simulator replaces these with seeded ones. */
 import { randomFillSync } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { pino } from 'pino';
 import type { Clock, Env, Fatal, Logger, Random } from '../../env/env.js';
 import type { ClusterConfig } from '../config/cluster-config.js';
 
-/** sysexits' EX_SOFTWARE: the node ended itself because going on could have broken a promise. */
+/** EX_SOFTWARE from sysexits.h. The node exits with it when continuing could break a guarantee. */
 export const EXIT_FATAL = 70;
 
 export const realClock: Clock = {
@@ -20,7 +20,7 @@ export const realClock: Clock = {
   },
 };
 
-/** From the system's generator: nodes that start at the same moment must not draw the same election timeouts. */
+/** Uses the system's random generator, because nodes that start at the same moment must not draw the same election timeouts. */
 export function cryptoRandom(): Random {
   const pool = new Uint32Array(256);
   let at = pool.length;
@@ -37,12 +37,14 @@ export function cryptoRandom(): Random {
   };
 }
 
-/** Of log lines that wait for whoever reads them; later ones are left out. */
+/** The maximum size of the log lines that are buffered while the output is blocked. Further lines are dropped. */
 const WAITING_BYTES_MAX = 2 ** 20;
 
-/** JSON lines, written before the call returns: the last line is there whatever comes next. A log that nobody reads, or a full disk
- *  of logs, stops no sale: its lines wait for the next one.
- *  @param output a descriptor that does not block */
+/**
+ * Creates a logger that writes JSON lines synchronously, so that the last line survives a crash. A blocked pipe or a full log
+ * disk never stops sales: the lines are buffered, and written together with a later line.
+ * @param output A non-blocking file descriptor.
+ */
 export function jsonLogger(
   level: ClusterConfig['logLevel'],
   fields: Readonly<Record<string, unknown>>,
@@ -52,7 +54,7 @@ export function jsonLogger(
     dest: output,
     sync: true,
     maxLength: WAITING_BYTES_MAX,
-    retryEAGAIN: () => false, // it would sleep until somebody reads
+    retryEAGAIN: () => false, // a retry would block the thread until the pipe is read
   });
   destination.on('error', () => {});
   return pino(
@@ -73,7 +75,7 @@ function causeText(cause: unknown): unknown {
 
 export interface ProcessEnd {
   exit(code: number): never;
-  /** Writes to a descriptor before it returns. */
+  /** Writes the text synchronously. */
   write(text: string): void;
 }
 
@@ -83,13 +85,15 @@ const thisProcess: ProcessEnd = {
     try {
       writeSync(1, text);
     } catch {
-      // Nobody is left to read it: the exit code still speaks.
+      // Standard output is closed. The exit code still reports the failure.
     }
   },
 };
 
-/** Ends the process at once, with one last line that says why. A second failure on the way out says nothing more.
- *  @param fields of the node, for the line */
+/**
+ * Creates the function that logs one fatal line and exits immediately. A second failure during the exit is not logged.
+ * @param fields The fields that identify the node in the log line.
+ */
 export function fatalEnd(end: ProcessEnd, fields: Readonly<Record<string, unknown>>): Fatal {
   let ending = false;
   return (reason, cause) => {
@@ -106,7 +110,7 @@ export function fatalEnd(end: ProcessEnd, fields: Readonly<Record<string, unknow
 
 export function realEnv(level: ClusterConfig['logLevel'], nodeId: string): Env {
   const fields = { node: nodeId, pid: process.pid };
-  void process.stdout; // once it was asked for, a pipe or a socket does not block
+  void process.stdout; // accessing stdout makes Node.js switch a pipe or socket to non-blocking mode
   return {
     clock: realClock,
     random: cryptoRandom(),

@@ -1,5 +1,8 @@
-/** One file of the audit log: an append-only file of lines that is synced after each batch and rotated by size. A failed write ends the process, like any failed
- *  write of a node. pino's destination is not used, because it would sync on the event loop, one line at a time. */
+/**
+ * One file of the audit log: an append-only file of lines that is synced after each batch and rotated by size. A failed write
+ * ends the process, like any failed write of a node. pino's destination is not used, because it would sync on the event loop, one
+ * line at a time.
+ */
 import { type FileHandle, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Env, Timer } from '../../env/env.js';
@@ -35,7 +38,10 @@ export class RotatingFile {
     this.#path = options.path;
   }
 
-  /** Found out at the start, not at the first command. @throws StoreError UNUSABLE */
+  /**
+   * Lets a node fail at its start instead of at its first command.
+   * @throws StoreError UNUSABLE
+   */
   async requireWritable(): Promise<void> {
     try {
       await (await open(this.#path, 'r+')).close();
@@ -45,7 +51,7 @@ export class RotatingFile {
     }
   }
 
-  /** @param line without its line break */
+  /** @param line The text without a line break. */
   append(line: string): void {
     this.#waiting.push(`${line}\n`);
     if (this.#waiting.length === 1)
@@ -85,21 +91,21 @@ export class RotatingFile {
   }
 
   async #opened(): Promise<FileHandle> {
-    // Set aside or deleted by somebody else, as log rotation does: lines would go to a file that nobody finds.
+    // Reopen the file if another program (such as logrotate) has moved or deleted it, because new lines would otherwise be lost.
     if (this.#file !== undefined && (await lostFrom(this.#path, this.#file)) !== undefined)
       await this.#close();
     if (this.#file === undefined) {
-      await mkdir(dirname(this.#path)).catch(unlessThere); // in a directory that is gone nothing is made
+      await mkdir(dirname(this.#path)).catch(unlessThere); // not recursive, so that a deleted data directory is not recreated
       this.#file = await open(this.#path, 'a+', 0o600);
       this.#bytes = (await this.#file.stat()).size;
       if (await this.#isCut(this.#file)) await this.#file.appendFile('\n');
-      // What is synced into a file that no directory names is lost with the power.
+      // Sync the directories too, because a power failure loses a synced file whose directory entry is not durable.
       for (const each of [dirname(this.#path), dirname(dirname(this.#path))]) await syncDirectory(each);
     }
     return this.#file;
   }
 
-  /** A crash left half a line: what follows must not become part of it. */
+  /** Whether a crash left a partial last line, which the next line must not be appended to. */
   async #isCut(file: FileHandle): Promise<boolean> {
     if (this.#bytes === 0) return false;
     const { buffer } = await file.read(Buffer.alloc(1), 0, 1, this.#bytes - 1);

@@ -1,5 +1,7 @@
-/** A node as a process runs it: the machine's environment, LevelDB, gRPC towards peers and clients, HTTP for those who look
- *  after it, put together around one RailNode. `railkv serve` runs this; the simulator builds the same RailNode otherwise. */
+/**
+ * Assembles a production node around one RailNode: the real environment, LevelDB, gRPC for peers and clients, and HTTP for health
+ * checks and metrics. `railkv serve` runs this. The simulator builds the same RailNode from simulated parts.
+ */
 
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Env, Timer } from '../../env/env.js';
@@ -34,26 +36,26 @@ export interface RunOptions {
   readonly directory: string;
   /** The id that `init` gave the cluster. */
   readonly clusterId: string;
-  /** Of the software. */
+  /** The software version. */
   readonly version: string;
-  /** Where other nodes listen, by id, as their cluster says now. */
+  /** The current peer addresses of the other nodes, by node id, as reported by the cluster. */
   readonly peers?: ReadonlyMap<string, string> | undefined;
-  /** Of the process. */
+  /** The environment variables of the process. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** For who runs this uncompiled, as a thread cannot: where the compiled listener-program.ts is. */
+  /** The location of the compiled listener-program.ts. Tests that run from TypeScript set it, because a worker needs JavaScript. */
   readonly listenerProgram?: URL;
 }
 
-/** What is asked of the node inside; RailNode is it. */
+/** The part of RailNode that this file uses. */
 export interface ServedNode {
   readonly services: Services;
-  /** Opens the store, and the transport it was given. */
+  /** Opens the store and starts the transport. */
   start(): Promise<void>;
-  /** Takes no new commands, and has others lead its groups. */
+  /** Stops accepting commands, and transfers the leadership of its groups to other nodes. */
   handOver(): Promise<void>;
-  /** Hands over if that was not done, makes everything durable, closes transport and store. */
+  /** Transfers any remaining leaderships, makes all state durable, and closes the transport and the store. */
   stop(): Promise<void>;
-  /** @returns why it cannot serve yet, or undefined */
+  /** @returns The reason why the node cannot serve yet, or undefined if it is ready. */
   notReady(): string | undefined;
   figures?(): ScrapedFigures | undefined;
 }
@@ -69,17 +71,20 @@ export type NodeFactory = (parts: {
 
 export interface RunningNode {
   readonly env: Env;
-  /** Where it listens. */
+  /** The bound addresses of the three listeners. */
   readonly addresses: { readonly peer: string; readonly client: string; readonly http: string };
-  /** Resolves, with the reason, if the cluster removes the node: it has to be stopped then, and never starts again. */
+  /** Resolves with the reason if the cluster removes this node. The caller must then stop it, and it can never start again. */
   readonly removed: Promise<string>;
-  /** Drains and closes; calling it again waits for the same end. */
+  /** Drains and closes the node. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
 
 const READINESS_MS = 200;
 
-/** @throws NodeStartError, ListenError or StoreError, with nothing left open */
+/**
+ * Starts a node.
+ * @throws NodeStartError, ListenError or StoreError. Everything that was opened is closed first.
+ */
 export async function runNode(options: RunOptions, createNode: NodeFactory): Promise<RunningNode> {
   const own = ownNode(options);
   const env = realEnv(options.config.logLevel, own.id);
@@ -118,9 +123,9 @@ class NodeRun {
   #nodeStarted = false;
   #remembered: KnownCluster | undefined;
   readonly #warned = new Set<string>();
-  #tellRemoved: (why: string) => void = () => {};
+  #resolveRemoved: (why: string) => void = () => {};
   readonly #removed = new Promise<string>((resolve) => {
-    this.#tellRemoved = resolve;
+    this.#resolveRemoved = resolve;
   });
 
   constructor(
@@ -155,7 +160,7 @@ class NodeRun {
         },
         removed: (why) => {
           this.#remember({ removed: why });
-          this.#tellRemoved(why);
+          this.#resolveRemoved(why);
         },
       },
     });
@@ -175,11 +180,11 @@ class NodeRun {
     });
   }
 
-  /** Whoever looks is let in first, clients last. */
+  /** Starts the HTTP listener first, so that health checks work during startup, and the client listener last. */
   async start(): Promise<RunningNode> {
     const http = await this.#http.listen(this.own.http);
     await this.#auditLog.requireWritable();
-    await this.#clients.loaded; // else it might lead before anybody can reach it
+    await this.#clients.loaded; // otherwise the node could become a leader before clients can reach it
     const { warning, ...cache } = cacheSizeOf(this.options.config, this.own.id, processMemory());
     this.env.log.info(cache, 'cache size chosen');
     this.#warn(warning);
@@ -198,21 +203,21 @@ class NodeRun {
     return { env, addresses: { peer, client, http }, removed, stop: () => this.stop() };
   }
 
-  /** Once each. */
+  /** Logs each distinct warning once. */
   #warn(problem: string | undefined): void {
     if (problem === undefined || this.#warned.has(problem)) return;
     this.#warned.add(problem);
     this.env.log.warn({}, problem);
   }
 
-  #remember(news: Partial<KnownCluster>): void {
+  #remember(update: Partial<KnownCluster>): void {
     const { directory, clusterId } = this.options;
-    const known = { clusterId, revision: 0, removed: '', nodes: [], ...this.#remembered, ...news };
+    const known = { clusterId, revision: 0, removed: '', nodes: [], ...this.#remembered, ...update };
     this.#remembered = known;
     try {
       writeKnownCluster(directory, known);
     } catch (error) {
-      this.env.fatal('what this node knows of its cluster could not be written', error);
+      this.env.fatal('the cluster membership file could not be written', error);
     }
   }
 
@@ -221,8 +226,10 @@ class NodeRun {
     return this.#stopped;
   }
 
-  /** Leaders go at once: a call may stay open for as long as `limits.drain`. Then clients: what they have in progress needs the
-   *  node, and the node its peers. */
+  /**
+   * Leadership is transferred immediately, because draining the calls can take as long as `limits.drain`. The node stops only
+   * after the drain, because calls in progress need the node, and the node needs its peers.
+   */
   async #close(): Promise<void> {
     this.#phase = 'stopping';
     this.#readinessTimer?.cancel();
@@ -271,7 +278,7 @@ class NodeRun {
   }
 }
 
-/** Negative: expired so long ago. */
+/** Returns the days until each certificate expires. The value is negative after the expiry. */
 function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedFigures {
   const ends = credentials?.ends() ?? [];
   return Object.fromEntries(
@@ -292,8 +299,11 @@ function processVitals(): Vitals {
   return { rssBytes: process.memoryUsage.rss(), cpuSeconds: (user + system) / 1e6 };
 }
 
-/** The nodes as last known, not those of the file: it only starts a cluster. Where the others listen it may know better.
- *  @param peers who said so beside the file */
+/**
+ * Replaces the nodes of the cluster file with the last known membership, because the file only bootstraps a cluster. The file's
+ * peer addresses are kept as alternatives, because they may be newer.
+ * @param peers Peer addresses reported by the cluster, which override those of the file.
+ */
 function asRemembered(
   config: NodeConfig,
   known: KnownCluster | undefined,
@@ -307,7 +317,7 @@ function asRemembered(
   return { ...config, nodes: [...own, ...others], writtenPeers };
 }
 
-/** What RailNode is told; `init` makes directories of it too. */
+/** Builds the configuration of a RailNode. `railkv init` also uses it to create data directories. */
 export function nodeConfig({ config, nodeId, clusterId, directory, version }: RunOptions): NodeConfig {
   return {
     clusterId,

@@ -1,15 +1,18 @@
-/** A server that lives as long as its process, a node or services: stops in order when it is told to, and ends at once at what nobody caught. */
+/**
+ * Runs a node or the services for the lifetime of the process. A stop signal causes a graceful shutdown, and an uncaught error
+ * causes an immediate exit.
+ */
 import type { RunningNode } from './run-node.js';
 import { exitCodeOfSignal, type StopSignals } from './stop-signals.js';
 
 export interface Serving {
-  /** Resolves once it has stopped in order. */
+  /** Resolves once the graceful shutdown is complete. */
   readonly stopped: Promise<void>;
-  /** As a signal would. */
+  /** Starts a graceful shutdown, as a stop signal would. */
   stop(why: string): void;
 }
 
-/** A start that is told to stop ends the process: it has acknowledged nothing that is not on its disk. */
+/** Exits immediately if a stop signal arrives during `start`. This is safe, because everything acknowledged is already on disk. */
 export async function endWhenToldTo<T>(start: Promise<T>, { asked }: StopSignals): Promise<T> {
   let isStarting = true;
   void asked.then((signal) => isStarting && process.exit(exitCodeOfSignal(signal)));
@@ -22,14 +25,14 @@ export async function endWhenToldTo<T>(start: Promise<T>, { asked }: StopSignals
 
 type Stoppable = Pick<RunningNode, 'env' | 'stop'>;
 
-/** What its log says. */
-const NODE = { stops: 'the node stops: calls in progress may end', stopped: 'the node has stopped' };
+/** The log messages of a shutdown. */
+const NODE = { stops: 'the node is stopping: draining calls in progress', stopped: 'the node has stopped' };
 export const SERVICES = {
-  stops: 'the services stop: what was begun may end',
+  stops: 'the services are stopping: finishing work in progress',
   stopped: 'the services have stopped',
 };
 
-/** The first signal drains; a second one ends the process as if nobody had caught it. */
+/** The first signal starts a graceful shutdown. A second one exits immediately, with the usual exit code for that signal. */
 export function serveUntilStopped(node: Stoppable, signals: StopSignals, words = NODE): Serving {
   let stopping = false;
   let resolve: () => void = () => {};
@@ -46,7 +49,7 @@ export function serveUntilStopped(node: Stoppable, signals: StopSignals, words =
         signals.release();
         resolve();
       },
-      (error: unknown) => node.env.fatal('it could not stop in order', error),
+      (error: unknown) => node.env.fatal('graceful shutdown failed', error),
     );
   };
   void signals.asked.then(stop);
@@ -55,8 +58,8 @@ export function serveUntilStopped(node: Stoppable, signals: StopSignals, words =
   return { stopped, stop };
 }
 
-/** Nobody knows what state is left after it: the log is replayed at the next start, and that is known to be right. */
+/** Exits on an uncaught error, because the state in memory can no longer be trusted. The next start rebuilds it from the log. */
 function endOnUncaught({ env }: Stoppable): void {
-  process.on('uncaughtException', (error) => env.fatal('an exception that nobody caught', error));
-  process.on('unhandledRejection', (reason) => env.fatal('a rejection that nobody handled', reason));
+  process.on('uncaughtException', (error) => env.fatal('uncaught exception', error));
+  process.on('unhandledRejection', (reason) => env.fatal('unhandled promise rejection', reason));
 }

@@ -1,5 +1,7 @@
-/** Why a node could not be started, when neither cluster.yaml (ConfigError), a listener (ListenError) nor the data directory
- *  (StoreError) is to blame. */
+/**
+ * The error for a failed node start whose cause is not cluster.yaml (ConfigError), a listener (ListenError) or the data directory
+ * (StoreError).
+ */
 
 export class NodeStartError extends Error {
   override readonly name = 'NodeStartError';

@@ -1,30 +1,36 @@
-/** How a process that stays is told to stop: the first signal asks, a second one insists. */
+/** Handles stop signals for long-running processes. The first signal requests a graceful stop, and a second one forces an exit. */
 import { isatty } from 'node:tty';
 
 const NUMBERS = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 } as const;
 export type StopSignal = keyof typeof NUMBERS;
 const SIGNALS = Object.keys(NUMBERS) as StopSignal[];
-/** Log rotation and habit send them to servers. Unheard, the first lets everybody on this machine into the process, by Node's
- *  debugger, and the second ends it. */
+/**
+ * Log rotation tools and operators often send these signals to servers. Without a handler, SIGUSR1 opens Node's debugger to every
+ * user of the machine, and SIGUSR2 kills the process.
+ */
 const IGNORED = ['SIGUSR1', 'SIGUSR2'] as const;
 
 export interface StopSignals {
   /** Resolves with the first signal. */
   readonly asked: Promise<StopSignal>;
-  /** Resolves with the second one. */
+  /** Resolves with the second signal. */
   readonly insisted: Promise<StopSignal>;
   readonly isAsked: () => boolean;
-  /** This process may end; until then it stays, whatever else has ended. A signal that comes late is heard still: left to the
-   *  system, it would make an orderly end look like a killed one. */
+  /**
+   * Allows the process to exit. Until this is called, it stays alive even if its event loop has no other work. The signal
+   * handlers stay installed, because a late signal would otherwise make a graceful exit look like a kill.
+   */
   readonly release: () => void;
 }
 
-/** What a shell reports of a process that a signal ended. */
+/** Returns the exit code that a shell reports for a process killed by this signal. */
 export const exitCodeOfSignal = (signal: StopSignal): number => 128 + NUMBERS[signal];
 
-/** Listens from now on.
- *  @param sameWithinMs one Ctrl-C often arrives twice or more, from the terminal, from npm, from the process that started this
- *  one; and a service manager tells every process of a service: what follows so soon is the same */
+/**
+ * Installs the signal handlers.
+ * @param sameWithinMs Signals within this time of the first count as the same request. One Ctrl-C often arrives several times
+ *   (from the terminal, npm and the parent process), and a service manager signals every process of a service.
+ */
 export function listenForStop(
   sameWithinMs = 1_000,
   hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)),
@@ -39,7 +45,7 @@ export function listenForStop(
     insist = resolve;
   });
   const listener = (signal: StopSignal): void => {
-    // The end of a terminal that is not this process's: whoever started it with nohup wants it to stay.
+    // Without a terminal, the process was probably started with nohup and is meant to survive the hangup.
     if (signal === 'SIGHUP' && !hasTerminal) return;
     const now = performance.now();
     if (firstAt === undefined) {
@@ -48,7 +54,7 @@ export function listenForStop(
     } else if (now - firstAt > sameWithinMs) insist(signal);
   };
   for (const signal of SIGNALS) {
-    if (process.pid === 1) process.removeAllListeners(signal); // src/cli/main.ts
+    if (process.pid === 1) process.removeAllListeners(signal); // removes the early handlers of src/cli/main.ts
     process.on(signal, listener);
   }
   for (const signal of IGNORED) process.on(signal, () => {});

@@ -1,5 +1,8 @@
-/** libuv reads UV_THREADPOOL_SIZE once, before any code of ours: LevelDB's synced writes would fill the four threads it has
- *  by default and hold up reads. So a node refuses to run without, and `serve` starts itself again with it. */
+/**
+ * Ensures that a node has a large enough libuv thread pool. With the default of four threads, LevelDB's synced writes would
+ * occupy the pool and delay reads. libuv reads UV_THREADPOOL_SIZE before any of our code runs, so a node refuses to start without
+ * it, and `railkv serve` runs itself again with the variable set.
+ */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { listenForStop } from './stop-signals.js';
@@ -10,23 +13,26 @@ const THREAD_POOL_SIZE_MIN = 8;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** @returns what is wrong with the environment and the remedy, or undefined */
+/** @returns An error message with the remedy, or undefined if the thread pool is large enough. */
 export function threadPoolProblem(environment: Environment): string | undefined {
   const size = Number(environment[THREAD_POOL_VARIABLE]);
   if (Number.isInteger(size) && size >= THREAD_POOL_SIZE_MIN) return undefined;
-  return `${THREAD_POOL_VARIABLE} has to be set before the process starts, to ${THREAD_POOL_SIZE}: synced writes would hold up reads`;
+  return `set ${THREAD_POOL_VARIABLE} to ${THREAD_POOL_SIZE} before the process starts, because synced writes delay reads in a smaller thread pool`;
 }
 
-/** Runs this very command again with a thread pool, and passes on what it is told.
- *  @param more of its environment; its standard input is a pipe that ends when this process does
- *  @returns the exit code: the child's, or 128 and the number of the signal that ended it */
+/**
+ * Runs the current command again in a child process with a larger thread pool, and forwards stop signals to it. The child's
+ * standard input is a pipe that closes when this process exits.
+ * @param more Additional environment variables for the child.
+ * @returns The child's exit code, or 128 plus the number of the signal that killed it.
+ */
 export async function runAgainWithThreadPool(more: Readonly<Record<string, string>> = {}): Promise<number> {
   const signals = listenForStop();
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: ['pipe', 'inherit', 'inherit'],
     env: { ...process.env, ...more, [THREAD_POOL_VARIABLE]: String(THREAD_POOL_SIZE) },
   });
-  child.stdin?.on('error', () => {}); // the child ended first
+  child.stdin?.on('error', () => {}); // the child exited first
   void signals.asked.then((signal) => child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal));
   void signals.insisted.then((signal) => child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal));
   try {

@@ -1,10 +1,13 @@
-/** For a thread that does little at a time and that people wait for: where cores are short, it gets one before those that compute. */
+/** Raises the scheduling priority of a latency-sensitive thread, so that it runs before CPU-bound threads when cores are scarce. */
 import { availableParallelism, constants, getPriority, setPriority } from 'node:os';
 
 const NICE_STEPS = 10;
 
-/** Of the calling thread, which only Linux tells from its process. Not on a single core: under a flood the others would hardly run.
- *  @returns false where it is not done, or not allowed: that takes CAP_SYS_NICE, or RLIMIT_NICE */
+/**
+ * Raises the priority of the calling thread. Only Linux has per-thread priorities. It does nothing on a single core, because a
+ * flood of requests would then starve the other threads.
+ * @returns False if the priority was not raised. Raising it requires CAP_SYS_NICE or a sufficient RLIMIT_NICE.
+ */
 export function raisePriority(): boolean {
   if (process.platform !== 'linux' || availableParallelism() < 2) return false;
   try {

@@ -1,5 +1,7 @@
-/** A plan as what each node is asked for, in order: first everybody who gives a group up, then those who take one over, so
- *  that no replica of before can vote once there is a new one. And what has to be true when all of it is done. */
+/**
+ * Turns a recovery plan into requests to the nodes, and verifies the result. All discarded replicas are removed before any
+ * survivor takes over, so that no old replica can vote once the recovered group exists.
+ */
 import type { pb } from '../../proto/index.js';
 import type { PlannedReplica, RecoveryPlan } from './plan.js';
 import { runs, type Survey } from './survey.js';
@@ -9,7 +11,7 @@ export interface NodeOrder {
   readonly request: pb.RecoverRequest.$Properties;
 }
 
-/** To be done one after the other; a plan that was cut short is begun again from the first. */
+/** Returns the requests of a plan. Send them one at a time, `giveUp` first. After an interruption, start again from the first. */
 export function ordersOf(plan: RecoveryPlan): {
   giveUp: readonly NodeOrder[];
   takeOver: readonly NodeOrder[];
@@ -28,7 +30,7 @@ export function ordersOf(plan: RecoveryPlan): {
     for (const other of others) put(endings, other.node, order(other));
     put(takeovers, survivor.node, { ...order(survivor), takeOver: true });
   }
-  // Who carries none of these groups has to know all the same that those nodes are lost.
+  // A node that has no replica of these groups must still learn which nodes are lost.
   const [first] = plan.groups;
   for (const node of plan.nodes)
     if (first !== undefined && !endings.has(node) && !takeovers.has(node))
@@ -56,11 +58,11 @@ function put<Value>(into: Map<string, Value[]>, node: string, value: Value): voi
 }
 
 export interface Verified {
-  /** What is half done or wrong; each a sentence. */
+  /** One sentence for each step that is incomplete or wrong. */
   readonly problems: readonly string[];
   readonly groups: readonly {
     readonly group: number;
-    /** undefined: nobody leads. */
+    /** The leader's node, or undefined if the group has no leader. */
     readonly leader: string | undefined;
     readonly voters: number;
     readonly ackQuorum: number;
@@ -68,13 +70,13 @@ export interface Verified {
   }[];
 }
 
-/** Whether a plan is wholly in effect, as a survey shows. */
+/** Checks against a new survey that a plan has taken full effect. */
 export function verifyRecovery(plan: RecoveryPlan, survey: Survey): Verified {
   const problems: string[] = [];
   const nodes = new Map(survey.nodes.map((node) => [node.nodeId, node]));
   for (const node of plan.lostNodes)
     if (nodes.has(node))
-      problems.push(`node ${node} was declared lost and answers: stop it and wipe its directory`);
+      problems.push(`node ${node} was declared lost but still responds: stop it and wipe its directory`);
   for (const node of plan.nodes) {
     const now = nodes.get(node);
     if (now === undefined) problems.push(`node ${node} does not answer: start it and verify again`);
@@ -90,10 +92,10 @@ export function verifyRecovery(plan: RecoveryPlan, survey: Survey): Verified {
     for (const { node, replica } of here)
       if (replica.replicaId < successor)
         problems.push(
-          `group ${group}: replica ${replica.replicaId} of before the recovery runs on node ${node.nodeId}: apply the plan again`,
+          `group ${group}: replica ${replica.replicaId} from before the recovery still runs on node ${node.nodeId}: apply the plan again`,
         );
     const led = here.find(({ replica }) => replica.role === 'leader' && replica.replicaId >= successor);
-    if (led === undefined) problems.push(`group ${group}: no replica of the recovery leads`);
+    if (led === undefined) problems.push(`group ${group}: the recovered group has no leader`);
     return {
       group,
       leader: led?.node.nodeId,

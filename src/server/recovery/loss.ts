@@ -1,5 +1,7 @@
-/** What of a group was lost with its nodes: whether those who are left can still elect, and whether an answered sale can be
- *  among what is gone. Pure arithmetic on configurations. */
+/**
+ * Computes the effect of lost nodes on a group from its configuration: whether the survivors can still elect a leader, and
+ * whether an acknowledged sale may have been lost.
+ */
 
 import type { ReplicaId } from '../../raft/ids.js';
 import { quorumSizes } from '../../raft/quorum-sizes.js';
@@ -21,7 +23,7 @@ const halvesOf = (configuration: Configuration): readonly Half[] => {
 const gone = ({ voters }: Half, left: ReadonlySet<ReplicaId>): number =>
   voters.filter((voter) => !left.has(voter)).length;
 
-/** Whether the replicas left can elect a leader; a commit never needs more of them than an election. */
+/** Whether the surviving replicas can elect a leader. A commit never needs more replicas than an election does. */
 export function canElect(configuration: Configuration, left: ReadonlySet<ReplicaId>): boolean {
   return halvesOf(configuration).every((half) => {
     const { voters, elect } = quorumSizes(half.voters.length, half.ackQuorum);
@@ -29,8 +31,10 @@ export function canElect(configuration: Configuration, left: ReadonlySet<Replica
   });
 }
 
-/** Whether a leader among the replicas left stays one and commits: with an ack quorum below the majority it does with fewer
- *  than could elect the next one. */
+/**
+ * Whether a surviving leader can stay the leader and commit. With an ack quorum below the majority, this needs fewer replicas
+ * than a new election would.
+ */
 export function keepsLeader(configuration: Configuration, left: ReadonlySet<ReplicaId>): boolean {
   return halvesOf(configuration).every((half) => {
     const { voters, commit, confirm } = quorumSizes(half.voters.length, half.ackQuorum);
@@ -42,16 +46,22 @@ export interface Loss {
   readonly voters: number;
   readonly ackQuorum: number;
   readonly lostCopies: number;
-  /** Whether a sale can have been answered whose copies are all gone. */
+  /** True if an acknowledged sale may have been stored only on lost replicas. */
   readonly mayLose: boolean;
-  /** Not as far as the survivors know; but who is gone could lower the ack quorum without them, being enough to commit that.
-   *  Absent from a file of an older command. */
+  /**
+   * True if the survivors' configuration rules out a loss, but the lost replicas were enough to commit a lower ack quorum without
+   * the survivors. Plan files written by older versions lack this field.
+   */
   readonly unlessLowered?: boolean;
 }
 
-/** An answered sale is on d voters at least: while fewer than d copies are gone, a survivor has it, and then so has the one
- *  whose log goes furthest. While a change was under way that has to hold for both halves. The d is the survivors': above a
- *  majority so many may be gone that they could have agreed on another one while the survivors were away. */
+/**
+ * An acknowledged sale is stored on at least d voters, where d is the ack quorum. If fewer than d voters are lost, a survivor has
+ * the sale, and so does the survivor with the most up-to-date log. In a joint configuration, this must hold for both halves.
+ *
+ * The d used here is the one that the survivors know. If enough voters are lost to form a commit quorum, they could have changed
+ * d while the survivors were unavailable (`unlessLowered`).
+ */
 export function lossOf(configuration: Configuration, left: ReadonlySet<ReplicaId>): Loss {
   const halves = halvesOf(configuration);
   const worst = halves.reduce((a, b) => (b.ackQuorum - gone(b, left) < a.ackQuorum - gone(a, left) ? b : a));

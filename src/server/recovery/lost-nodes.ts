@@ -1,23 +1,27 @@
-/** Nodes that a recovery from lost quorum declared lost: their groups went on without them, so what their directories hold
- *  is no longer anybody's truth. They are refused by name for good; and so is whoever took part in another recovery of the
- *  same epoch, in a half of the cluster that was recovered apart from this one. */
+/**
+ * Rejects peers that a recovery from lost quorum has excluded.
+ *
+ * A node that was declared lost is rejected permanently by its id, because its groups continued without it and its data is
+ * obsolete. A node is also rejected if it took part in a different recovery with the same epoch, which happens when two halves of
+ * a cluster are recovered separately.
+ */
 import { apartSince, lostIn, lostNodes, mergeRecoveries, type Recovery } from '../../shard/recoveries.js';
 import type { RecoveryRecord } from '../../store/replica-records.js';
 import type { HelloRefusal } from '../peer-transport.js';
 
 type Records = ReadonlyMap<number, RecoveryRecord>;
 
-/** Each recovery once, whatever number of groups it was of. */
+/** Lists each recovery once, however many groups it covered. */
 export const recoveriesOf = (records: Records): readonly Recovery[] =>
   mergeRecoveries(
     [],
     [...records.values()].map(({ epoch, id, lostNodes: lost }) => ({ epoch, id, lostNodes: lost })),
   );
 
-/** Sorted. */
+/** Returns the ids of all nodes that were declared lost, sorted. */
 export const lostNodesOf = (records: Records): readonly string[] => lostNodes(recoveriesOf(records));
 
-/** 0: this node never took part in one. */
+/** Returns the epoch of this node's latest recovery, or 0 if it never took part in one. */
 export function recoveryEpochOf(records: Records): number {
   return Math.max(0, ...[...records.values()].map(({ epoch }) => epoch));
 }
@@ -28,8 +32,8 @@ export function refuseLost(recoveries: readonly Recovery[], node: string): Hello
   return {
     reason: 'NODE_LOST',
     message:
-      `node ${node} was declared lost in recovery epoch ${found.epoch}, and its groups went on without it: what its data ` +
-      'directory holds is out of date for good. Move that directory away, and let the machine join as a new node under another name',
+      `node ${node} was declared lost in recovery epoch ${found.epoch}, and its groups continued without it, so its data ` +
+      'directory is permanently out of date. Move that directory away, and let the machine join as a new node under another name',
   };
 }
 
@@ -43,8 +47,8 @@ export function refuseApart(
   return {
     reason: 'RECOVERED_APART',
     message:
-      `node ${node} took part in another recovery of epoch ${epoch} than this node: two halves of the cluster were recovered ` +
-      'by hand, each on its own, and their groups have different pasts under the same names. Decide which half goes on; stop ' +
+      `node ${node} took part in a different recovery of epoch ${epoch} than this node: two halves of the cluster were recovered ` +
+      'separately, and their groups have diverged. Decide which half to keep. Then stop ' +
       'the nodes of the other one, move their directories away, and let those machines join as new nodes under other names',
   };
 }

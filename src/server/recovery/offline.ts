@@ -1,5 +1,7 @@
-/** The recovery of a group from the directories of stopped nodes, without any node running: placement's own way back, since
- *  nothing else can be asked while it is gone. The plan is the same as online, and so is what becomes durable. */
+/**
+ * Recovers a group directly in the data directories of stopped nodes. Group 0 is recovered this way, because an online recovery
+ * depends on group 0. The plan and the stored result are the same as in an online recovery.
+ */
 import type { GroupId } from '../../raft/ids.js';
 import { NO_CONFIGURATION } from '../../store/group-meta.js';
 import type { NodeStore } from '../../store/node-store.js';
@@ -9,7 +11,7 @@ import { lostNodesOf, recoveryEpochOf } from './lost-nodes.js';
 import type { RecoveryPlan } from './plan.js';
 import type { Survey, SurveyedNode, SurveyedReplica } from './survey.js';
 
-/** What the directories say of one group. */
+/** Builds a survey of one group from the given stores. */
 export function surveyStores(stores: readonly NodeStore[], group: GroupId): Survey {
   return { nodes: stores.map((store) => surveyStore(store, group)), placed: [] };
 }
@@ -26,10 +28,10 @@ function surveyStore(store: NodeStore, group: GroupId): SurveyedNode {
 }
 
 function surveyReplica(store: NodeStore, group: GroupId): SurveyedReplica | undefined {
-  if (!store.state.has(group)) return undefined; // never here, ended, damaged, or half installed
+  if (!store.state.has(group)) return undefined; // never hosted here, removed, corrupt or partly installed
   const { meta } = store.state.openGroup(group);
-  // The entry that says so stands in the log, and no node has run since to apply it.
-  const begunAnew =
+  // An earlier offline recovery appended its configuration change to the log, and the node has not run since to apply it.
+  const isRecoveryUnapplied =
     store.recoveries.get(group)?.takeover?.to === meta.replica &&
     !meta.configuration.voters.includes(meta.replica);
   const { term: lastTerm, index: lastIndex } = store.logEnd(group);
@@ -42,7 +44,7 @@ function surveyReplica(store: NodeStore, group: GroupId): SurveyedReplica | unde
     recoveryEpoch: meta.recoveryEpoch,
     epoch: meta.epoch,
     range: meta.range,
-    configuration: begunAnew
+    configuration: isRecoveryUnapplied
       ? { ...NO_CONFIGURATION, voters: [meta.replica], ackQuorum: 1 }
       : meta.configuration,
     replicas: meta.members.map(({ replica, node, learner }) => ({
@@ -53,7 +55,7 @@ function surveyReplica(store: NodeStore, group: GroupId): SurveyedReplica | unde
   };
 }
 
-/** First those who end, then the survivor: cut short, it is planned and applied again. */
+/** Removes the discarded replicas first, and then promotes the survivor. After an interruption, plan and apply again. */
 export async function applyToStores(stores: readonly NodeStore[], plan: RecoveryPlan): Promise<void> {
   const { recoveryEpoch: epoch, recoveryId: id, lostNodes: lost } = plan;
   for (const { group, survivor, successor, confVersion } of plan.groups) {

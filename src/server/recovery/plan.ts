@@ -1,6 +1,9 @@
-/** The plan of a recovery from lost quorum: of each group that can elect no leader without the nodes that are lost, the one
- *  survivor whose log goes furthest, kept whole, and what may be missing from it. Pure: a survey in, a plan out; nothing is
- *  touched. Only the logs decide, so that a plan can be checked by hand. */
+/**
+ * Plans a recovery from lost quorum. For each group that cannot elect a leader without the lost nodes, the plan keeps the
+ * survivor with the most up-to-date log, including its whole log, and states which data may be missing.
+ *
+ * Planning is a pure function of a survey. The choice depends only on the logs, so that an operator can check a plan by hand.
+ */
 
 import type { Random } from '../../env/env.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -25,13 +28,13 @@ export interface PlannedReplica {
 export interface PlannedGroup {
   readonly group: GroupId;
   readonly survivor: PlannedReplica;
-  /** The survivor's id from then on: the group's only voter. */
+  /** The survivor's new replica id. It becomes the group's only voter. */
   readonly successor: ReplicaId;
-  /** Those who end: they have nothing that the survivor lacks and that could have been answered. */
+  /** The replicas that are discarded. They hold no acknowledged entry that the survivor lacks. */
   readonly others: readonly (PlannedReplica & { readonly behind: number })[];
   readonly lost: readonly SurveyedMember[];
   readonly loss: Loss;
-  /** What may be missing, for people. */
+  /** A description of the possible data loss, for the operator. */
   readonly verdict: string;
   readonly confVersion: number;
 }
@@ -42,7 +45,7 @@ export interface GoneGroup {
   readonly nodes: readonly string[];
 }
 
-/** A group that could elect nobody, and need not: its leader lives and sells on. */
+/** A group that could not elect a new leader, but needs no recovery because its current leader is alive and can commit. */
 export interface LedGroup {
   readonly group: GroupId;
   readonly leader: string;
@@ -54,26 +57,29 @@ export interface LedGroup {
 export interface RecoveryPlan {
   readonly clusterId: string;
   readonly recoveryEpoch: number;
-  /** Drawn for this plan: whoever took part in another recovery of the same epoch is never spoken with again. */
+  /** A random id of this plan. Nodes permanently reject peers that took part in a different recovery with the same epoch. */
   readonly recoveryId: string;
-  /** Sorted. */
+  /** The ids of the nodes that are declared lost, sorted. */
   readonly lostNodes: readonly string[];
-  /** Nodes that take part, sorted. */
+  /** The ids of the nodes that take part, sorted. */
   readonly nodes: readonly string[];
   readonly groups: readonly PlannedGroup[];
   readonly gone: readonly GoneGroup[];
-  /** Left alone; absent from a file of an older command. */
+  /** The groups that are left unchanged because they still have a leader. Plan files written by older versions lack this field. */
   readonly led?: readonly LedGroup[];
-  /** Groups that can elect by themselves. */
+  /** The number of groups that can elect a leader without a recovery. */
   readonly healthy: number;
 }
 
-/** Why no plan is made; each a sentence. */
+/** The reasons why no plan can be made, one sentence each. */
 export interface PlanRefusal {
   readonly refused: readonly string[];
 }
 
-/** @param lost nodes whose disks are lost for good, as an operator declares  @param random draws the plan's name */
+/**
+ * @param lost The nodes whose disks the operator declares permanently lost.
+ * @param random The source of the plan's `recoveryId`.
+ */
 export function planRecovery(
   survey: Survey,
   lost: readonly string[],
@@ -107,7 +113,7 @@ export function planRecovery(
   return {
     clusterId: survey.nodes[0]?.clusterId ?? '',
     recoveryEpoch,
-    recoveryId: drawName(random),
+    recoveryId: randomId(random),
     lostNodes,
     nodes: survey.nodes.map(({ nodeId }) => nodeId).sort(),
     groups,
@@ -117,7 +123,7 @@ export function planRecovery(
   };
 }
 
-/** Of the newest term, and with voters enough to stay one: a log that moves on is none to be recovered. */
+/** Finds a leader of the newest term that has enough voters to stay the leader. A log that still grows must not be recovered. */
 function livingLeader(
   best: Survivor,
   list: readonly Survivor[],
@@ -132,8 +138,8 @@ function livingLeader(
   );
 }
 
-/** 16 hex digits. */
-const drawName = (random: Random): string =>
+/** Returns 16 random hex digits. */
+const randomId = (random: Random): string =>
   [0, 1]
     .map(() =>
       Math.floor(random.next() * 2 ** 32)
@@ -146,9 +152,9 @@ const epochsOf = ({ nodes }: Survey): number[] =>
   nodes.flatMap(({ recoveryEpoch, groups }) => [recoveryEpoch, ...groups.map((each) => each.recoveryEpoch)]);
 
 function contradictions({ nodes, placed }: Survey, lostNodes: readonly string[]): string[] {
-  if (nodes.length === 0) return ['no node answers: start those that are left, or name their addresses'];
+  if (nodes.length === 0) return ['no node answers: start the surviving nodes, or give their addresses'];
   if (lostNodes.length === 0)
-    return ['no node is declared lost: name those whose disks are lost for good with --lost'];
+    return ['no node is declared lost: use --lost to name the nodes whose disks are permanently lost'];
   const clusters = [...new Set(nodes.map(({ clusterId }) => clusterId))].sort();
   if (clusters.length > 1) return [`the nodes belong to different clusters: ${clusters.join(', ')}`];
   const answering = new Set(nodes.map(({ nodeId }) => nodeId));
@@ -160,7 +166,7 @@ function contradictions({ nodes, placed }: Survey, lostNodes: readonly string[])
   const silent = [...known].filter((node) => !answering.has(node) && !lostNodes.includes(node)).sort();
   const before = new Set(nodes.flatMap((node) => node.lostNodes));
   return [
-    ...alive.map((node) => `node ${node} is declared lost, but it answers: stop it for good first`),
+    ...alive.map((node) => `node ${node} is declared lost, but it answers: stop it permanently first`),
     ...silent
       .filter((node) => !before.has(node))
       .map((node) => `node ${node} neither answers nor is declared lost: start it, or declare it lost too`),
@@ -205,22 +211,24 @@ const planned = ({ node, replica }: Survivor): PlannedReplica => ({
 });
 
 const NEWER_MEMBERS =
-  'placement knew of newer members than any survivor: sales that they answered may be lost';
+  'placement knew a newer membership than any survivor: sales acknowledged by those members may be lost';
 
 function verdictOf(
   group: GroupId,
   { ackQuorum, lostCopies, mayLose, unlessLowered }: Loss,
   keepers: readonly string[],
 ): string {
-  const copies = `answered with ${ackQuorum} ${ackQuorum === 1 ? 'copy' : 'copies'}, ${lostCopies} lost`;
+  const copies = `ack quorum ${ackQuorum}, ${lostCopies} ${lostCopies === 1 ? 'replica' : 'replicas'} lost`;
   if (group === PLACEMENT_GROUP)
-    return mayLose ? `${copies}: lines that were made last may be missing` : `${copies}: nothing is missing`;
+    return mayLose
+      ? `${copies}: the most recently created lines may be missing`
+      : `${copies}: nothing is missing`;
   if (mayLose) return `${copies}: the last sales may be lost`;
-  const unless = `, unless the ack quorum was lowered while ${keepers.join(', ')} ${keepers.length === 1 ? 'was' : 'were'} away`;
-  return `${copies}: no answered sale can be lost${unlessLowered === true ? unless : ''}`;
+  const unless = `, unless the ack quorum was lowered while ${keepers.join(', ')} ${keepers.length === 1 ? 'was' : 'were'} unavailable`;
+  return `${copies}: no acknowledged sale can be lost${unlessLowered === true ? unless : ''}`;
 }
 
-/** How the cluster differs from what was planned; each a sentence. Empty: the plan may be applied, once or again. */
+/** Lists how the cluster differs from the plan, one sentence each. If the list is empty, the plan may be applied or reapplied. */
 export function differences(plan: RecoveryPlan, survey: Survey): string[] {
   const found: string[] = [];
   const nodes = new Map(survey.nodes.map((node) => [node.nodeId, node]));
@@ -244,7 +252,7 @@ export function differences(plan: RecoveryPlan, survey: Survey): string[] {
   return found;
 }
 
-/** A replica that does not stand where it was planned, unless the plan itself was applied to it. */
+/** Reports a replica whose id or log end differs from the plan, unless applying this plan caused the difference. */
 function moved(
   { group, survivor, successor }: PlannedGroup,
   replica: PlannedReplica,
@@ -258,7 +266,7 @@ function moved(
   if (applied && replica === survivor && now?.replicaId === successor) return [];
   if (applied && replica !== survivor && (now === undefined || !runs(now) || now.replicaId > successor))
     return [];
-  if (now === undefined || !runs(now)) return [`${where} does not run any more`];
+  if (now === undefined || !runs(now)) return [`${where} is no longer running`];
   if (now.replicaId !== replica.replicaId)
     return [`${where} is replica ${now.replicaId}, the plan says ${replica.replicaId}`];
   if (now.lastTerm === replica.lastTerm && now.lastIndex === replica.lastIndex) return [];

@@ -1,6 +1,10 @@
-/** Admin.Recover: what an operator's recovery plan asks of the replicas of one node. Everything is compared with the plan
- *  before anything is done, and each replica again once it has come to rest. Durable before it takes effect; a replica that
- *  is so already is left alone, so that a plan that was cut short is applied again. */
+/**
+ * Admin.Recover: applies a recovery plan to the replicas of one node.
+ *
+ * All replicas are compared with the plan before anything changes, and each is compared again after it has stopped. Each change
+ * is durable before it takes effect. Replicas that are already recovered are skipped, so an interrupted plan can be applied
+ * again.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
@@ -12,7 +16,7 @@ import { encodeConfChange } from '../host/replica/raft-codec.js';
 
 interface Order {
   readonly group: GroupId;
-  /** 0: none is expected here. */
+  /** The replica that the plan expects on this node, or 0 if it expects none. */
   readonly replica: ReplicaId;
   readonly end: LogEnd;
   readonly successor: ReplicaId;
@@ -23,7 +27,7 @@ interface Order {
   readonly lostNodes: readonly string[];
 }
 
-const ENDING = 'its group is being recovered from lost quorum: ask again later';
+const ENDING = 'the group is being recovered from lost quorum: retry later';
 
 /** @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER */
 export async function recoverReplicas(
@@ -34,7 +38,7 @@ export async function recoverReplicas(
   const open = orders.filter((order) => !isDone(core, order));
   for (const node of request.lostNodes ?? [])
     if (core.liveness.isHeard(node))
-      throw stale(`node ${node}, which the plan declares lost, is heard by node ${core.config.nodeId}`);
+      throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
   for (const order of open) check(core, order, core.host.get(order.group));
   for (const order of open) {
     core.roster.recovering.add(order.group);
@@ -49,7 +53,7 @@ export async function recoverReplicas(
 }
 
 const stale = (what: string): RailkvError =>
-  new RailkvError('PLAN_STALE', `${what}: nothing was done to it; make a new plan (railkv recover plan)`);
+  new RailkvError('PLAN_STALE', `${what}: it was not changed. Make a new plan (railkv recover plan)`);
 
 function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): readonly Order[] {
   const { clusterId, nodeId } = core.config;
@@ -63,7 +67,7 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
   if (epoch < 1 || lostNodes.length === 0 || lostNodes.includes(nodeId))
     throw new RailkvError(
       'INVALID_REQUEST',
-      `a recovery has an epoch above 0 and names the nodes that are lost, node ${nodeId} not among them`,
+      `a recovery needs an epoch above 0 and a list of lost nodes that does not include this node (${nodeId})`,
     );
   return (request.replicas ?? []).map((wire) => ({
     group: wire.group ?? 0,
@@ -96,10 +100,10 @@ function check(
   if (newer !== undefined && newer.epoch >= epoch)
     throw stale(`${where} took part in recovery epoch ${newer.epoch} already`);
   if (store.leastReplica(group) > successor) throw stale(`${where} has seen newer replicas than the plan's`);
-  // A copy that waits for a snapshot may wait for what only lost nodes had: it counts as none, and ends.
+  // A replica that is waiting for a snapshot may need data that only the lost nodes had. It counts as absent, and is removed.
   if (core.installs.isInstalling(group) && (replica > 0 || !core.installs.isWaiting(group)))
-    throw stale(`${where} is being copied`);
-  if (core.agent.isCreating(group)) throw stale(`${where} is being made`);
+    throw stale(`${where} is receiving a snapshot`);
+  if (core.agent.isCreating(group)) throw stale(`${where} is being created`);
   if ((found?.id ?? 0) !== replica)
     throw stale(
       `${where} is replica ${found?.id ?? 'none'}, the plan says ${replica === 0 ? 'none' : replica}`,
@@ -112,8 +116,12 @@ function check(
     );
 }
 
-/** @returns the replica's last state, with nothing of it under way. @throws RailkvError PLAN_STALE, and it runs again */
-async function comeToRest(core: NodeCore, order: Order): Promise<HostedReplica | undefined> {
+/**
+ * Stops the replica and checks that its log still matches the plan.
+ * @returns The stopped replica, which has no write in progress.
+ * @throws RailkvError PLAN_STALE if the log has changed. The replica is restarted in that case.
+ */
+async function stopReplica(core: NodeCore, order: Order): Promise<HostedReplica | undefined> {
   const replica = core.host.get(order.group);
   check(core, order, replica);
   if (replica === undefined) return undefined;
@@ -121,14 +129,14 @@ async function comeToRest(core: NodeCore, order: Order): Promise<HostedReplica |
   const end = core.store.logEnd(order.group);
   if (end.term !== order.end.term || end.index !== order.end.index) {
     core.roster.open(order.group);
-    throw stale(`the log of group ${order.group} on node ${core.config.nodeId} has moved`);
+    throw stale(`the log of group ${order.group} on node ${core.config.nodeId} has changed`);
   }
   return replica;
 }
 
 async function takeOver(core: NodeCore, order: Order): Promise<void> {
   const { group, successor, confVersion, epoch, id, lostNodes } = order;
-  const before = await comeToRest(core, order);
+  const before = await stopReplica(core, order);
   if (before === undefined) throw stale(`node ${core.config.nodeId} has no replica of group ${group}`);
   const { nodeId } = core.config;
   const change = encodeConfChange({
@@ -138,7 +146,10 @@ async function takeOver(core: NodeCore, order: Order): Promise<void> {
     context: encodeRecoveryContext({ replica: successor, node: nodeId, learner: false }, confVersion),
   });
   const index = await core.store.takeOver(group, { epoch, id, lostNodes, successor, change });
-  core.env.log.warn({ group, replica: successor, epoch, index }, 'took its group over after lost quorum');
+  core.env.log.warn(
+    { group, replica: successor, epoch, index },
+    'replica took over its group after lost quorum',
+  );
   const after = core.roster.open(group);
   after.whenApplied(index, () => after.campaign());
 }
@@ -146,14 +157,14 @@ async function takeOver(core: NodeCore, order: Order): Promise<void> {
 async function giveUp(core: NodeCore, order: Order): Promise<void> {
   const { group, successor, epoch, id, lostNodes } = order;
   const { store } = core;
-  // Where nothing runs, nothing may begin between the look at it and the tombstone that refuses it.
+  // If no replica is running, do not await between the check and the tombstone, because one could be created in that gap.
   if (core.host.get(group) === undefined) check(core, order);
-  else await comeToRest(core, order);
-  // Also of one that waits for its rows, and has no more than its log.
+  else await stopReplica(core, order);
+  // This also finds a replica that has only a log because it is still waiting for its snapshot.
   const replica = store.log.has(group) ? store.log.group(group).replica : undefined;
-  const reason = `its group lost its quorum and went on elsewhere in recovery epoch ${epoch}`;
+  const reason = `its group lost its quorum and was recovered on another node in recovery epoch ${epoch}`;
   if (replica !== undefined) core.roster.keepDamaged(group, replica, reason);
   await store.giveUp(group, { epoch, id, lostNodes, successor });
   if (replica !== undefined)
-    core.env.log.warn({ group, replica, epoch }, 'gave its group up after lost quorum');
+    core.env.log.warn({ group, replica, epoch }, 'replica discarded in a recovery from lost quorum');
 }

@@ -1,5 +1,7 @@
-/** A new cluster from the snapshots of an old one: the same rows at the same positions, on new nodes, under a cluster id, a
- *  recovery epoch and replica ids of their own. Pure but for the store it fills. */
+/**
+ * Restores a backup into a new cluster. The groups keep their rows and log positions, but get new nodes, a new cluster id, a new
+ * recovery epoch and new replica ids. The only side effects are writes to the given store.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { compareText } from '../../env/sorted.js';
@@ -33,7 +35,7 @@ export interface RestorePlan {
 
 type Chunk = pb.SnapshotChunk.$Properties;
 
-/** The rows of group 0's bucket, of its snapshot. */
+/** Collects the placement rows from one chunk of group 0's snapshot. */
 export function takePlacementRows(into: Map<string, Uint8Array>, chunk: Chunk): void {
   for (const { key, value } of chunk.rows ?? []) {
     const at = key?.[0] === TABLE_ROWS ? decodeRowKey(key) : undefined;
@@ -41,14 +43,18 @@ export function takePlacementRows(into: Map<string, Uint8Array>, chunk: Chunk): 
   }
 }
 
-/** The groups that placement rows tell of, in order. */
+/** Returns the groups that the placement rows describe, sorted by id. */
 export function groupsOfRows(rows: Rows): PlacedGroup[] {
   const groups: PlacedGroup[] = [];
   for (const [key, value] of rows) if (parseRow(key).kind === 'group') groups.push(decodeGroup(value));
   return groups.sort((a, b) => a.group - b.group);
 }
 
-/** @param metas of every group's snapshot  @param rows of group 0's */
+/**
+ * Places the groups of a backup on the new nodes.
+ * @param metas The metadata of every group's snapshot.
+ * @param rows The placement rows of group 0's snapshot.
+ */
 export function planRestore(
   config: Pick<NodeConfig, 'clusterId' | 'nodes' | 'defaultReplicas' | 'defaultAckQuorum'>,
   metas: readonly GroupMeta[],
@@ -96,18 +102,21 @@ export function planRestore(
       revision,
       defaultReplicas,
       defaultAckQuorum,
-      // Other nodes, under their own names: nobody of them was lost, and all groups are known.
+      // The new cluster has its own nodes, so none of them is lost, and placement already knows every group.
       recoveries: [],
       reconciledEpoch: recoveryEpoch,
     }),
   );
   for (const node of nodes) placementRows.set(nodeRow(node.node), encodeNode(node));
   for (const group of groups) placementRows.set(groupRow(group.group), encodeGroup(group));
-  PlacementState.fromRows(placementRows); // what contradicts itself is found now
+  PlacementState.fromRows(placementRows); // throws now if the rows are inconsistent
   return { recoveryEpoch, groups, placementRows };
 }
 
-/** Puts one node's replica of a group into its store. @param chunks of the group's snapshot */
+/**
+ * Writes this node's replica of a group to its store. It does nothing if the plan places no replica on this node.
+ * @param chunks Opens the group's snapshot.
+ */
 export async function restoreReplica(
   store: NodeStore,
   plan: RestorePlan,
@@ -121,7 +130,7 @@ export async function restoreReplica(
   const seed = { ...first, recoveryEpoch: plan.recoveryEpoch, applied: meta.applied, format: meta.format };
   if (meta.group === PLACEMENT_GROUP) {
     const made = await store.createGroup(seed);
-    if (made.kind !== 'created') fail(`group 0 could not be made on node ${node}: ${made.kind}`);
+    if (made.kind !== 'created') fail(`group 0 could not be created on node ${node}: ${made.kind}`);
     await made.state.load(PLACEMENT_BUCKET);
     for (const [key, value] of [...plan.placementRows].sort(([a], [b]) => compareText(a, b)))
       made.state.put(PLACEMENT_BUCKET, key, value);
@@ -166,6 +175,6 @@ async function* withHeader(
     yield chunk.header ? { ...chunk, header: { ...chunk.header, ...header } } : chunk;
 }
 
-/** Which groups a node carries. */
+/** Returns the groups that have a replica on the node. */
 export const groupsOn = (plan: RestorePlan, node: string): GroupId[] =>
   plan.groups.filter(({ replicas }) => replicas.some((each) => each.node === node)).map(({ group }) => group);

@@ -1,12 +1,14 @@
-/** What a recovery knows of the cluster: what each node that answers says of itself, and what placement last knew of groups.
- *  The shapes are those of Admin.NodeStatus, whoever asked for it. */
+/**
+ * The input of a recovery plan: the status of each node that responds, and placement's last record of each group. The types match
+ * the response of Admin.NodeStatus.
+ */
 import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
 
 export interface SurveyedReplica {
   readonly group: GroupId;
   readonly replicaId: ReplicaId;
-  /** leader, follower, candidate, pre-candidate, learner, damaged. */
+  /** One of leader, follower, candidate, pre-candidate, learner and damaged. */
   readonly role: string;
   readonly lastTerm: number;
   readonly lastIndex: number;
@@ -31,7 +33,7 @@ export interface SurveyedMember {
 export interface SurveyedNode {
   readonly nodeId: string;
   readonly clusterId: string;
-  /** Of the newest recovery that the node took part in. */
+  /** The epoch of the latest recovery that the node took part in. */
   readonly recoveryEpoch: number;
   readonly lostNodes: readonly string[];
   readonly groups: readonly SurveyedReplica[];
@@ -46,11 +48,11 @@ export interface PlacedCopy {
 
 export interface Survey {
   readonly nodes: readonly SurveyedNode[];
-  /** Empty when nobody could say. */
+  /** Empty if no node could report the placement data. */
   readonly placed: readonly PlacedCopy[];
 }
 
-/** A replica that runs, with its node. */
+/** A running replica and its node. */
 export interface Survivor {
   readonly node: string;
   readonly replica: SurveyedReplica;
@@ -58,7 +60,7 @@ export interface Survivor {
 
 export const runs = ({ role }: SurveyedReplica): boolean => role !== 'damaged';
 
-/** Of each group that runs anywhere, in order: the log that goes furthest first. */
+/** Returns the running replicas of each group, with the most up-to-date log first. The groups are sorted by id. */
 export function survivorsOf({ nodes }: Survey): ReadonlyMap<GroupId, readonly Survivor[]> {
   const found = new Map<GroupId, Survivor[]>();
   for (const { nodeId: node, groups } of nodes)
@@ -72,7 +74,7 @@ export function survivorsOf({ nodes }: Survey): ReadonlyMap<GroupId, readonly Su
   return new Map([...found].sort(([a], [b]) => a - b));
 }
 
-/** Newer recoveries before older ones, then by the end of the log, as Raft compares logs; then by name. */
+/** Orders replicas by recovery epoch (newest first), then by last term and index as Raft does, and then by node id. */
 function furthestFirst(a: Survivor, b: Survivor): number {
   return (
     b.replica.recoveryEpoch - a.replica.recoveryEpoch ||

@@ -1,15 +1,18 @@
-/** The listener's thread stands still while the node's does not take its parcels. So what waits between them is bounded, and a node that
- *  hangs is silent to callers and health checks, who go elsewhere: refusals would keep them here. */
+/**
+ * Backpressure between the listener's thread and the node's thread. The listener blocks while the node does not consume its
+ * message batches. This bounds the queue between them. It also makes a hung node unresponsive to callers and health checks, so
+ * that they fail over. If the listener kept sending rejections, they would keep retrying this node.
+ */
 import type { Parcel, Port } from './mailbox.js';
 
-/** The weight of all parcels that were taken, modulo 2^32, in memory that both threads have. */
+/** The total weight of all consumed batches, modulo 2^32, in memory that both threads share. */
 export type Taken = Int32Array;
 
-/** Weight is about bytes. */
+/** The maximum weight of unconsumed batches. A batch's weight approximates its size in bytes. */
 const UNTAKEN_MAX = 32 * 2 ** 20;
-/** A parcel may lie for so long, or up to twice that. */
-const PATIENCE_MS = 1_000;
-/** Some 2,000 purchases, or 1,000 queries. */
+/** The listener blocks once a batch has stayed unconsumed for between one and two times this long. */
+const UNTAKEN_MS_MAX = 1_000;
+/** The weight consumed in one turn of the event loop: about 2,000 purchases or 1,000 queries. */
 const TURN_WEIGHT = 256 * 1_024;
 const EMPTY: Parcel = { letters: [], bytes: new ArrayBuffer(0) };
 
@@ -17,14 +20,16 @@ const weightOf = ({ letters, bytes }: Parcel): number => 16 * (letters.length + 
 
 export const nothingTaken = (): Taken => new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-/** For the side that is waited for. Node hands out up to a thousand messages before it looks at a timer or a socket, while heartbeats
- *  are due: so each turn of the event loop takes its share, and the rest lies. */
+/**
+ * Wraps the port of the consuming thread. Node.js delivers up to a thousand messages before it checks timers or sockets, which
+ * would delay heartbeats. Each turn of the event loop therefore consumes at most TURN_WEIGHT, and the rest stays queued.
+ */
 export function takenInTurns(port: Port, taken: Taken): Port {
-  const lying: Parcel[] = [];
+  const queued: Parcel[] = [];
   let left = TURN_WEIGHT;
   const takeShare = (take: (parcel: Parcel) => void): void => {
     while (left > 0) {
-      const parcel = lying.shift();
+      const parcel = queued.shift();
       if (parcel === undefined) return;
       if (left === TURN_WEIGHT)
         setImmediate(() => {
@@ -41,13 +46,13 @@ export function takenInTurns(port: Port, taken: Taken): Port {
     postMessage: (parcel) => port.postMessage(parcel),
     on: (event, take) =>
       port.on(event, (parcel) => {
-        lying.push(parcel);
+        queued.push(parcel);
         takeShare(take);
       }),
   };
 }
 
-/** For the side that waits. */
+/** Wraps the port of the producing thread, so that the thread blocks when the consumer falls behind. */
 export function withBackpressure(port: Port, taken: Taken): Port {
   let posted = 0;
   const waitUntilTaken = (weight: number): void => {
@@ -64,6 +69,6 @@ export function withBackpressure(port: Port, taken: Taken): Port {
     if (posted === due) postMessage(EMPTY);
     waitUntilTaken(due);
     due = posted;
-  }, PATIENCE_MS).unref();
+  }, UNTAKEN_MS_MAX).unref();
   return { postMessage, on: (event, take) => port.on(event, take) };
 }

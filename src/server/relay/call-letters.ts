@@ -1,5 +1,7 @@
-/** What the listener and the node write each other about a call that was let in. Messages stay encoded. Each call ends with one `done` or
- *  `failed`, and only then is its id given to another. */
+/**
+ * The messages between the listener's thread and the node's thread about an admitted call. Requests and responses stay encoded.
+ * Each call ends with exactly one `done` or `failed`, and its id is reused only after that.
+ */
 import type { CallerRole } from '../../proto/principal.js';
 
 export interface CallToNode {
@@ -11,20 +13,20 @@ export interface CallToNode {
     deadlineMs: number,
     request: Buffer,
   ): void;
-  /** What the caller of a stream says; where it only listens, that it has room for one more message. */
+  /** Carries the next request of a stream. For a server stream, it means that the caller can receive one more message. */
   more(id: number, request: Buffer): void;
-  /** Nobody listens to the stream any more. */
+  /** Reports that the caller has closed or cancelled the stream. */
   cancel(id: number): void;
-  /** No call: it is `done` once those before it were begun, and answered where that takes no waiting. */
+  /** A barrier. The node responds with `done` once it has begun all earlier calls and answered those that need no waiting. */
   echo(id: number): void;
 }
 
 export interface CallToListener {
-  /** @param answered how many commands */
+  /** @param answered The number of commands whose outcomes this part contains. */
   part(id: number, response: Buffer, answered: number): void;
-  /** @param response of a unary call */
+  /** @param response The response of a unary call. It is empty for a stream. */
   done(id: number, response: Buffer): void;
-  /** @param failure an encoded Failure */
+  /** @param failure An encoded Failure. */
   failed(id: number, failure: Buffer): void;
 }
 

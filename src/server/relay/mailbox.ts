@@ -1,25 +1,30 @@
-/** Letters between two threads: each names a function of the other side, and they arrive in order. Those of one turn of the event loop
- *  travel together, since to wake a thread costs as much as dozens of them. */
+/**
+ * Ordered messages between two threads. Each message names a handler in the other thread. The messages of one turn of the event
+ * loop are sent as one batch, because waking a thread costs as much as dozens of messages.
+ */
 
 export interface Parcel {
-  /** One after the other: a name, how many arguments, and those. */
+  /** The messages, flattened. Each is a handler name, an argument count and the arguments. */
   readonly letters: readonly unknown[];
-  /** Of the arguments that are bytes, each of which stands in `letters` as BYTES, where it begins and where it ends. */
+  /**
+   * The contents of all Buffer arguments. In `letters`, each is represented by the marker BYTES, a start offset and an end
+   * offset.
+   */
   readonly bytes: ArrayBuffer;
 }
 
-/** What a Worker and a MessagePort have in common. */
+/** The methods that a Worker and a MessagePort have in common. */
 export interface Port {
   postMessage(parcel: Parcel): void;
   on(event: 'message', take: (parcel: Parcel) => void): unknown;
 }
 
-/** Functions by name. Their arguments are a Buffer, or what `structuredClone` copies but for null. */
+/** Handlers by name. An argument is a Buffer, or any value except null that `structuredClone` can copy. */
 type Letters<T> = { readonly [Name in keyof T]: (...args: never[]) => void };
 
 const BYTES = null;
 
-/** A parcel that has so much goes at once: the other side can begin, and who keeps one message of it keeps little else. */
+/** A batch of this size is sent immediately. The other thread can then start on it, and a retained Buffer pins only a small batch. */
 const FULL = { items: 512, bytes: 64 * 1_024 } as const;
 
 export class Mailbox {
@@ -32,13 +37,16 @@ export class Mailbox {
     port.on('message', (parcel) => this.#open(parcel));
   }
 
-  /** From now on these are called for the letters that name them. */
+  /** Registers handlers for the messages that name them. */
   read<T extends Letters<T>>(readers: T): void {
     for (const [name, reader] of Object.entries(readers))
       this.#readers.set(name, reader as (...args: unknown[]) => void);
   }
 
-  /** @returns how to write to those who read `T`. Arguments are copied at the end of the turn, and must not change until then. */
+  /**
+   * Returns a function that sends messages to the handlers `T`. Arguments are copied at the end of the turn, and must not change
+   * until then.
+   */
   writer<T extends Letters<T>>(): Write<T> {
     return (name, ...args) => {
       if (this.#letters.length === 0) setImmediate(() => this.#post());
@@ -51,7 +59,7 @@ export class Mailbox {
     };
   }
 
-  /** What many in a row are told travels once. */
+  /** Adds a Buffer argument. Consecutive uses of the same Buffer, such as a cached response, share one copy. */
   #enclose(buffer: Buffer): void {
     if (this.#buffers.at(-1) !== buffer) {
       this.#buffers.push(buffer);
@@ -60,7 +68,10 @@ export class Mailbox {
     this.#letters.push(BYTES, this.#bytes - buffer.length, this.#bytes);
   }
 
-  /** Bytes are copied, not transferred: once it has given one ArrayBuffer away, V8 checks every access to any other. */
+  /**
+   * Bytes are copied and not transferred, because after one ArrayBuffer is detached, V8 adds a check to every access to any
+   * other.
+   */
   #post(): void {
     if (this.#letters.length === 0) return;
     const bytes = Buffer.allocUnsafeSlow(this.#bytes);
@@ -87,7 +98,7 @@ export class Mailbox {
         args.push(argument === BYTES ? enclosed(next() as number, next() as number) : argument);
       }
       const reader = this.#readers.get(name);
-      if (reader === undefined) throw new Error(`nobody reads letters to ${String(name)}`);
+      if (reader === undefined) throw new Error(`no handler is registered for message ${String(name)}`);
       reader(...args);
     }
   }

@@ -1,4 +1,7 @@
-/** A function of the node's API as a relayed method, for each shape that calls have: decodes what is asked, encodes what is answered. */
+/**
+ * Adapts functions of the node's API to relayed methods, with one adapter per kind of call. Each decodes requests and encodes
+ * responses.
+ */
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, OWED, TICKETS } from '../../proto/services.js';
@@ -7,7 +10,7 @@ import type { RelayedCall, RelayedMethod } from './relayed-calls.js';
 
 export type MethodRow = readonly [path: string, serve: RelayedMethod];
 
-/** Is shown the outcomes of all commands; a metric. */
+/** Receives the outcomes of all commands, for the metrics. */
 export type Answered = (outcomes: readonly pb.Outcome.$Properties[]) => void;
 
 export const OUTCOMES_PER_MESSAGE = 1_000;
@@ -44,7 +47,7 @@ export function serverStream<Request, Decoded extends Request, Response, Decoded
   ];
 }
 
-/** One message of an ExecuteStream, with at least one command. */
+/** Serves one message of an ExecuteStream. The message has at least one command. */
 export function commandBatch(tickets: TicketsService, answered: Answered): MethodRow {
   const { path, requestDeserialize, responseSerialize } = TICKETS.executeStream;
   const serve: RelayedMethod = (call, request) => {

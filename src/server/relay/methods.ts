@@ -1,4 +1,4 @@
-/** Which function of the node's API serves each method that clients can call. */
+/** Maps each gRPC method that clients can call to the function of the node's API that serves it. */
 import { authoriseKey, mayUseServiceKeys } from '../../edge/identity/permissions.js';
 import { ADMIN, answeredInBytes, KV, OWED, PLACEMENT, TICKETS } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
@@ -6,7 +6,7 @@ import type { Services } from '../node-api.js';
 import { type Answered, commandBatch, follow, type MethodRow, serverStream, unary } from './method-shapes.js';
 import type { RelayedMethod } from './relayed-calls.js';
 
-/** @returns them by their paths */
+/** @returns The relayed methods, by gRPC path. */
 export const methodsOf = (services: Services, answered: Answered): ReadonlyMap<string, RelayedMethod> =>
   new Map([
     ...ofTickets(services, answered),
@@ -17,7 +17,7 @@ const ofTickets = ({ tickets }: Services, answered: Answered): MethodRow[] => [
   unary(TICKETS.execute, async (request, { caller, deadlineMs }) => {
     const outcome = await tickets.execute(caller, request, deadlineMs);
     answered([outcome]);
-    // A failed unary call ends with its status; only an item of a batch carries its failure as a message.
+    // A failed unary call ends with a gRPC error status. Only a command in a batch returns its failure inside a message.
     if (outcome.failure) throw errorFromFailure(outcome.failure);
     return outcome;
   }),

@@ -1,4 +1,4 @@
-/** The node as the listener's thread calls it. The other end is relayed-calls.ts. */
+/** The listener thread's side of the relay, which forwards calls to the node's thread. The other side is relayed-calls.ts. */
 import type { CallContext } from '../../edge/grpc/call-context.js';
 import { fail } from '../../env/invariant.js';
 import { Places } from '../../env/places.js';
@@ -8,14 +8,14 @@ import { errorFromFailure } from '../../proto/status-details.js';
 import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-letters.js';
 import type { Mailbox, Write } from './mailbox.js';
 
-/** Who waits for what comes of a call. A response shares its memory with others: what is kept for long is to be copied. */
+/** The callbacks for the results of a call. A response shares its memory with other responses, so copy it to keep it for long. */
 export interface Answers {
   part?(response: Buffer, answered: number): void;
   done?(response: Buffer): void;
   failed(error: RailkvError): void;
 }
 
-/** Both do nothing once the call has ended. */
+/** An open streaming call. Both methods do nothing once the call has ended. */
 export interface OpenStream {
   more(request: Buffer): void;
   cancel(): void;
@@ -34,14 +34,17 @@ export class Relay {
     });
   }
 
-  /** @param answers of this call alone  @returns its id */
+  /**
+   * @param answers The callbacks, in an object that no other call uses.
+   * @returns The id of the call.
+   */
   begin({ path, caller, deadlineMs }: CallContext, request: Buffer, answers: Answers): number {
     const id = this.#open.add(answers);
     this.#write('begin', id, path, caller.id, caller.role, deadlineMs, request);
     return id;
   }
 
-  /** @param done called when the node has looked at everything that it was sent so far */
+  /** @param done Called when the node's thread has processed every message sent so far. */
   caughtUp(done: () => void): void {
     this.#write('echo', this.#open.add({ done, failed: done }));
   }
@@ -63,7 +66,7 @@ export class Relay {
     };
   }
 
-  /** The node makes each message when the one before it was taken. */
+  /** Relays a server stream. The node produces each message only after the previous one was consumed. */
   async *serverStream(context: CallContext, request: Buffer): AsyncIterable<Buffer> {
     let waiting: { resolve(response?: Buffer): void; reject(error: RailkvError): void };
     const stream = this.stream(context, request, {
@@ -86,7 +89,7 @@ export class Relay {
   }
 
   #of(id: number): Answers {
-    return this.#open.at(id) ?? fail(`call ${id} is answered after its end`);
+    return this.#open.at(id) ?? fail(`call ${id} received a response after it ended`);
   }
 
   #end(id: number): Answers {

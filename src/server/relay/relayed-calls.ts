@@ -1,4 +1,7 @@
-/** Calls that the listener has let in, as the node's thread takes them: each goes to its method, and ends once. The other end is relay.ts. */
+/**
+ * The node thread's side of the relay. It dispatches each admitted call to its method, and ends each call exactly once. The other
+ * side is relay.ts.
+ */
 import { failureOf } from '../../edge/failure.js';
 import type { Logger } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
@@ -8,7 +11,7 @@ import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-letters
 import type { Mailbox, Write } from './mailbox.js';
 import type { OpenStream } from './relay.js';
 
-/** @throws what the call fails with */
+/** Serves one call. If it throws, the call fails with that error. */
 export type RelayedMethod = (call: RelayedCall, request: Buffer) => void;
 
 interface Calls {
@@ -17,7 +20,7 @@ interface Calls {
   readonly log: Logger;
 }
 
-/** @param methods by their paths */
+/** @param methods The methods, by gRPC path. */
 export function serveRelayedCalls(
   mailbox: Mailbox,
   methods: ReadonlyMap<string, RelayedMethod>,
@@ -28,19 +31,19 @@ export function serveRelayedCalls(
     begin(id, path, caller, role, deadlineMs, request) {
       const call = new RelayedCall(calls, id, path, { id: caller, role }, deadlineMs);
       try {
-        (methods.get(path) ?? fail(`nobody serves ${path}`))(call, request);
+        (methods.get(path) ?? fail(`no method is registered for ${path}`))(call, request);
       } catch (error) {
         call.fail(error);
       }
     },
-    // Either may have crossed the letter that ends the call.
+    // The call may already have ended, because these messages can cross the `done` or `failed` message in transit.
     more: (id, request) => calls.streams.get(id)?.more(request),
     cancel: (id) => calls.streams.get(id)?.cancel(),
     echo: (id) => setImmediate(() => calls.write('done', id, NO_MESSAGE)),
   });
 }
 
-/** What is said after its end is dropped: its id may be another caller's by then. */
+/** One call in progress. Responses after its end are dropped, because its id may already belong to another caller's call. */
 export class RelayedCall {
   #isOpen = true;
 
@@ -52,7 +55,7 @@ export class RelayedCall {
     readonly deadlineMs: number,
   ) {}
 
-  /** To what its caller does from now on. */
+  /** Registers handlers for the caller's further messages and for cancellation. */
   listen(stream: OpenStream): void {
     if (this.#isOpen) this.calls.streams.set(this.id, stream);
   }

@@ -1,4 +1,4 @@
-/** For tests: both ends of a relay in one thread. */
+/** Test helpers that run both sides of a relay in one thread. */
 import { EventEmitter } from 'node:events';
 import { silentLogger } from '../../env/env.js';
 import type { Services } from '../node-api.js';

@@ -1,9 +1,12 @@
-/** Who comes most often, in bounded memory: Space-Saving (Metwally, Agrawal, El Abbadi 2005) with counts that halve, so that
- *  what was hot an hour ago is not hot now. An overestimate, by at most the count of whoever was replaced. */
+/**
+ * Finds the most frequent names in bounded memory, with the Space-Saving algorithm (Metwally, Agrawal, El Abbadi 2005). Counts
+ * decay exponentially, so the result shows recent traffic. A count may be too high by at most the count of the name that it
+ * replaced.
+ */
 
 export interface Hitter {
   readonly name: string;
-  /** Weight a second, of late. */
+  /** The recent weight per second. */
   readonly perSecond: number;
 }
 
@@ -20,7 +23,7 @@ export class HeavyHitters {
   readonly #counts = new Map<string, Count>();
   #decayedMs: number | undefined;
 
-  /** @param names how many are kept; about ten times what is shown keeps the shown ones right */
+  /** @param names How many names to track. About ten times the number displayed keeps the displayed ones accurate. */
   constructor(private readonly names: number) {}
 
   add(name: string, weight: number, nowMs: number): void {
@@ -55,7 +58,7 @@ export class HeavyHitters {
     return least === undefined ? 0 : weight;
   }
 
-  /** In steps of a tenth of the half-life: not for every item. */
+  /** Decays the counts at most once per tenth of the half-life, because doing so for every item would be too costly. */
   #decay(nowMs: number): void {
     this.#decayedMs ??= nowMs;
     const passedMs = nowMs - this.#decayedMs;

@@ -1,4 +1,4 @@
-/** The tickets service with everything that goes through it counted. */
+/** Wraps the tickets service and records every command and query in the node's traffic statistics. */
 import type { Clock } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';

@@ -1,14 +1,16 @@
-/** What callers ask of this node and what they get: counts that rise from the start, and who and what is hot of late. For
- *  `Admin.NodeTraffic`; nothing is decided by it. */
+/**
+ * A node's traffic statistics: counters since the process started, and the recently busiest lines, trains and callers. They are
+ * only reported by `Admin.NodeTraffic`, and no decision depends on them.
+ */
 import type { Clock } from '../../env/env.js';
 import { pb } from '../../proto/index.js';
 import { commandRun } from '../../store/tickets/command.js';
 import { HeavyHitters } from './heavy-hitters.js';
 
-/** Kept of each kind, and shown. */
+/** How many lines, trains and callers are tracked, and how many of each are reported. */
 const NAMES_KEPT = 200;
 const NAMES_SHOWN = 20;
-/** One command in so many is decoded to see which train it is about. */
+/** One in this many commands is decoded to find its train. */
 const SAMPLED = 16;
 const DONE = 'DONE';
 
@@ -16,14 +18,16 @@ const FIRST_MS = 0.1;
 const GROWTH = 1.5;
 const BUCKETS = 36;
 
-/** Upper bounds, ms; the last one takes everything. */
+/** The upper bounds of the latency buckets, in milliseconds. The last bucket also counts all larger values. */
 export const LATENCY_BOUNDS_MS: readonly number[] = Array.from(
   { length: BUCKETS },
   (_, at) => FIRST_MS * GROWTH ** at,
 );
 
-/** How long things took, counted in buckets that grow by a half: from 0.1 ms to about three minutes. Counts only rise, so the
- *  difference of two looks says what happened in between. */
+/**
+ * A latency histogram whose buckets grow by a factor of 1.5, from 0.1 ms to about three minutes. The counts are cumulative, so
+ * the difference between two readings describes the interval between them.
+ */
 export class Latencies {
   readonly counts = new Array<number>(BUCKETS).fill(0);
 
@@ -49,7 +53,7 @@ export class Traffic {
 
   constructor(private readonly clock: Clock) {}
 
-  /** A batch of one caller came in. */
+  /** Records a batch of commands from one caller. */
   commands(caller: string, commands: readonly pb.SequencedCommand.$Properties[]): void {
     const nowMs = this.clock.monotonicMs();
     this.#callers.add(caller, commands.length, nowMs);
@@ -61,7 +65,7 @@ export class Traffic {
     }
   }
 
-  /** @param elapsedMs since their batch came in */
+  /** @param elapsedMs The time since the batch of these commands arrived. */
   outcomes(outcomes: readonly pb.Outcome.$Properties[], elapsedMs: number): void {
     this.#commandMs.add(elapsedMs, outcomes.length);
     for (const { answer, failure } of outcomes) {
@@ -110,7 +114,7 @@ export class Traffic {
   }
 }
 
-/** Bytes that are no command are refused elsewhere. */
+/** Returns undefined for a malformed command, which is rejected elsewhere. */
 function runOf(command: Uint8Array): pb.RunKey.$Properties | undefined {
   try {
     return commandRun(pb.Command.decode(command));

@@ -1,5 +1,7 @@
-/** How nodes say who they are outside of the Exchange stream, and how a refused Hello travels back: as PEER_REFUSED with
- *  the host's own reason in its metadata. */
+/**
+ * Encodes the peer handshake for gRPC. Calls other than the Exchange stream carry their Hello in metadata. A rejected Hello is
+ * returned as PEER_REFUSED, with the specific reason in the error's metadata.
+ */
 import { Metadata } from '@grpc/grpc-js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
@@ -27,7 +29,7 @@ export function helloMetadata(hello: pb.Hello.$Properties): Metadata {
   return metadata;
 }
 
-/** @throws RailkvError PEER_REFUSED when there is none, or none that can be read */
+/** @throws RailkvError PEER_REFUSED if the Hello is missing or malformed. */
 export function helloOf(metadata: Metadata): pb.Hello.$Properties {
   const [value] = metadata.get(HELLO_METADATA);
   if (!Buffer.isBuffer(value)) throw protocolError('a call between nodes has to carry a Hello');
@@ -49,7 +51,7 @@ export function errorFromRefusal(refusal: HelloRefusal): RailkvError {
   return new RailkvError('PEER_REFUSED', refusal.message, { metadata: { [REFUSAL]: refusal.reason } });
 }
 
-/** @returns undefined when the error is something else */
+/** @returns The handshake rejection in the error, or undefined for any other error. */
 export function refusalFromError(error: RailkvError): HelloRefusal | undefined {
   if (error.reason !== 'PEER_REFUSED') return undefined;
   const reason = REASONS.find((known) => known === error.metadata[REFUSAL]) ?? 'PROTOCOL';

@@ -1,5 +1,7 @@
-/** PeerTransport over gRPC: a listener for the other nodes, and towards each of them one stream of frames and, while there
- *  is something to pull, a second connection. */
+/**
+ * Implements PeerTransport over gRPC. It has one listener for all peers and one outgoing stream of frames per peer. Snapshots and
+ * placement data are pulled over a second connection.
+ */
 import type { Client } from '@grpc/grpc-js';
 import { someTakenOut } from '../../edge/grpc/authorities.js';
 import type { Env } from '../../env/env.js';
@@ -17,7 +19,7 @@ export interface GrpcPeerTransportParts {
   /** host:port to listen on. */
   readonly address: string;
   readonly limits: { readonly peerMessage: number; readonly peerQueue: number };
-  /** Absent: plain text. */
+  /** Undefined for plaintext. */
   readonly tls?: PeerTls | undefined;
 }
 
@@ -38,7 +40,7 @@ export class GrpcPeerTransport implements PeerTransport {
   #wanted: readonly PeerAddress[] = [];
   readonly #streams = new Map<string, OutgoingStream>();
   readonly #pullClients = new Map<string, { readonly client: Client; readonly address: string }>();
-  /** Of the snapshots that are being pulled. */
+  /** Aborts the snapshot pulls in progress when a CA is removed from the trusted set. */
   #distrusted = new AbortController();
   #boundAddress: string | undefined;
 
@@ -53,7 +55,7 @@ export class GrpcPeerTransport implements PeerTransport {
     });
   }
 
-  /** Where it listens, once it does. */
+  /** The bound address, or undefined before the transport has started. */
   get address(): string | undefined {
     return this.#boundAddress;
   }
@@ -95,7 +97,7 @@ export class GrpcPeerTransport implements PeerTransport {
       this.#streams.set(
         peer.nodeId,
         new OutgoingStream(peer, handlers, this.parts.env, this.parts.limits, this.parts.tls, () => {
-          // Who still speaks to this node may be out of reach behind a wall, and lives.
+          // A peer that still has a stream open to this node is alive, even if a firewall refuses connections to it.
           if (!server.hears(peer.nodeId)) handlers.ended(peer.nodeId);
         }),
       );
@@ -135,7 +137,7 @@ export class GrpcPeerTransport implements PeerTransport {
     }));
   }
 
-  /** A pull that is under way ends on the connection it has, unless its source may be of an authority that was taken out. */
+  /** Switches to reloaded credentials. A pull in progress keeps its connection, unless a CA was removed (`distrust`). */
   #takeNewCredentials(distrust: boolean): void {
     for (const stream of this.#streams.values()) stream.takeNewCredentials(distrust);
     if (distrust) {
@@ -150,7 +152,7 @@ export class GrpcPeerTransport implements PeerTransport {
     const stream = this.#streams.get(node);
     const running = this.#running;
     if (!stream || !running)
-      throw new RailkvError('UNREACHABLE', `node ${node} is not among the peers of this one`);
+      throw new RailkvError('UNREACHABLE', `node ${node} is not a known peer of this node`);
     const { address } = stream;
     let held = this.#pullClients.get(node);
     if (held?.address !== address) {

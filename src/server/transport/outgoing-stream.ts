@@ -1,5 +1,7 @@
-/** The stream on which this node sends frames to one other node: dialled again whenever it ends, greeted with a Hello, and
- *  open for frames once the other side has answered with its own. What cannot be sent is dropped: Raft sends again. */
+/**
+ * The stream on which this node sends frames to one peer. It is redialled whenever it ends, and carries frames only after both
+ * sides have exchanged a Hello. Frames that cannot be sent are dropped, because Raft retransmits.
+ */
 import type { Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
 import { Outbox } from '../../edge/grpc/outbox.js';
 import type { Env, Timer } from '../../env/env.js';
@@ -11,23 +13,25 @@ import { peerClient, peerError } from './peer-channel.js';
 import type { PeerTls } from './peer-tls.js';
 
 export interface OutgoingLimits {
-  /** Bytes waiting for the peer; beyond, frames with messages are dropped. */
+  /** The maximum number of bytes queued for the peer. Beyond it, frames that contain Raft messages are dropped. */
   readonly peerQueue: number;
   readonly peerMessage: number;
 }
 
-/** Frames that wait are gathered into messages of about this: larger ones would hold up the event loop at both ends. */
+/** Queued frames are merged into messages of about this size. Larger messages would block the event loop at both ends. */
 const MERGE_BYTES = 256 * 1_024;
 const REDIAL_MS_MIN = 10;
 const REDIAL_MS_MAX = 1_000;
-/** After a refusal: only an operator, or a restart over there, changes the answer. */
+/** The delay after a rejected handshake. It is long, because only an operator or a restart of the peer can change the result. */
 const REDIAL_REFUSED_MS = 3_000;
-/** A connection without an answer for so long is given up for a new one: one begun while packets were lost repeats its first
- *  packet at doubling intervals, and would come back minutes after the network does. */
+/**
+ * The handshake timeout, after which a new connection is opened. TCP retransmits with exponential backoff, so a connection opened
+ * during packet loss could otherwise recover minutes after the network does.
+ */
 const GREETING_MS = 6_000;
-/** After so many a node's log has said enough of one that is away. */
+/** The maximum number of distinct connection errors that are logged while a peer is unreachable. */
 const CAUSES_MAX = 16;
-/** A stream that takes nothing for so long is given up for a new one. */
+/** A stream that accepts no data for this long is replaced. */
 const STALL_MS = 10_000;
 
 type Stream = ClientDuplexStream<Buffer, pb.PeerFrame.$Properties>;
@@ -41,14 +45,14 @@ type State =
 export class OutgoingStream {
   #client: Client;
   #newClient = false;
-  /** Which of its addresses is dialled. */
+  /** The index of the peer address that is being dialled. */
   #turn = 0;
-  /** Why it was not reached since it last was; each is said once. */
+  /** The connection errors that were logged since the last successful connection. Each is logged once. */
   readonly #causes = new Set<string>();
   #state: State = { kind: 'waiting', timer: undefined };
   #failures = 0;
   #droppedFrames = 0;
-  /** Where it was last. */
+  /** The address of the last successful connection. */
   #foundAt: string | undefined;
 
   constructor(
@@ -57,25 +61,28 @@ export class OutgoingStream {
     private readonly env: Env,
     private readonly limits: OutgoingLimits,
     private readonly tls?: PeerTls,
-    /** Nobody listens where it was. */
+    /** Called when the address at which the peer was last reached refuses connections. */
     private readonly gone: () => void = () => {},
   ) {
-    this.#client = this.#connectAnew();
+    this.#client = this.#createClient();
     this.#dial();
   }
 
-  #connectAnew(): Client {
+  #createClient(): Client {
     const { nodeId } = this.peer;
     return peerClient({ nodeId, address: this.address }, 'frames', this.limits.peerMessage, this.tls);
   }
 
-  /** Where it is, or is being looked for. */
+  /** The address that is connected or being dialled. */
   get address(): string {
     const { address, alsoAt = [] } = this.peer;
     return [address, ...alsoAt][this.#turn] ?? address;
   }
 
-  /** The node may be found elsewhere from now on. @returns false when this stream looks for it, or has it, where it is not */
+  /**
+   * Updates the peer's addresses.
+   * @returns False if the stream must be replaced: the addresses changed, and it is not connected to one of the new ones.
+   */
   follow(peer: PeerAddress): boolean {
     const addresses = [peer.address, ...(peer.alsoAt ?? [])];
     if (addresses.join(' ') === [this.peer.address, ...(this.peer.alsoAt ?? [])].join(' ')) return true;
@@ -86,16 +93,18 @@ export class OutgoingStream {
     return true;
   }
 
-  /** Nobody of that name answered where it was dialled. */
-  #lookElsewhere(): void {
+  /** Moves on to the peer's next address, after the peer did not respond at the current one. */
+  #tryNextAddress(): void {
     const count = 1 + (this.peer.alsoAt ?? []).length;
     if (count === 1) return;
     this.#turn = (this.#turn + 1) % count;
     this.#newClient = true;
   }
 
-  /** The next connection uses what the certificate files hold now. @param distrust the present one ends: whoever is at its other
-   *  end may be of an authority that was taken out */
+  /**
+   * Makes the next connection use the reloaded credentials.
+   * @param distrust Also closes the current connection, because the peer's certificate may come from a CA that was removed.
+   */
   takeNewCredentials(distrust: boolean): void {
     this.#newClient = true;
     const state = this.#state;
@@ -110,7 +119,7 @@ export class OutgoingStream {
     return this.#state.kind === 'open' ? this.#state.outbox.queuedBytes : 0;
   }
 
-  /** Frames not sent because the stream was down or its queue full. */
+  /** The number of frames dropped because the stream was down or its queue was full. */
   get dropped(): number {
     return this.#droppedFrames;
   }
@@ -145,7 +154,7 @@ export class OutgoingStream {
     if (this.#state.kind !== 'waiting') return;
     if (this.#newClient) {
       this.#client.close();
-      this.#client = this.#connectAnew();
+      this.#client = this.#createClient();
       this.#newClient = false;
     }
     const { exchange } = PEER;
@@ -164,24 +173,24 @@ export class OutgoingStream {
 
   #unanswered(stream: Stream): void {
     if (this.#state.kind !== 'greeting' || this.#state.stream !== stream) return;
-    this.#tellOnce(`no answer within ${GREETING_MS} ms`);
+    this.#logOnce(`no answer within ${GREETING_MS} ms`);
     this.#newClient = true;
-    this.#lookElsewhere();
+    this.#tryNextAddress();
     this.#redialLater();
     stream.cancel();
   }
 
-  /** The other side says only one thing on this stream: its Hello. */
+  /** Handles the peer's Hello, which is the only message that the peer sends on this stream. */
   #receive(stream: Stream, frame: pb.PeerFrame.$Properties): void {
     if (this.#state.kind !== 'greeting' || this.#state.stream !== stream || !frame.hello) return;
     this.#state.timer.cancel();
     const refusal = this.#isSomeoneElse(frame.hello) ?? this.handlers.checkHello(frame.hello);
     if (refusal) {
-      // Who was only asked who it is stays unknown until placement names it.
+      // UNKNOWN_NODE is expected for a node that was dialled only to learn its identity, until placement lists that node.
       const level = refusal.reason === 'UNKNOWN_NODE' ? 'debug' : 'warn';
-      this.env.log[level]({ peer: this.peer.nodeId, ...refusal }, 'a peer is not who it should be');
+      this.env.log[level]({ peer: this.peer.nodeId, ...refusal }, 'rejected the handshake of a peer');
       stream.cancel();
-      this.#lookElsewhere();
+      this.#tryNextAddress();
       this.#redial(REDIAL_REFUSED_MS);
       return;
     }
@@ -197,7 +206,10 @@ export class OutgoingStream {
     this.env.log.info({ peer: this.peer.nodeId }, 'connected to a peer');
   }
 
-  /** With TLS the certificate has said who it is already, and the Hello must not say otherwise. */
+  /**
+   * Checks that the Hello names the dialled node. With TLS, the certificate was already checked, and the Hello must agree with
+   * it.
+   */
   #isSomeoneElse(hello: pb.Hello.$Properties): HelloRefusal | undefined {
     if (hello.nodeId === this.peer.nodeId) return undefined;
     const message = `node ${hello.nodeId} answers at ${this.address}, where ${this.peer.nodeId} was dialled: check the peer addresses`;
@@ -213,8 +225,8 @@ export class OutgoingStream {
     }
     if (state.kind === 'greeting') state.timer.cancel();
     const isGone = state.kind === 'greeting' && this.address === this.#foundAt && isRefused(error);
-    if (state.kind === 'greeting') this.#lookElsewhere();
-    if (state.kind === 'greeting' && error) this.#tellOnce(error.details);
+    if (state.kind === 'greeting') this.#tryNextAddress();
+    if (state.kind === 'greeting' && error) this.#logOnce(error.details);
     if (isGone) this.gone();
     const refusal = error && refusalFromError(peerError(error));
     if (refusal) {
@@ -225,13 +237,13 @@ export class OutgoingStream {
     this.#redialLater();
   }
 
-  #tellOnce(cause: string): void {
+  #logOnce(cause: string): void {
     if (this.#causes.has(cause) || this.#causes.size >= CAUSES_MAX) return;
     this.#causes.add(cause);
     this.env.log.info({ peer: this.peer.nodeId, cause }, 'cannot reach a peer');
   }
 
-  /** The later, the more often it failed. */
+  /** Redials with exponential backoff. */
   #redialLater(): void {
     this.#redial(Math.min(REDIAL_MS_MAX, REDIAL_MS_MIN * 2 ** this.#failures));
     this.#failures += 1;
@@ -243,7 +255,9 @@ export class OutgoingStream {
   }
 }
 
-/** By the system over there, which does so only while nobody listens: one that is slow still has its connections taken. grpc-js
- *  tells the cause in words only. */
+/**
+ * Whether the peer's operating system refused the connection. It does so only if no process listens on the port, so a slow peer
+ * is never mistaken for a dead one. grpc-js reports the cause only as text.
+ */
 const isRefused = (error: ServiceError | undefined): boolean =>
   error?.details.includes('ECONNREFUSED') === true;

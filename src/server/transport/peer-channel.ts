@@ -1,5 +1,7 @@
-/** gRPC clients towards another node, and errors as they come out of them. Frames and pulls have a connection each: a
- *  snapshot in the same one would hold up heartbeats. */
+/**
+ * Creates gRPC clients for a peer, and converts their errors. Frames and pulls use separate connections, because a snapshot on
+ * the same connection would delay heartbeats.
+ */
 import { type ChannelOptions, Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import type { RailkvError } from '../../proto/errors.js';
 import { STATUS_DETAILS_METADATA } from '../../proto/services.js';
@@ -7,16 +9,19 @@ import { errorFromStatus } from '../../proto/status-details.js';
 import type { PeerAddress } from '../peer-transport.js';
 import { type PeerTls, peerCredentials, peerServerName } from './peer-tls.js';
 
-/** A dead connection shows within about eight seconds even when nothing is said. */
+/** With these settings, a dead connection is detected within about eight seconds even when it is idle. */
 const KEEPALIVE_MS = 5_000;
 const KEEPALIVE_TIMEOUT_MS = 3_000;
 
-/** What of frames, or of a snapshot, may be under way: with the default of 64 KiB a round trip bounds the rate. */
+/**
+ * The HTTP/2 flow control window for frames and snapshots. With the default of 64 KiB, the round-trip time would limit
+ * throughput.
+ */
 export const WINDOW_BYTES = 8 * 2 ** 20;
 
 export type PeerChannelUse = 'frames' | 'pulls';
 
-/** @param tls absent: plain text */
+/** @param tls Undefined for plaintext. */
 export function peerClient(
   { nodeId, address }: PeerAddress,
   use: PeerChannelUse,
@@ -25,11 +30,11 @@ export function peerClient(
 ): Client {
   const options: ChannelOptions = {
     'grpc.use_local_subchannel_pool': 1,
-    'grpc.enable_retries': 0, // keeps what was written on a stream for as long as it lives
+    'grpc.enable_retries': 0, // retries would buffer every message for the lifetime of the stream
     'grpc.enable_channelz': 0,
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1,
-    'grpc.dns_min_time_between_resolutions_ms': 1_000, // a name that stands for another address now; grpc-js waits 30 s
+    'grpc.dns_min_time_between_resolutions_ms': 1_000, // notices DNS changes quickly (the default is 30 s)
     'grpc.initial_reconnect_backoff_ms': 50,
     'grpc.max_reconnect_backoff_ms': 1_000,
     'grpc.keepalive_time_ms': KEEPALIVE_MS,
@@ -43,7 +48,7 @@ export function peerClient(
   return new Client(address, channel, options);
 }
 
-/** For the peers' server: it too has to notice that the other side is gone. */
+/** Keepalive options for the peer server, which must also detect dead connections. */
 export const PEER_KEEPALIVE: ChannelOptions = {
   'grpc.keepalive_time_ms': KEEPALIVE_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,

@@ -1,5 +1,7 @@
-/** The listener for other nodes, apart from the clients' one: its own port, its own limits, and nothing but the Peer
- *  service. A call is believed only after its Hello. */
+/**
+ * The listener for other nodes. It has its own port and limits, separate from the client listener, and serves only the Peer
+ * service. A call is trusted only after its Hello has been accepted.
+ */
 import type { ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
 import { failureOf } from '../../edge/failure.js';
 import { grpcStatus } from '../../edge/grpc/call-status.js';
@@ -15,11 +17,11 @@ import { errorFromRefusal, helloOf, protocolError } from './greeting.js';
 import { PEER_KEEPALIVE, WINDOW_BYTES } from './peer-channel.js';
 import { checkShown, type PeerTls, peerGate } from './peer-tls.js';
 
-const CONNECTIONS_MAX = 1_024; // two of each node
+const CONNECTIONS_MAX = 1_024; // each peer opens two
 const STREAMS_MAX = 256;
-const IDLE_MS = 24 * 3_600_000; // the dialling side decides
+const IDLE_MS = 24 * 3_600_000; // effectively unlimited, because the dialling side closes idle connections
 const SILENT_MS = 10_000;
-/** At once: the other node dials again with what it has now, and is told then whether that will do. */
+/** Connections close immediately when a CA is removed. The peer redials with its current certificate, which is then checked again. */
 const DISTRUSTED_MS = 0;
 
 type Exchange = ServerDuplexStream<Buffer, Buffer>;
@@ -31,7 +33,7 @@ interface Accepted {
 
 export class PeerServer {
   readonly #listener: GrpcListener;
-  /** The newest stream of each node: an older one is ended, or frames of both would mix. */
+  /** The newest stream from each node. An older stream is closed, because frames of the two would otherwise interleave. */
   readonly #streams = new Map<string, Exchange>();
 
   constructor(
@@ -73,12 +75,15 @@ export class PeerServer {
     );
   }
 
-  /** @returns the address it listens on. @throws ListenError */
+  /**
+   * @returns The bound address.
+   * @throws ListenError
+   */
   listen(address: string): Promise<string> {
     return this.#listener.listen(address, 'peers');
   }
 
-  /** At once: a frame cut off is one lost frame more. */
+  /** Closes without draining, because Raft tolerates lost frames. */
   close(): Promise<void> {
     return this.#listener.close(0);
   }
@@ -88,7 +93,7 @@ export class PeerServer {
     return this.#streams.has(nodeId);
   }
 
-  /** Ends the stream of a node that was welcome until now. */
+  /** Closes the stream of a node that was accepted earlier and is now rejected. */
   refuse(nodeId: string, refusal: HelloRefusal): void {
     const call = this.#streams.get(nodeId);
     if (call === undefined) return;
@@ -113,7 +118,7 @@ export class PeerServer {
         this.#fail(call, error, PEER.exchange.path);
         return;
       }
-      // Outside of the try: what the host throws is a broken invariant, and not the peer's to hear.
+      // This is outside the try block, because an exception from the host is a broken invariant and must not be sent to the peer.
       this.handlers.frame(from.nodeId, from.incarnation, frame);
     });
     const gone = (): void => {

@@ -1,5 +1,7 @@
-/** TLS between nodes: both sides show a certificate of the peers' authority that names them as a node of this cluster, and
- *  each is compared with what the Hello says. Addresses play no part: a node may move. */
+/**
+ * Mutual TLS between nodes. Each side presents a certificate from the peer CA that names it as a node of this cluster, and that
+ * name must match its Hello. Addresses are not checked, because a node may move.
+ */
 
 import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
@@ -16,7 +18,7 @@ export interface PeerTls {
   readonly cluster: string;
 }
 
-const MAKE = 'make it with railkv cert node, from the peer-ca of this cluster';
+const REMEDY = 'create one with railkv cert node, from the peer-ca of this cluster';
 
 export function peerGate({ source, cluster }: PeerTls, failed: GatePolicy['failed']): GatePolicy {
   return {
@@ -25,16 +27,18 @@ export function peerGate({ source, cluster }: PeerTls, failed: GatePolicy['faile
     failed,
     check(shown) {
       if (shown === undefined)
-        return refusal(`nodes of cluster ${cluster} speak here, and no certificate was shown: ${MAKE}`);
+        return refusal(
+          `this port is for nodes of cluster ${cluster}, and no certificate was presented: ${REMEDY}`,
+        );
       const { principal } = shown;
       if (principal?.kind === 'node' && principal.cluster === cluster) return undefined;
       return refusal(
-        `the certificate that was shown ${whose(principal)}, not of a node of cluster ${cluster}: ${MAKE}`,
+        `the presented certificate ${whose(principal)}, and this port is for nodes of cluster ${cluster}: ${REMEDY}`,
       );
     },
     unaccepted: (why) =>
       refusal(
-        `the certificate that was shown ${why}. Nodes of cluster ${cluster} speak here, clients and other clusters do not: ${MAKE}`,
+        `the presented certificate ${why}. This port is for nodes of cluster ${cluster}, not for clients or other clusters: ${REMEDY}`,
       ),
   };
 }
@@ -42,9 +46,9 @@ export function peerGate({ source, cluster }: PeerTls, failed: GatePolicy['faile
 const refusal = (message: string): RailkvError => errorFromRefusal({ reason: 'CERTIFICATE', message });
 
 const whose = (principal: Principal | undefined): string =>
-  principal === undefined ? 'names nobody' : `is of ${describePrincipal(principal)}`;
+  principal === undefined ? 'names no railkv identity' : `belongs to ${describePrincipal(principal)}`;
 
-/** The dialling side: the other one has to be the node that is dialled, whatever its address. */
+/** Builds the credentials of the dialling side. The server's certificate must name the dialled node, whatever its address is. */
 export function peerCredentials({ source, cluster }: PeerTls, node: string): ChannelCredentials {
   const { ca, cert, key } = source.current;
   const context = createSecureContext({ ca, cert, key, minVersion: 'TLSv1.3' });
@@ -54,21 +58,21 @@ export function peerCredentials({ source, cluster }: PeerTls, node: string): Cha
       if (principal?.kind === 'node' && principal.cluster === cluster && principal.node === node)
         return undefined;
       return new Error(
-        `its certificate ${whose(principal)}, and node ${node} of cluster ${cluster} was dialled: check the peer addresses`,
+        `its certificate ${whose(principal)}, but node ${node} of cluster ${cluster} was dialled: check the peer addresses`,
       );
     },
   });
 }
 
-/** What is asked for by name (SNI): grpc-js would take the address, and an IP address is no name. */
+/** The TLS server name (SNI) for a peer. By default grpc-js uses the address, but an IP address is not a valid server name. */
 export const peerServerName = (node: string): string => `${node}.node.railkv`;
 
-/** @returns why a Hello is not believed of whoever showed this certificate */
+/** @returns A rejection if the certificate does not name the node that the Hello claims to be, and otherwise undefined. */
 export function checkShown(shown: Shown | undefined, helloNode: string): HelloRefusal | undefined {
   const principal = shown?.principal;
   if (principal?.kind === 'node' && principal.node === helloNode) return undefined;
   return {
     reason: 'CERTIFICATE',
-    message: `it says to be node ${helloNode}, and its certificate ${whose(principal)}: give each node its own (railkv cert node ${helloNode})`,
+    message: `the peer claims to be node ${helloNode}, but its certificate ${whose(principal)}: give each node its own certificate (railkv cert node ${helloNode})`,
   };
 }

@@ -1,4 +1,7 @@
-/** Bulk that this node pulls from another one: at its own pace, on a connection of its own, given up when nothing comes. */
+/**
+ * Pulls snapshots and placement data from a peer. The receiver sets the pace, uses a separate connection, and gives up on a
+ * stall.
+ */
 import {
   type CallOptions,
   type Client,
@@ -14,7 +17,7 @@ import { wholeOf } from '../../shard/placement-parts.js';
 import { helloMetadata } from './greeting.js';
 import { peerError } from './peer-channel.js';
 
-/** Without a chunk for so long a pull has failed. */
+/** A snapshot pull fails if no chunk arrives for this long. */
 const SILENCE_MS = 20_000;
 const PLACEMENT_DEADLINE_MS = 5_000;
 
@@ -37,7 +40,7 @@ function open<Request, Answer extends object>(
   );
 }
 
-/** @param distrusted its source may be of an authority that was taken out: it ends at once, and is begun again by who wants it */
+/** @param distrusted Aborts the pull when a CA is removed, because the peer's certificate may come from it. The caller may retry. */
 export async function* pullSnapshot(
   client: Client,
   hello: pb.Hello.$Properties,
@@ -57,16 +60,16 @@ export async function* pullSnapshot(
   distrusted.addEventListener('abort', leave);
   try {
     for await (const chunk of stream) {
-      timer.cancel(); // what the receiver does with a chunk takes as long as it takes
+      timer.cancel(); // the time that the receiver spends on a chunk does not count
       yield chunk as pb.SnapshotChunk.$Properties;
       timer = watch();
     }
   } catch (error) {
-    if (silent) throw new RailkvError('UNREACHABLE', `a snapshot stood still for ${SILENCE_MS} ms`);
+    if (silent) throw new RailkvError('UNREACHABLE', `a snapshot transfer stalled for ${SILENCE_MS} ms`);
     if (distrusted.aborted)
       throw new RailkvError(
         'UNREACHABLE',
-        'an authority was taken out while a snapshot came: it is pulled again',
+        'a CA was removed during a snapshot transfer: the snapshot will be pulled again',
       );
     throw isServiceError(error) ? peerError(error) : error;
   } finally {
@@ -76,7 +79,10 @@ export async function* pullSnapshot(
   }
 }
 
-/** In parts, which any number of groups fits; whole, as older nodes know it, where the other side has no parts. */
+/**
+ * Pulls placement data in parts, so that any number of groups fits. It falls back to one message for older peers that lack that
+ * method.
+ */
 export async function pullPlacement(
   client: Client,
   hello: pb.Hello.$Properties,
@@ -94,7 +100,8 @@ export async function pullPlacement(
     throw peerError(error);
   }
   const whole = wholeOf(parts);
-  if (whole === undefined) throw new RailkvError('UNREACHABLE', 'a peer answered a pull with nothing');
+  if (whole === undefined)
+    throw new RailkvError('UNREACHABLE', 'a peer returned an empty response to a placement pull');
   return whole;
 }
 
@@ -116,7 +123,7 @@ function pullWhole(
       (error, response) => {
         if (error) reject(peerError(error));
         else if (response) resolve(response);
-        else reject(new RailkvError('UNREACHABLE', 'a peer answered a pull with nothing'));
+        else reject(new RailkvError('UNREACHABLE', 'a peer returned an empty response to a placement pull'));
       },
     );
   });
