@@ -1,5 +1,5 @@
-// Makes src/proto/generated.{js,d.ts} from proto/railkv/v1/*.proto: static protobufjs code, the only codec.
-// --check writes nothing and fails when the committed files are not what the protos give.
+// Generates src/proto/generated.{js,d.ts}, the only protobuf codec, from proto/railkv/v1/*.proto with protobufjs.
+// With --check, it writes nothing and fails if the committed files are out of date.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -59,7 +59,7 @@ export interface PeerTransport {
   /** Starts listening, and starts dialling the peers. */
   start(handlers: PeerHandlers): Promise<void>;
   stop(): Promise<void>;
-  /** The whole set of peers, itself left out; called again when it changes. */
+  /** Sets the complete list of peers, without this node. It is called again whenever the list changes. */
   setPeers(peers: readonly PeerAddress[]): void;
   /** Closes the incoming stream from `node`, if there is one, and sends the reason to that node. */
   refuse(node: string, refusal: HelloRefusal): void;

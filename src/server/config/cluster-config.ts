@@ -1,5 +1,8 @@
-/** cluster.yaml, from text to a frozen, typed value. Reads no file: the caller hands over the text and its name.
- *  It only starts a cluster: once a cluster runs, its replicated state is the truth about members and quorums. */
+/**
+ * Parses the text of cluster.yaml into a frozen, typed configuration. The caller reads the file.
+ *
+ * The file only bootstraps a cluster. Once the cluster runs, its replicated state defines the members and quorums.
+ */
 import { isCollection, isMap, isScalar, LineCounter, type ParsedNode, parseDocument } from 'yaml';
 import type { z } from 'zod';
 import type { SalesMode } from '../../proto/placement-names.js';
@@ -11,17 +14,17 @@ import type { ConfiguredServices } from './services-section.js';
 
 export interface ConfiguredNode {
   readonly id: string;
-  /** host:port, each. */
+  /** Each of the three addresses has the form host:port. */
   readonly peer: string;
   readonly client: string;
   readonly http: string;
-  /** Copies of a line are kept apart by these. */
+  /** The failure domains (zone and host) over which the replicas of a group are spread. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Carries a replica of group 0. */
+  /** Whether the node hosts a replica of group 0. */
   readonly placement: boolean;
 }
 
-/** Paths as written; `{node}` stands for the id of the node that reads them. */
+/** The paths as written in the file. `{node}` is a placeholder for the id of the node that reads them. */
 export interface ConfiguredTls {
   readonly ca: string;
   readonly cert: string;
@@ -31,12 +34,12 @@ export interface ConfiguredTls {
 export interface ConfiguredSecurity {
   readonly peer: ConfiguredTls;
   readonly client: ConfiguredTls;
-  /** Public keys of tokens; absent: none are taken. */
+  /** The file with the public keys that verify tokens. If it is absent, no token is accepted. */
   readonly tokens?: string | undefined;
 }
 
 export interface ClusterConfig {
-  /** The file's name, for messages. */
+  /** The file's name, for error messages. */
   readonly file: string;
   readonly cluster: {
     readonly name: string;
@@ -44,34 +47,34 @@ export interface ClusterConfig {
     readonly ackQuorum: number;
     readonly sales: SalesMode;
   };
-  /** Absent: plain text, on loopback only. */
+  /** Undefined for a plaintext cluster, which may use only loopback addresses. */
   readonly security: ConfiguredSecurity | undefined;
-  /** As written; relative to the directory of the file. */
+  /** The path as written, relative to the directory of the cluster file. */
   readonly dataDirectory: string;
   readonly logLevel: (typeof LOG_LEVELS)[number];
   readonly nodes: readonly ConfiguredNode[];
   readonly limits: Limits;
-  /** Of `railkv services`. */
+  /** The settings of `railkv services`. */
   readonly services: ConfiguredServices | undefined;
 }
 
 type Path = readonly (string | number)[];
 
-/** Where in the text a path stands. */
+/** Finds the line and column of a path's key or value in the text. */
 type Locate = (path: Path, what: 'key' | 'value') => { line: number; column: number };
 
-/** @throws ConfigError with every complaint there is, in the order of the file. */
+/** @throws ConfigError With all errors that were found, in file order. */
 export function parseClusterConfig(text: string, file: string): ClusterConfig {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   const syntax = [...document.errors, ...document.warnings].map((problem): Complaint => {
     const { line, col } = lines.linePos(problem.pos[0]);
-    return { file, line, column: col, path: '', message: `is not YAML as expected: ${problem.message}` };
+    return { file, line, column: col, path: '', message: `is not valid YAML: ${problem.message}` };
   });
   if (syntax.length > 0) throw new ConfigError(syntax);
   if (document.contents === null)
     throw new ConfigError([
-      { file, line: 1, column: 1, path: '', message: 'the file is empty: docs/configuration.md shows one' },
+      { file, line: 1, column: 1, path: '', message: 'the file is empty: see docs/configuration.md' },
     ]);
 
   const locate = locator(document.contents, lines);
@@ -128,8 +131,10 @@ function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string
   });
 }
 
-/** How many nodes, the first ones listed, carry group 0 when none says so: the most that is odd, up to five. Of two nodes
- *  both do: a lost disk must not lose the cluster's map. */
+/**
+ * Returns how many of the first listed nodes host group 0 if no node sets `placement`: the largest odd number up to five. With
+ * two nodes, both host it, so that one lost disk does not lose the placement data.
+ */
 function defaultPlacementCount(nodes: number): number {
   if (nodes <= 2) return nodes;
   return nodes < 5 ? 3 : 5;
@@ -161,7 +166,7 @@ function complaints(file: string, found: readonly Finding[], locate: Locate): Co
   return new ConfigError(all);
 }
 
-/** A path that is missing stands where its nearest parent does. */
+/** A path that is missing from the file is reported at its nearest existing parent. */
 function locator(root: ParsedNode | null, lines: LineCounter): Locate {
   return (path, what) => {
     let node: unknown = root;

@@ -1,11 +1,11 @@
-/** What is wrong with cluster.yaml: every complaint says where (file:line:column and path) and what to do. */
+/** The error for an invalid cluster.yaml. Each complaint gives its location (file:line:column and key path) and the remedy. */
 
 export interface Complaint {
   readonly file: string;
-  /** Both from 1. */
+  /** Lines and columns are numbered from 1. */
   readonly line: number;
   readonly column: number;
-  /** As `nodes.2.peer`; empty for the whole file. */
+  /** The key path, such as `nodes.2.peer`. It is empty for an error about the whole file. */
   readonly path: string;
   readonly message: string;
 }

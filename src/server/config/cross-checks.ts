@@ -1,4 +1,7 @@
-/** What the keys of cluster.yaml say about each other: quorums and counts, ids and addresses used once, limits in order. */
+/**
+ * Validates the relations between keys of cluster.yaml: security, quorums and counts, unique ids and addresses, and related
+ * limits.
+ */
 import { isLoopback, parseAddress } from '../../edge/address.js';
 import type { Limits } from './limits.js';
 import type { RawCluster } from './schema.js';
@@ -19,9 +22,9 @@ export function crossChecks(raw: RawCluster, ackQuorum: number, limits: Limits):
 }
 
 const PLAINTEXT =
-  'is not a loopback address, and this cluster speaks plaintext (insecure: true): use 127.0.0.1, [::1] or localhost, or give it a security section (docs/security.md)';
+  'is not a loopback address, and this cluster uses plaintext (insecure: true): use 127.0.0.1, [::1] or localhost, or add a security section (docs/security.md)';
 
-/** In plain text only where no other machine can listen. */
+/** Plaintext is allowed only on loopback addresses, which no other machine can reach. */
 function securityChecks({ insecure, security, nodes, services }: RawCluster): CrossComplaint[] {
   if (insecure === undefined) return security === undefined ? [NEITHER] : authorityChecks(security);
   if (security !== undefined) return [BOTH];
@@ -40,18 +43,18 @@ function securityChecks({ insecure, security, nodes, services }: RawCluster): Cr
 const NEITHER: CrossComplaint = {
   path: ['security'],
   message:
-    'is missing: give the certificates of the cluster (railkv cert makes them, docs/security.md shows it), or say insecure: true, on loopback only',
+    'is missing: configure the certificates of the cluster (railkv cert creates them, see docs/security.md), or set insecure: true, on loopback only',
 };
 
 const BOTH: CrossComplaint = {
   path: ['insecure'],
-  message: 'and security cannot stand together: remove one of them',
+  message: 'cannot be combined with security: remove one of them',
 };
 
 function authorityChecks({ peer, client }: NonNullable<RawCluster['security']>): CrossComplaint[] {
   if (peer.ca !== client.ca) return [];
   const message =
-    'is the authority of clients too: a client could then speak Raft. Nodes need one of their own (railkv cert ca makes both)';
+    'is also the client CA, so a client could send Raft messages: use a separate CA for nodes (railkv cert ca creates both)';
   return [{ path: ['security', 'peer', 'ca'], message }];
 }
 
@@ -60,12 +63,12 @@ function countChecks({ cluster, nodes }: RawCluster, ackQuorum: number): CrossCo
   if (cluster.replicas > nodes.length)
     found.push({
       path: ['cluster', 'replicas'],
-      message: `${cluster.replicas} copies of a line need as many nodes, and ${nodes.length} are listed: add nodes or lower it`,
+      message: `${cluster.replicas} replicas of a line need as many nodes, and ${nodes.length} are listed: add nodes or lower it`,
     });
   if (ackQuorum > cluster.replicas)
     found.push({
       path: ['cluster', 'ackQuorum'],
-      message: `a sale cannot be on ${ackQuorum} disks when a line has ${cluster.replicas} copies: use 1 to ${cluster.replicas}`,
+      message: `a sale cannot be on ${ackQuorum} disks when a line has ${cluster.replicas} replicas: use 1 to ${cluster.replicas}`,
     });
   return found;
 }
@@ -79,7 +82,7 @@ function duplicateChecks({ nodes }: RawCluster): CrossComplaint[] {
     if (first !== undefined)
       found.push({
         path: ['nodes', index, 'id'],
-        message: `nodes.${first} has the id "${node.id}" too: ids are used once`,
+        message: `nodes.${first} has the id "${node.id}" too: each node needs a unique id`,
       });
     else ids.set(node.id, index);
     for (const key of ['peer', 'client', 'http'] as const) {
@@ -100,20 +103,24 @@ function placementChecks({ nodes }: RawCluster): CrossComplaint[] {
   if (nodes.every((node) => node.placement === undefined)) return [];
   const chosen = nodes.filter((node) => node.placement === true).length;
   if (chosen >= 1 && chosen <= 7) return [];
-  const message = `placement: true on ${chosen} nodes: group 0 needs 1 to 7 of them, best 3 or 5 (or leave the key out everywhere)`;
+  const message = `placement: true on ${chosen} nodes: group 0 needs 1 to 7 of them, preferably 3 or 5 (or omit the key on all nodes)`;
   return [{ path: ['nodes'], message }];
 }
 
 /** The first of each pair must not be above the second. */
 const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
-  ['inFlightMin', 'inFlightMax', 'the least a node takes on cannot be above the most'],
-  ['deadlineDefault', 'deadlineMax', 'a call without a deadline gets the default, which has to be allowed'],
-  ['queriesPerSecond', 'queriesBurst', 'a burst smaller than one second would never let the rate be reached'],
-  ['entryBytes', 'frameBytes', 'a frame to a peer has to carry an entry'],
-  ['frameBytes', 'peerMessage', 'a peer has to accept the frames it is sent'],
-  ['entryBytes', 'queuedBytes', 'a queue has to hold what goes into one entry'],
-  ['peerMessage', 'peerQueue', 'the queue of a peer has to hold one message'],
-  ['batchCommands', 'streamCommands', 'a stream has to take one batch'],
+  ['inFlightMin', 'inFlightMax', 'the minimum number of requests in progress cannot exceed the maximum'],
+  ['deadlineDefault', 'deadlineMax', 'a call without a deadline gets the default, which must be allowed'],
+  [
+    'queriesPerSecond',
+    'queriesBurst',
+    'with a burst smaller than one second of queries, the rate could not be reached',
+  ],
+  ['entryBytes', 'frameBytes', 'a frame to a peer must be able to hold one log entry'],
+  ['frameBytes', 'peerMessage', 'a peer must accept the frames that are sent to it'],
+  ['entryBytes', 'queuedBytes', "a group's queue must be able to hold the commands of one log entry"],
+  ['peerMessage', 'peerQueue', "a peer's send queue must be able to hold one message"],
+  ['batchCommands', 'streamCommands', 'a stream must be able to accept one batch'],
 ];
 
 function limitChecks(limits: Limits): CrossComplaint[] {

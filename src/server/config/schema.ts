@@ -1,5 +1,4 @@
-/** The shape of cluster.yaml: which keys there are, and what each value alone must be. What keys say about each other is
- *  `cross-checks.ts`. */
+/** The schema of cluster.yaml, which validates each value separately. `cross-checks.ts` validates the relations between keys. */
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
@@ -22,9 +21,9 @@ const whole = (min: number, max: number) =>
 
 const listenerTls = (whom: string) =>
   z.strictObject({
-    ca: file(`the authorities that ${whom} are signed by`),
+    ca: file(`the CA certificates that verify ${whom}`),
     cert: file("the node's certificate"),
-    key: file('its key'),
+    key: file("the certificate's private key"),
   });
 
 const securitySchema = z.strictObject({

@@ -1,10 +1,10 @@
-/** What cluster.yaml says of the services around the store: `railkv services` reads it, nodes do not. */
+/** The schema of the `services` section of cluster.yaml. `railkv services` uses it, and nodes do not. */
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { parseAddress } from '../../edge/address.js';
 import { type LimitRow, parseLimit } from './limits.js';
 
-/** @returns what is wrong with an address to listen on, or undefined */
+/** @returns An error message, or undefined if the text is a valid listen address. */
 export const addressProblem = (text: string): string | undefined =>
   parseAddress(text) ? undefined : `must be host:port, such as 127.0.0.1:7201 or [::1]:7201, not "${text}"`;
 
@@ -38,7 +38,10 @@ const network = z.string('must be a network').refine((text) => ipaddr.isValidCID
   error: ({ input }) => `must be a network, such as 10.1.0.0/16 or fd00::/8, not "${String(input)}"`,
 });
 
-/** @returns what is wrong with the address of a queue, or undefined. It may hold a password, and is not repeated. */
+/**
+ * @returns An error message, or undefined for a valid NATS address. The message omits the address, because it may contain a
+ *   password.
+ */
 export const queueProblem = (text: string): string | undefined =>
   text.split(',').every((each) => /^(nats|tls):\/\/[^\s/]+\/?$/.test(each) && URL.canParse(each))
     ? undefined
@@ -53,30 +56,32 @@ const clusterId = z.string('must be the id of a cluster').min(1, 'must be the id
 
 export const servicesSchema = z.strictObject({
   clusterId: clusterId.optional(),
-  formerly: z.array(clusterId, 'must be a list of ids of clusters').default([]),
+  formerly: z.array(clusterId, 'must be a list of cluster ids').default([]),
   client: address.default('127.0.0.1:7401'),
   advertise: address.optional(),
   http: address.default('127.0.0.1:7402'),
   cert: file('a certificate with the role service').optional(),
-  key: file('its key').optional(),
+  key: file("the certificate's private key").optional(),
   fares: file('files with fares').optional(),
   rules: file('the rules for orders').optional(),
   bank: z
     .strictObject({
       address: webAddress('the address of the sandbox bank'),
       secret: file('the secret of the sandbox bank'),
-      webhooks: z.array(webAddress('where the bank posts'), 'must be a list of addresses').optional(),
+      webhooks: z
+        .array(webAddress('a URL that the bank posts webhooks to'), 'must be a list of addresses')
+        .optional(),
     })
     .optional(),
-  messages: file('the texts of messages').optional(),
+  messages: file('a folder of message templates').optional(),
   mail: z
     .strictObject({
       server: z
         .string('must be the address of a mail server')
         .regex(/^smtps?:\/\/\S+$/, 'must be the address of a mail server, such as smtp://mail.example:587'),
       from: z
-        .string('must be who mail is from')
-        .includes('@', 'must be who mail is from, with an e-mail address'),
+        .string('must be the sender of e-mails')
+        .includes('@', 'must be the sender of e-mails, with an e-mail address'),
     })
     .optional(),
   webhookNetworks: z.array(network, 'must be a list of networks').default([]),
@@ -85,5 +90,5 @@ export const servicesSchema = z.strictObject({
   console: z.boolean('must be true or false').default(false),
 });
 
-/** Paths as written, relative to the file. */
+/** Paths are as written, relative to the cluster file. */
 export type ConfiguredServices = Readonly<z.output<typeof servicesSchema>>;

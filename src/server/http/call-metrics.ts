@@ -1,4 +1,4 @@
-/** What the listener's thread counts of calls, in Prometheus' terms; metrics.ts has the rest. */
+/** The Prometheus metrics of gRPC calls, which the listener's thread collects. metrics.ts has all other metrics. */
 import { Counter, Histogram, Registry } from 'prom-client';
 
 const CALL_BUCKETS_S = [0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -7,13 +7,13 @@ export class CallMetrics {
   readonly #registry = new Registry();
   readonly #total = new Counter({
     name: 'railkv_calls_total',
-    help: 'Ended gRPC calls, by method and by OK or the reason of the failure',
+    help: 'Completed gRPC calls, by method and by reason (OK or the error reason)',
     labelNames: ['method', 'reason'],
     registers: [this.#registry],
   });
   readonly #seconds = new Histogram({
     name: 'railkv_call_seconds',
-    help: 'How long calls took at this node',
+    help: 'Duration of gRPC calls on this node, by method',
     labelNames: ['method'],
     buckets: CALL_BUCKETS_S,
     registers: [this.#registry],

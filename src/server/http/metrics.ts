@@ -1,10 +1,12 @@
-/** What a node counts and measures, in Prometheus' terms. Hot paths only add to plain numbers; everything else is asked for
- *  when somebody scrapes. The names are part of the interface: docs/metrics.md lists them. */
+/**
+ * A node's Prometheus metrics. Hot paths only increment plain numbers, and all other values are read during a scrape. The metric
+ * names are a public interface, and docs/metrics.md lists them.
+ */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { pb } from '../../proto/index.js';
 import type { NodeFigures } from '../host/node/node-figures.js';
 
-/** Read at a scrape; a field that is absent is not exported. */
+/** The values that are read during a scrape. An absent field is not exported. */
 export interface ScrapedFigures extends Partial<NodeFigures> {
   readonly diskFreeBytes?: number;
   readonly lowOnDisk?: number;
@@ -20,39 +22,35 @@ export interface ScrapedFigures extends Partial<NodeFigures> {
   readonly clientCertificateDays?: number;
 }
 
-type Figure = readonly [metric: string, help: string, type?: 'counter'];
+type MetricDefinition = readonly [metric: string, help: string, type?: 'counter'];
 
-const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: Figure } = {
+const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: MetricDefinition } = {
   groupsHosted: ['railkv_groups_hosted', 'Groups with a replica on this node'],
   groupsLed: ['railkv_groups_led', 'Groups whose leader is on this node'],
-  groupsAsleep: ['railkv_groups_asleep', 'Groups that are quiet and cost nothing'],
+  groupsAsleep: ['railkv_groups_asleep', 'Quiesced groups, which are idle and send no heartbeats'],
   groupsDamaged: [
     'railkv_groups_damaged',
-    'Replicas that stopped: bytes changed on disk, or rows differ from the majority',
+    'Replicas that halted because their data is corrupt or differs from the majority',
   ],
-  queuedCommands: ['railkv_queued_commands', 'Commands that wait to be proposed, all groups'],
-  queuedBytes: ['railkv_queued_bytes', 'Their bytes'],
+  queuedCommands: ['railkv_queued_commands', 'Commands waiting to be proposed, in all groups'],
+  queuedBytes: ['railkv_queued_bytes', 'Size of the commands waiting to be proposed, in all groups'],
   proposals: ['railkv_proposed_entries', 'Log entries proposed since the start', 'counter'],
   checkpoints: ['railkv_checkpoints', 'Checkpoints written since the start', 'counter'],
   groupsDisputed: [
     'railkv_groups_disputed',
-    'Groups whose replicas have different rows here, and no majority says whose are right: they sell nothing',
+    'Groups that sell nothing because their replicas have diverged and no majority agrees',
   ],
-  digests: [
-    'railkv_digests',
-    'Digests of rows taken since the start, to be compared between replicas',
-    'counter',
-  ],
+  digests: ['railkv_digests', 'State digests computed for comparison between replicas', 'counter'],
   digestDifferences: [
     'railkv_digest_differences',
-    'Times since the start that replicas had different rows',
+    'Digest comparisons in which replicas had different data',
     'counter',
   ],
-  cacheBytes: ['railkv_cache_bytes', 'Decoded rows held in memory'],
-  cacheLimitBytes: ['railkv_cache_limit_bytes', 'The size of the cache'],
+  cacheBytes: ['railkv_cache_bytes', 'Estimated size of the decoded rows in the cache'],
+  cacheLimitBytes: ['railkv_cache_limit_bytes', 'The maximum size of the cache'],
   cacheHits: ['railkv_cache_hits_total', 'Lookups that found their rows in the cache', 'counter'],
   cacheMisses: ['railkv_cache_misses_total', 'Lookups that read their rows from disk', 'counter'],
-  cacheEvictions: ['railkv_cache_evictions_total', 'Entries evicted to make room', 'counter'],
+  cacheEvictions: ['railkv_cache_evictions_total', 'Entries evicted from the cache', 'counter'],
   cacheLoadSeconds: [
     'railkv_cache_load_seconds_total',
     'Time spent reading and decoding rows on misses',
@@ -60,64 +58,55 @@ const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: Figure } = {
   ],
   cacheReloadShare: [
     'railkv_cache_reload_ratio',
-    'The part of the last minute spent loading rows while others were evicted',
+    'The fraction of the last minute spent loading rows while others were evicted',
   ],
   diskFreeBytes: ['railkv_disk_free_bytes', 'Free bytes of the disk with the data directory'],
-  lowOnDisk: ['railkv_disk_low', '1 while the disk is below limits.lowSpace'],
-  logDiskBytes: ['railkv_log_disk_bytes', 'What the log database takes on the disk, looked at every minute'],
-  stateDiskBytes: [
-    'railkv_state_disk_bytes',
-    'What the state database takes on the disk, looked at every minute',
-  ],
+  lowOnDisk: ['railkv_disk_low', '1 while free disk space is below limits.lowSpace'],
+  logDiskBytes: ['railkv_log_disk_bytes', 'Size of the log database on disk, measured every minute'],
+  stateDiskBytes: ['railkv_state_disk_bytes', 'Size of the state database on disk, measured every minute'],
   reclaimedBytes: [
     'railkv_reclaimed_bytes',
-    'Disk space of deleted rows given back since the start',
+    'Disk space of deleted rows that compaction has reclaimed',
     'counter',
   ],
   owedMoney: [
     'railkv_owed_money',
-    'Orders of groups led here whose payment is open past its time, or that owe a refund',
+    'Orders with an overdue open payment or a pending refund, in groups led by this node',
   ],
-  owedMessages: [
-    'railkv_owed_messages',
-    'Orders of groups led here whose buyers are to be told of something',
-  ],
-  owedFailedMoney: [
-    'railkv_owed_money_failed',
-    'Orders of groups led here with money that could not go back',
-  ],
+  owedMessages: ['railkv_owed_messages', 'Orders with a pending notification, in groups led by this node'],
+  owedFailedMoney: ['railkv_owed_money_failed', 'Orders with a failed refund, in groups led by this node'],
   owedUntold: [
     'railkv_owed_messages_failed',
-    'Orders of groups led here with a message that nobody tries to send any more',
+    'Orders with a notification that is no longer retried, in groups led by this node',
   ],
   owedMoneyMs: [
     'railkv_owed_money_oldest_ms',
-    'How long the oldest of railkv_owed_money waits; 0: there is none',
+    'Age of the oldest task in railkv_owed_money, or 0 if there is none',
   ],
   owedMessagesMs: [
     'railkv_owed_messages_oldest_ms',
-    'How long the oldest of railkv_owed_messages waits; 0: there is none',
+    'Age of the oldest task in railkv_owed_messages, or 0 if there is none',
   ],
-  followers: ['railkv_followers', 'Streams of services that look after what orders owe'],
+  followers: ['railkv_followers', 'Open streams of services that consume the outbox'],
   inFlight: ['railkv_in_flight', 'Calls and commands in progress'],
-  inFlightLimit: ['railkv_in_flight_limit', 'How many the node takes on at present'],
-  clientConnections: ['railkv_client_connections', 'Connections of clients'],
+  inFlightLimit: ['railkv_in_flight_limit', 'The current admission limit for calls and commands in progress'],
+  clientConnections: ['railkv_client_connections', 'Open client connections'],
   clientConnectionsRefused: [
     'railkv_client_connections_refused',
-    'Closed at once since the start: too many',
+    'Client connections closed immediately because limits.clientConnections was reached',
     'counter',
   ],
   commandStreams: ['railkv_command_streams', 'Open ExecuteStream calls'],
-  peersConnected: ['railkv_peers_connected', 'Other nodes this one can send to'],
+  peersConnected: ['railkv_peers_connected', 'Peers to which this node has an open stream'],
   peerQueueBytes: ['railkv_peer_queue_bytes', 'Bytes waiting to be sent to other nodes'],
   peerFramesDropped: [
     'railkv_peer_frames_dropped',
-    'Frames not sent since the start: no connection, or a full queue',
+    'Frames dropped because the peer was not connected or its send queue was full',
     'counter',
   ],
   peerCertificateDays: [
     'railkv_peer_certificate_days_left',
-    "Days until this node's certificate towards other nodes expires",
+    "Days until this node's peer certificate expires",
   ],
   clientCertificateDays: [
     'railkv_client_certificate_days_left',
@@ -127,23 +116,23 @@ const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: Figure } = {
 
 const WRITE_BUCKETS_S = [0.0001, 0.0003, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5];
 
-/** A timer of its own goes off this often, in an idle node too. */
+/** The interval of the timer that samples the event loop delay. It also fires in an idle node. */
 const EVENT_LOOP_PRECISION_MS = 100;
 
 const EVENT_LOOP_LAGS = ['min', 'max', 'mean', 'p50', 'p90', 'p99'].map(
   (which) => `nodejs_eventloop_lag_${which}_seconds`,
 );
 
-/** Node records the time from one look of its timer to the next, so that an idle node would report the pause between them. */
+/** Subtracts the sampling interval from a lag gauge. Node.js records the whole time between samples, even when the node is idle. */
 function countLatenessOnly(registry: Registry, name: string): void {
   const gauge = registry.getSingleMetric(name);
-  if (!(gauge instanceof Gauge)) throw new Error(`prom-client has no ${name} any more`);
+  if (!(gauge instanceof Gauge)) throw new Error(`prom-client does not provide the gauge ${name}`);
   const set = gauge.set.bind(gauge) as (labels: unknown, seconds: number) => void;
   gauge.set = (labels: unknown, seconds?: number) =>
     set(labels, Math.max(0, (seconds ?? 0) - EVENT_LOOP_PRECISION_MS / 1_000));
 }
 
-/** What a command came to when nothing refused it. */
+/** The outcome label of a command that succeeded. */
 const DONE = 'DONE';
 
 export class NodeMetrics {
@@ -162,37 +151,37 @@ export class NodeMetrics {
     for (const name of EVENT_LOOP_LAGS) countLatenessOnly(this.#registry, name);
     this.#writeSeconds = new Histogram({
       name: 'railkv_synced_write_seconds',
-      help: 'How long synced writes took, by database; each one of the log is a batch of entries of many groups',
+      help: 'Duration of synced writes, by database. One log write is a batch of entries from many groups',
       labelNames: ['database'],
       buckets: WRITE_BUCKETS_S,
       registers,
     });
     this.#writtenOps = new Counter({
       name: 'railkv_written_rows_total',
-      help: 'Rows in those writes',
+      help: 'Rows written by synced writes, by database',
       labelNames: ['database'],
       registers,
     });
     this.#exportCounts(
       'railkv_commands_total',
-      'Commands answered, by DONE or the reason of the refusal',
+      'Completed commands, by outcome (DONE, or the reason of the rejection or failure)',
       'outcome',
       this.#commands,
     );
     this.#exportCounts(
       'railkv_orders_total',
-      'Orders in answers given for the first time, by their state',
+      'Orders returned by successful commands, excluding repeated requests, by order state',
       'state',
       this.#orders,
     );
   }
 
-  /** Commands that the listener did not let in. */
+  /** Counts commands that the listener's admission control rejected. */
   refused(commands: number): void {
     if (commands > 0) add(this.#commands, 'SERVER_BUSY', commands);
   }
 
-  /** Of commands, unary or streamed. */
+  /** Counts the outcomes of unary and streamed commands. */
   outcomes(outcomes: readonly pb.Outcome.$Properties[]): void {
     for (const { answer, failure } of outcomes) {
       add(this.#commands, failure?.reason ?? answer?.refusal?.reason ?? DONE);
@@ -227,7 +216,7 @@ export class NodeMetrics {
   }
 }
 
-/** Names of all metrics that `ScrapedFigures` gives. */
+/** The names of all metrics that come from `ScrapedFigures`. */
 export const FIGURE_METRICS: readonly string[] = Object.values(FIGURES).map(([metric]) => metric);
 
 function figuresText(figures: ScrapedFigures): string {
