@@ -33,7 +33,7 @@ it('SIGTERM moves the leaders away, writes what is held, and ends with 0', async
   await cluster.buyEverywhere();
   expect(await cluster.nodes.ended(child)).toBe(0);
   expect(cluster.lastLine(node)).toMatchObject({ msg: 'the node has stopped' });
-  expect(cluster.nodes.logTail(node, 50)).not.toMatch(/nobody took over in time/);
+  expect(cluster.nodes.logTail(node, 50)).not.toMatch(/leadership transfer timed out/);
   const others = ['n1', 'n2', 'n3'].filter((other) => other !== node);
   await until(async () => {
     const statuses = await Promise.all(others.map((other) => cluster.status(other)));
@@ -52,7 +52,7 @@ it('a second signal ends it at once, which loses nothing', async () => {
   for (const node of others) await cluster.nodes.end(node, 'SIGKILL');
   const child = cluster.nodes.running.get('n1')!;
   child.kill('SIGTERM');
-  await until(() => cluster.nodes.logTail('n1', 20).includes('the node stops'));
+  await until(() => cluster.nodes.logTail('n1', 20).includes('the node is stopping'));
   child.kill('SIGTERM');
   expect([0, 143]).toContain(await cluster.nodes.ended(child));
   cluster.nodes.startAll();

@@ -40,7 +40,7 @@ describe('a line that lost two of three disks', () => {
       successor: replicaId(1, 1),
       loss: { voters: 3, ackQuorum: 3, lostCopies: 2, mayLose: false },
       verdict: expect.stringContaining(
-        'answered with 3 copies, 2 lost: no answered sale can be lost, unless',
+        'ack quorum 3, 2 replicas lost: no acknowledged sale can be lost, unless',
       ),
     });
     expect(plan.groups.map((each) => each.group)).not.toContain(0);
@@ -132,7 +132,7 @@ describe('a line that lost two of three disks', () => {
     const plan = await planned(cluster, lost);
     expect(plan.groups.find((each) => each.group === group)).toMatchObject({
       loss: { voters: 3, ackQuorum: 3, lostCopies: 2, mayLose: false, unlessLowered: true },
-      verdict: `answered with 3 copies, 2 lost: no answered sale can be lost, unless the ack quorum was lowered while ${away.id} was away`,
+      verdict: `ack quorum 3, 2 replicas lost: no acknowledged sale can be lost, unless the ack quorum was lowered while ${away.id} was unavailable`,
     });
     await apply(cluster, plan);
     await sale.expectVerified(plan);
@@ -146,7 +146,7 @@ describe('a line that lost two of three disks', () => {
     const lost = lose(...others);
     const plan = await planned(cluster, lost);
     expect(plan.groups.find((each) => each.group === group)?.verdict).toBe(
-      'answered with 2 copies, 2 lost: the last sales may be lost',
+      'ack quorum 2, 2 replicas lost: the last sales may be lost',
     );
   });
 
@@ -210,7 +210,7 @@ describe('a node that joined after a recovery', () => {
     const apart = { recoveries: [{ recoveryEpoch: 1, recoveryId: 'another' }] };
     const refusal = neighbours.checkHello({ ...from(peer!.id), ...apart });
     expect(refusal?.reason).toBe('RECOVERED_APART');
-    expect(refusal?.message).toContain('Decide which half goes on');
+    expect(refusal?.message).toContain('Decide which half to keep');
   });
 });
 

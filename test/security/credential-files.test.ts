@@ -44,9 +44,11 @@ describe('the credentials of a node', () => {
     writeFileSync(main.path('n2.peer.crt'), main.read('n1.peer.crt'));
     writeFileSync(main.path('n2.peer.key'), main.read('n1.peer.key'));
     expect(() => open(main, 'n2')).toThrow(
-      /is of node n1 of cluster main, and this is node n2 of cluster main/,
+      /belongs to node n1 of cluster main, but this is node n2 of cluster main/,
     );
-    expect(() => open(authority('other'))).toThrow(/is of node n1 of cluster other, and this is node n1/);
+    expect(() => open(authority('other'))).toThrow(
+      /belongs to node n1 of cluster other, but this is node n1/,
+    );
     writeFileSync(main.path('n1.client.key'), main.read('n1.peer.key'));
     expect(() => open(main)).toThrow(/n1\.client\.key is not the key of .*n1\.client\.crt/);
   });
@@ -71,7 +73,7 @@ describe('the credentials of a node', () => {
     writeFileSync(main.path('token.pub'), `${main.read('token.pub')}${authority().read('token.pub')}`);
     files.lookAgain();
     expect(files.tokenKeys()).toHaveLength(2);
-    expect(says).toContain('took up new credentials; connections from now on use them');
+    expect(says).toContain('credentials reloaded; new connections use them');
   });
 
   it('stay as they are when the new files are wrong, which is said once, until they are right', () => {
@@ -83,7 +85,7 @@ describe('the credentials of a node', () => {
     files.lookAgain();
     files.lookAgain();
     expect(files.peer.current.cert).toBe(before);
-    expect(says).toEqual(['new credentials are wrong: going on with the old ones']);
+    expect(says).toEqual(['new credentials are invalid; keeping the old ones']);
     main.node('n1');
     files.lookAgain();
     expect(files.peer.current.cert).toBe(main.read('n1.peer.crt'));

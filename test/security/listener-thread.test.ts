@@ -80,7 +80,7 @@ it('goes on with the certificate and the keys of tokens that the node has taken 
 
 it.each([
   ['throw new Error()', 'the client listener failed'],
-  ['process.exit()', 'the client listener has ended'],
+  ['process.exit()', 'the client listener exited unexpectedly'],
 ])('ends the node when its thread ends unasked: %s', async (code, why) => {
   const reason = new Promise((resolve) => {
     const fatal = resolve as (reason: string) => never;

@@ -116,7 +116,7 @@ describe('nodes with certificates of one authority', () => {
     expect(liar.refusals[0]).toMatchObject({
       reason: 'CERTIFICATE',
       message: expect.stringContaining(
-        'it says to be node n3, and its certificate is of node n1 of cluster main',
+        'the peer claims to be node n3, but its certificate belongs to node n1 of cluster main',
       ),
     });
     await expect(liar.transport.pullPlacement('n2', {})).rejects.toMatchObject({ reason: 'PEER_REFUSED' });
@@ -125,7 +125,9 @@ describe('nodes with certificates of one authority', () => {
   it('dial nobody else than the node they mean: another one at its address is left alone', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b, 'n9');
-    await until(() => a.said(/its certificate is of node n2 of cluster main, and node n9 .* was dialled/));
+    await until(() =>
+      a.said(/its certificate belongs to node n2 of cluster main, but node n9 .* was dialled/),
+    );
     expect(b.frames).toEqual([]);
   });
 
@@ -174,7 +176,7 @@ describe('nodes with certificates of one authority', () => {
     );
     await until(() => chunks === 1);
     a.tls.replace({ ...a.tls.current, ca: other.read('peer-ca.crt') });
-    expect(await ended).toContain('an authority was taken out');
+    expect(await ended).toContain('a CA was removed');
     b.endSnapshot();
   });
 
@@ -200,7 +202,7 @@ describe('a peer listener', () => {
     // The stranger looks first, and does not trust this node either; one that does not look is told.
     const client = new Client(b.address, insecureOf(authority, 'n2.peer'), SNI);
     expect(await refusalOf(client)).toMatch(
-      /not signed by a CA that this port trusts .* Nodes of cluster main/,
+      /not signed by a CA that this port trusts .* This port is for nodes of cluster main/,
     );
     expect(b.said(/refused a connection to the peer listener/)).toBe(true);
   });
@@ -209,7 +211,7 @@ describe('a peer listener', () => {
     const b = await start('n1', main);
     const client = new Client(b.address, insecureOf(main, 'mallory'), SNI);
     expect(await refusalOf(client)).toMatch(
-      /was not signed by a CA that this port trusts.*clients and other clusters do not/,
+      /was not signed by a CA that this port trusts.*not for clients or other clusters/,
     );
     expect(b.frames).toEqual([]);
   });
@@ -223,14 +225,14 @@ describe('a peer listener', () => {
     running.push(await careless.start());
     const client = new Client(careless.address, insecureOf(main, 'mallory'), SNI);
     expect(await refusalOf(client)).toMatch(
-      /is of operator mallory of cluster main, not of a node of cluster main/,
+      /belongs to operator mallory of cluster main, and this port is for nodes of cluster main/,
     );
   });
 
   it('refuses whoever shows no certificate, an expired one, or speaks plain text', async () => {
     const b = await start('n1', main);
     const bare = credentials.createSsl(Buffer.from(main.read('peer-ca.crt')), null, null, ANYBODY);
-    expect(await refusalOf(new Client(b.address, bare, SNI))).toMatch(/no certificate was shown/);
+    expect(await refusalOf(new Client(b.address, bare, SNI))).toMatch(/no certificate was presented/);
     const late = new TestAuthority('main').node('n2', -1);
     const mixed = { ...late.tls('peer-ca', 'n2.peer'), ca: late.read('peer-ca.crt') };
     b.tls.replace({ ...b.tls.current, ca: mixed.ca });

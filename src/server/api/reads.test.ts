@@ -14,7 +14,7 @@ const nodeWith = (clock: Clock, isHeard: boolean): NodeView => {
 
 const never = () => ({ missing: () => [], read: () => 'never' });
 
-/** At a replica that has applied up to 5, of one position. @returns how long it waits for that */
+/** Runs a session read on a replica that has applied index 5, and returns how long the read waits for its position. */
 async function waitOf(leaderNode: string | undefined, isHeard: boolean): Promise<number | undefined> {
   const replica = {
     group: 2,
@@ -38,13 +38,13 @@ async function waitOf(leaderNode: string | undefined, isHeard: boolean): Promise
 }
 
 describe('a session read', () => {
-  it('waits for what its leader may still send, and not where none is heard', async () => {
+  it('waits for the replica to catch up only while the leader is reachable', async () => {
     expect(await waitOf('n2', true)).toBe(HOST_LIMITS.sessionWaitMsMax);
     expect(await waitOf('n2', false)).toBe(0);
     expect(await waitOf(undefined, true)).toBe(0);
   });
 
-  it('that is given up leaves nothing waiting at the replica, whatever position it asked for', async () => {
+  it('leaves no waiter on the replica after it times out, whatever position it requested', async () => {
     const waiting = new Set<() => void>();
     const replica = {
       group: 2,

@@ -1,4 +1,4 @@
-/** What many ask is computed once, and is never another than what would be computed now. */
+/** Checks that a popular response is computed once, and that a cached response always equals a freshly computed one. */
 import { expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { searchQuestion } from '../../store/tickets/line-reads.js';
@@ -17,7 +17,7 @@ function onSale(): Replica {
   return replica;
 }
 
-/** @returns the answer, and how often something was looked up for it */
+/** Returns the response, and the number of lookups that it needed. */
 function ask(answers: SharedAnswers, replica: Replica, question: Question) {
   let prepared = 0;
   const counted: Question = {
@@ -40,7 +40,7 @@ const tell = (answer: ReturnType<typeof ask>['answer'], ageMs: number): Buffer =
 const leftIn = (bytes: Buffer): number | undefined =>
   pb.QueryLineResponse.decode(bytes).offers[0]?.classes?.[0]?.seatsLeft ?? undefined;
 
-it('an answer stands for all who ask until an entry is applied, and shows that entry at once', () => {
+it('reuses a response until an entry is applied, and then reflects that entry immediately', () => {
   const replica = onSale();
   const answers = new SharedAnswers(KEPT);
   const first = ask(answers, replica, searchQuestion(SEARCH));
@@ -54,7 +54,7 @@ it('an answer stands for all who ask until an entry is applied, and shows that e
   expect(leftIn(tell(first.answer, 1))).toBe(5);
 });
 
-it('each is told how old it is now', () => {
+it('gives each request the current age of a cached response', () => {
   const replica = onSale();
   const { answer } = ask(new SharedAnswers(KEPT), replica, searchQuestion(SEARCH));
   expect(tell(answer, 3)).toBe(tell(answer, 3));
@@ -66,7 +66,7 @@ it('each is told how old it is now', () => {
     });
 });
 
-it('a new train is looked up, and a closed one is told', () => {
+it('reflects a newly published train and a closed one', () => {
   const replica = onSale();
   const answers = new SharedAnswers(KEPT);
   ask(answers, replica, searchQuestion(SEARCH));
@@ -82,7 +82,7 @@ it('a new train is looked up, and a closed one is told', () => {
   ]);
 });
 
-it('the same machine index of another machine is another answer', () => {
+it('does not share responses between state machines at the same index', () => {
   const answers = new SharedAnswers(KEPT);
   const [one, other] = [onSale(), onSale()];
   other.one(T0, purchase());
@@ -91,7 +91,7 @@ it('the same machine index of another machine is another answer', () => {
   expect(leftIn(tell(ask(answers, other, searchQuestion(SEARCH)).answer, 0))).toBe(4);
 });
 
-it('what is asked for rarely makes room', () => {
+it('evicts rarely requested responses', () => {
   const replica = onSale();
   const answers = new SharedAnswers(64 * 1_024);
   const rare = (which: number): Question => searchQuestion({ ...SEARCH, train: `X${which}` });
@@ -103,7 +103,7 @@ it('what is asked for rarely makes room', () => {
   expect(ask(answers, replica, rare(0)).prepared).toBe(1);
 });
 
-it('a run that is not published is asked for in vain until it is', () => {
+it('fails for an unpublished run until the run is published', () => {
   const replica = new Replica();
   replica.one(T0, publish({ run: { ...RUN, train: 'G3' } }));
   const answers = new SharedAnswers(KEPT);
@@ -114,7 +114,7 @@ it('a run that is not published is asked for in vain until it is', () => {
   expect(() => ask(answers, replica, runQuestion({ run: { ...RUN, date: 'soon' } }))).toThrow('date');
 });
 
-it('what a machine tells as a whole is encoded once a position', () => {
+it('encodes a response of an in-memory state machine once per log position', () => {
   const answers = new SharedAnswers(KEPT);
   const machine = {};
   let times = 0;
@@ -127,7 +127,7 @@ it('what a machine tells as a whole is encoded once a position', () => {
   expect(answers.whole({}, 8, 'stations', () => Buffer.from('another')).toString()).toBe('another');
 });
 
-it('what is kept weighs as much as it is by now, and as it was asked', () => {
+it('sizes an entry by its current response and its name', () => {
   const answers = new SharedAnswers(64 * 1_024);
   const machine = {};
   let encoded = 0;

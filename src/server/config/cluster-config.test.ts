@@ -32,7 +32,7 @@ function complaintsOf(text: string): string[] {
 }
 
 describe('cluster.yaml', () => {
-  it('that comes with railkv is understood', () => {
+  it('that ships with railkv is valid', () => {
     const config = parseClusterConfig(readFileSync(new URL('cluster.yaml', root), 'utf8'), 'cluster.yaml');
     expect(config.cluster).toEqual({ name: 'railkv-local', replicas: 3, ackQuorum: 2, sales: 'open' });
     expect(config.nodes.map((node) => node.labels)).toEqual([{ zone: 'a' }, { zone: 'b' }, { zone: 'c' }]);
@@ -74,7 +74,7 @@ describe('cluster.yaml', () => {
     expect(carriers([NODE(1), NODE(2, ', placement: true'), NODE(3, ', placement: false')])).toEqual(['n2']);
   });
 
-  it('complains about every mistake at once, each with its place and its path', () => {
+  it('reports all errors together, each with its location and key path', () => {
     const text = yaml({
       cluster: '  replicas: three\n  ackQourum: 2',
       nodes: [NODE(1), '  - { id: n2, peer: 127.0.0.1, client: 127.0.0.1:7202 }'],
@@ -87,16 +87,16 @@ describe('cluster.yaml', () => {
     ]);
   });
 
-  it('refuses what is no YAML, or has a key twice, with the place', () => {
-    expect(complaintsOf('cluster: [')[0]).toMatch(/^cluster\.yaml:1:\d+ is not YAML as expected: /);
+  it('rejects invalid YAML and duplicate keys, with the location', () => {
+    expect(complaintsOf('cluster: [')[0]).toMatch(/^cluster\.yaml:1:\d+ is not valid YAML: /);
     expect(complaintsOf(`${yaml()}\ninsecure: true`)[0]).toMatch(
-      /^cluster\.yaml:11:1 is not YAML as expected: .*unique/,
+      /^cluster\.yaml:11:1 is not valid YAML: .*unique/,
     );
     expect(complaintsOf('')[0]).toMatch(/^cluster\.yaml:1:1 /);
     expect(complaintsOf('- a list')[0]).toMatch(/^cluster\.yaml:1:1 /);
   });
 
-  it('refuses an empty file in words', () => {
+  it('rejects an empty file with a clear message', () => {
     for (const text of ['', '# nothing but this\n'])
       expect(() => parseClusterConfig(text, 'cluster.yaml')).toThrow('the file is empty');
   });
@@ -125,10 +125,10 @@ describe('cluster.yaml', () => {
       peer: { ca: 'peer-ca.crt', cert: '{node}.crt' },
     });
     expect(complaintsOf(secure.replace('client-ca.crt', 'peer-ca.crt'))[0]).toMatch(
-      /security\.peer\.ca: is the authority of clients too: a client could then speak Raft/,
+      /security\.peer\.ca: is also the client CA, so a client could send Raft messages/,
     );
     expect(complaintsOf(`insecure: true\n${secure}`)[0]).toMatch(
-      /insecure: and security cannot stand together/,
+      /insecure: cannot be combined with security/,
     );
     expect(complaintsOf(secure.replace(', key: c.key', ''))[0]).toMatch(/security\.client\.key: is missing/);
     expect(complaintsOf(yaml().replace('insecure: true\n', ''))[0]).toMatch(
@@ -136,12 +136,12 @@ describe('cluster.yaml', () => {
     );
   });
 
-  it('checks what keys say about each other', () => {
+  it('checks the relations between keys', () => {
     expect(complaintsOf(yaml({ cluster: '  replicas: 3\n  ackQuorum: 4' }))[0]).toMatch(
       /^cluster\.yaml:4:14 cluster\.ackQuorum: .*use 1 to 3/,
     );
     expect(complaintsOf(yaml({ cluster: '  replicas: 5' }))[0]).toMatch(
-      /cluster\.replicas: 5 copies .* 3 are listed/,
+      /cluster\.replicas: 5 replicas .* 3 are listed/,
     );
     expect(complaintsOf(yaml({ nodes: [NODE(1), NODE(1), NODE(3)] }))).toHaveLength(4);
     expect(complaintsOf(yaml({ top: 'limits: { electionTicks: 10, heartbeatTicks: 4 }' }))[0]).toMatch(
@@ -155,19 +155,19 @@ describe('cluster.yaml', () => {
     );
   });
 
-  it('allows port 0, as often as one likes: the system picks', () => {
+  it('allows port 0 on any number of listeners', () => {
     const any = (n: number): string =>
       `  - { id: n${n}, peer: 127.0.0.1:0, client: 127.0.0.1:0, http: 127.0.0.1:0 }`;
     expect(complaintsOf(yaml({ nodes: [any(1), any(2), any(3)] }))).toEqual([]);
   });
 
-  it('takes auto for the cache alone, and no size of 0 in its place', () => {
+  it('accepts auto only for the cache, and rejects a cache size of 0', () => {
     expect(complaintsOf(yaml({ top: 'limits: { cache: auto }' }))).toEqual([]);
     expect(complaintsOf(yaml({ top: 'limits: { cache: 0B }' }))[0]).toMatch(/must be 16KiB to 256GiB, not/);
     expect(complaintsOf(yaml({ top: 'limits: { answers: auto }' }))[0]).toMatch(/must be a size/);
   });
 
-  it('says what a limit may be', () => {
+  it('reports the allowed range of a limit', () => {
     expect(complaintsOf(yaml({ top: 'limits: { deadlineMax: 1500 }' }))[0]).toMatch(
       /must be a duration: .*150ms/,
     );
@@ -198,7 +198,7 @@ describe('a limit with two names', () => {
 describe('docs/configuration.md', () => {
   const text = readFileSync(new URL('docs/configuration.md', root), 'utf8');
 
-  it.each(LIMIT_NAMES)('says default and bounds of limits.%s', (name) => {
+  it.each(LIMIT_NAMES)('lists the default and bounds of limits.%s', (name) => {
     const row = LIMITS[name];
     const documented = Object.entries(LIMIT_ALIASES).find(([, key]) => key === name)?.[0] ?? name;
     const said = text.split('\n').find((line) => new RegExp(`^\\| \`${documented}\` +\\|`).test(line));

@@ -59,7 +59,7 @@ describe('a unary call', () => {
     expect(server.admission.figures().inFlight).toBe(0);
   });
 
-  it('that is given up before its answer is let go of, and ends when the answer comes', async () => {
+  it('that is cancelled early is released, and ends when its response arrives', async () => {
     const letGo = vi.spyOn(Readable.prototype, 'removeAllListeners');
     let answer: (() => void) | undefined;
     const get = () =>
@@ -122,7 +122,7 @@ describe('a unary call', () => {
     });
   });
 
-  it('tells a client nothing about a fault but that it was one', async () => {
+  it('hides the details of an internal error from the client', async () => {
     server = await TestServer.start({
       kv: {
         get: async () => {
@@ -136,7 +136,7 @@ describe('a unary call', () => {
     expect(server.admission.figures().inFlight).toBe(0);
   });
 
-  it('is refused without a caller, with two, or with one that is no name', async () => {
+  it('is rejected with no caller, two callers or an invalid caller name', async () => {
     server = await TestServer.start({ kv: { get: async () => ({}) } });
     const client = server.client();
     const two = callerMetadata();
@@ -158,7 +158,7 @@ describe('a unary call', () => {
     ).toBe(true);
   });
 
-  it('gets a deadline when it has none, and keeps its own otherwise, less what an answer needs', async () => {
+  it('gets the default deadline if it has none, and otherwise keeps its own minus a margin for the response', async () => {
     const deadlines: number[] = [];
     server = await TestServer.start(
       {
@@ -183,7 +183,7 @@ describe('a unary call', () => {
     expect(cut).toBeLessThanOrEqual(20_000);
   });
 
-  it('of bytes that are no message is INVALID_REQUEST', async () => {
+  it('with a malformed message fails with INVALID_REQUEST', async () => {
     server = await TestServer.start({});
     const error = await raw(
       server.client(),
@@ -201,7 +201,7 @@ describe('a unary call', () => {
     expect(error.code).toBe(status.RESOURCE_EXHAUSTED);
   });
 
-  it('is refused cheaply while the node has too much in progress, except what settles', async () => {
+  it('is rejected cheaply under overload, unless it settles an order', async () => {
     let finish = (): void => {};
     const finished = new Promise<void>((resolve) => {
       finish = resolve;
@@ -234,7 +234,7 @@ describe('a unary call', () => {
 });
 
 describe('a streamed answer', () => {
-  it('is written at the reader’s pace, and its source is told when the reader leaves', async () => {
+  it('is written at the reader’s pace, and its source is closed when the reader disconnects', async () => {
     let made = 0;
     let returned = false;
     server = await TestServer.start({
@@ -304,7 +304,7 @@ describe('the listener', () => {
     expect(server.server.figures().turnedAway).toBeGreaterThan(0);
   });
 
-  it('closes a connection that says nothing', async () => {
+  it('closes a connection that sends nothing', async () => {
     server = await TestServer.start({}, { requestRead: 100 });
     const [host, port] = server.address.split(':');
     const socket = connect(Number(port), host).resume();
@@ -327,7 +327,7 @@ describe('the listener', () => {
     expect(code).toBe(status.DEADLINE_EXCEEDED);
   });
 
-  it('lets go of a client that vanished without a word, with a stream open', async () => {
+  it('drops a client that vanished silently with a stream open', async () => {
     const calls: object[] = [];
     server = await TestServer.start(
       { tickets: { executeBatch: (_, batch) => calls.push(batch) } },
@@ -357,7 +357,7 @@ describe('the listener', () => {
     way.close();
   });
 
-  it('keeps a client that says nothing for long, as long as it is there', async () => {
+  it('keeps an idle client that still responds to pings', async () => {
     server = await TestServer.start(
       {
         tickets: {
@@ -407,7 +407,7 @@ describe('a node that stops', () => {
     await stopped;
   });
 
-  it('does not wait longer than it may', async () => {
+  it('waits no longer than the drain limit', async () => {
     server = await TestServer.start({ kv: { get: () => new Promise(() => {}) } }, { drain: 50 });
     const running = failure(call(server.client(), KV.get, {}));
     await until(() => server?.admission.figures().inFlight !== 0);
@@ -436,7 +436,7 @@ describe('health and reflection', () => {
     expect([...(await anyPath(client, '/grpc.health.v1.Health/Check', Buffer.alloc(0)))]).toEqual([8, 2]);
   });
 
-  it('tells whoever watches of each change, for as long as it likes', async () => {
+  it('streams every status change to a watcher for as long as it watches', async () => {
     server = await TestServer.start({}, { requestRead: 100 });
     const client = server.client();
     const same = (message: Buffer): Buffer => message;
@@ -460,7 +460,7 @@ describe('health and reflection', () => {
     watch.cancel();
   });
 
-  it('ends a watch with the node, which waits for nobody who only watches', async () => {
+  it('ends a watch when the node stops, without delaying the stop', async () => {
     server = await TestServer.start({}, { drain: 3_600_000 });
     const same = (message: Buffer): Buffer => message;
     const watch = server
@@ -507,7 +507,7 @@ describe('health and reflection', () => {
     expect(text).toContain('not_after_ms');
   });
 
-  it('describes reserved numbers so too: they end before the end that is named', async () => {
+  it('describes reserved field ranges with an exclusive end', async () => {
     server = await TestServer.start({});
     const symbol = Buffer.from('railkv.v1.Admin');
     const answer = Reader.create(await reflect(Buffer.concat([Buffer.from([0x22, symbol.length]), symbol])));

@@ -48,7 +48,7 @@ describe('a stream of commands', () => {
     expect(stream.outcomes).toHaveLength(5);
   });
 
-  it('ends when the node takes no batch, which is counted off', async () => {
+  it('ends when the node fails a batch, and releases the batch’s capacity', async () => {
     server = await TestServer.start({});
     const stream = openStream(server.client());
     stream.send(1, 2);
@@ -56,7 +56,7 @@ describe('a stream of commands', () => {
     expect(server.admission.figures().inFlight).toBe(0);
   });
 
-  it('takes nothing that is audited whose outcome would come with another sequence', async () => {
+  it('rejects audited commands whose outcomes could not be matched by sequence number', async () => {
     const { server } = await start();
     const stream = openStream(server.client(), pb.Command.encode({ setSale: {} }).finish());
     stream.send({ low: -1, high: -1 } as unknown as number); // 2^64 - 1
@@ -96,7 +96,7 @@ describe('a stream of commands', () => {
     expect(stream.outcomes).toHaveLength(100);
   });
 
-  it('that takes none of its answers is cut, and what it had in progress is counted off', async () => {
+  it('is closed if its client reads no responses, and its capacity is released', async () => {
     const { server, batches } = await start({ streamStall: 200, streamReplies: 65_536 });
     const stream = openStream(server.client());
     stream.pause();
@@ -123,7 +123,7 @@ describe('a stream of commands', () => {
     });
   });
 
-  it('refuses what the node has no room for item by item, and lets through what settles', async () => {
+  it('rejects each command beyond the node’s capacity, but admits commands that settle orders', async () => {
     const { server, batches } = await start({ inFlightMin: 4, inFlightMax: 4 });
     const client = server.client();
     const sales = openStream(client, pb.Command.encode({ purchase: {} }).finish());
@@ -161,7 +161,7 @@ describe('a stream of commands', () => {
     expect(await stream.status).toMatchObject({ reason: 'INVALID_REQUEST' });
   });
 
-  it('of a node that stops answers what it has, then says to go elsewhere', async () => {
+  it('on a stopping node answers the commands in progress, then redirects the client', async () => {
     const { server, batches } = await start();
     const stream = openStream(server.client());
     stream.send(1);
@@ -173,7 +173,7 @@ describe('a stream of commands', () => {
     await stopped;
   });
 
-  it('whose client leaves is forgotten; late answers are only counted', async () => {
+  it('is dropped when its client disconnects, and late responses are only counted', async () => {
     const { server, batches } = await start();
     const stream = openStream(server.client());
     stream.send(1, 2);

@@ -12,7 +12,7 @@ afterEach(async () => {
   server = undefined;
 });
 
-/** A node that gives out what the test says. */
+/** A node that dispatches the tasks that the test supplies. */
 class OwingNode implements Pick<OwedService, 'follow'> {
   readonly said: pb.FollowRequest[] = [];
   ended = 0;
@@ -40,8 +40,8 @@ async function following() {
   return { node, server, stream, given, errors };
 }
 
-describe('a stream of what orders owe', () => {
-  it('brings orders as long as it is open, and tells the node once that its follower is gone', async () => {
+describe('an outbox stream', () => {
+  it('delivers tasks while it is open, and reports the consumer’s disconnection to the node once', async () => {
     const { node, stream, given } = await following();
     expect(node.said[0]).toMatchObject({ kinds: [2], room: 8 });
     node.give({ orders: [{ number: 1 }, { number: 2 }] });
@@ -59,7 +59,7 @@ describe('a stream of what orders owe', () => {
     expect(node.ended).toBe(1);
   });
 
-  it('ends when the node stops, which waits for no follower', async () => {
+  it('ends when the node stops, without delaying the stop', async () => {
     const { node, server, errors } = await following();
     await server.stop();
     await until(() => errors.length > 0 && node.ended > 0);

@@ -15,7 +15,7 @@ const batch = (...commands: readonly (readonly [pb.Command.$Properties, string?]
   );
 const purchase = { requestId: 'r', purchase: {} };
 
-it('takes as many sales as there is room for and all that settles, and keeps for the audit what is no own purchase', () => {
+it('accepts sales up to the capacity and all settling commands, and keeps other rejected commands for the audit', () => {
   const message = batch([purchase], [purchase], [{ cancel: {} }], [purchase, 'buyer-1'], [{ setSale: {} }]);
   const { taken, refused, unusual } = refuseBeyond(1, message);
   expect(pb.CommandBatch.decode(taken).commands.map(({ sequence }) => sequence)).toEqual([0, 2]);
@@ -26,12 +26,12 @@ it('takes as many sales as there is room for and all that settles, and keeps for
   ]);
 });
 
-it('takes a field of a later version for no command', () => {
+it('does not count an unknown field as a command', () => {
   const field15 = Buffer.from([15 << 3, 1]);
   expect(refuseBeyond(0, Buffer.concat([field15, batch([purchase], [purchase])])).refused).toEqual([0, 1]);
 });
 
-it('writes refusals that the codec reads', () => {
+it('encodes rejections that the codec can decode', () => {
   fc.assert(
     fc.property(fc.array(fc.maxSafeNat()), fc.nat(300), (sequences, length) => {
       const failure = { reason: 'SERVER_BUSY', message: 'x'.repeat(length) };

@@ -29,14 +29,14 @@ async function start(
 }
 
 describe('the http listener', () => {
-  it('says that it lives, and whether it is ready and why not', async () => {
+  it('reports liveness, and readiness with a reason', async () => {
     const { url } = await start({}, 'no leader of group 0 is known yet');
     expect((await fetch(`${url}/healthz`)).status).toBe(200);
     const ready = await fetch(`${url}/readyz`);
     expect([ready.status, await ready.text()]).toEqual([503, 'no leader of group 0 is known yet\n']);
   });
 
-  it('is not kept from others by clients that take none of their answers', async () => {
+  it('is not blocked by clients that never read their responses', async () => {
     const text = 'x'.repeat(2 ** 20);
     server = new HttpServer(
       { metrics: async () => ({ contentType: 'text/plain', text }), notReady: () => '' },
@@ -55,7 +55,7 @@ describe('the http listener', () => {
     for (const socket of idle) socket.destroy();
   });
 
-  it('exports what was counted, and only the figures there are', async () => {
+  it('exports the counters, and omits absent values', async () => {
     const { url, metrics, calls } = await start({ groupsLed: 3 });
     calls.ended('/railkv.v1.Tickets/Execute', 'OK', 2);
     calls.ended('/railkv.v1.Tickets/Execute', 'NOT_LEADER', 1);
@@ -84,7 +84,7 @@ describe('the http listener', () => {
     expect(await (await fetch(`${url}/metrics`)).text()).toContain('railkv_commands_total{outcome="DONE"} 2');
   });
 
-  it('refuses what it does not know', async () => {
+  it('rejects unknown requests', async () => {
     const { url } = await start();
     expect((await fetch(`${url}/../etc/passwd`)).status).toBe(404);
     expect((await fetch(`${url}/metrics`, { method: 'POST', body: 'x' })).status).toBe(405);

@@ -20,7 +20,7 @@ describe('metrics', () => {
     expect(found.get('railkv_groups_led')).toEqual({ type: 'gauge', value: 2 });
   });
 
-  it('say how late the event loop is, without the pause between two looks at it', async () => {
+  it('report the event loop delay without the sampling interval', async () => {
     const seen = { min: 99e6, mean: 100e6, max: 350e6, stddev: 1, percentile: () => 100e6 };
     const histogram = { ...seen, enable: () => true, disable: () => true, reset: () => {} };
     vi.spyOn(perfHooks, 'monitorEventLoopDelay').mockReturnValue(histogram as never);

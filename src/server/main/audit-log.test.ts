@@ -32,7 +32,7 @@ const LINE: AuditLine = {
 };
 
 describe('the audit log', () => {
-  it('has a line for each act, in order, for its owner alone, and goes on after a restart', async () => {
+  it('writes one line per action, in order, readable only by its owner, and continues after a restart', async () => {
     for (const group of [1, 2]) {
       const log = new AuditLog(testEnv, directory, 'n1');
       log.record({ ...LINE, on: `group ${group}` });
@@ -59,7 +59,7 @@ describe('the audit log', () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  it('sets full files aside and forgets the oldest', async () => {
+  it('rotates full files and deletes the oldest', async () => {
     const log = new AuditLog(testEnv, directory, 'n1', 100);
     for (let i = 0; i < 20; i += 1) {
       log.record({ ...LINE, on: String(i) });
@@ -100,7 +100,7 @@ describe('the audit log', () => {
     expect(readFileSync(path, 'utf8').trimEnd().split('\n')).toHaveLength(2);
   });
 
-  it('goes on in a file of its own when somebody has set the last one aside', async () => {
+  it('opens a new file when another program has moved the current one', async () => {
     const path = join(directory, 'audit', 'audit.log');
     const log = new AuditLog(testEnv, directory, 'n1');
     log.record({ ...LINE, on: 'first' });
@@ -111,7 +111,7 @@ describe('the audit log', () => {
     expect(readFileSync(path, 'utf8')).toContain('"on":"second"');
   });
 
-  it('begins a line of its own after one that a crash cut', async () => {
+  it('starts a new line after a line that a crash truncated', async () => {
     mkdirSync(join(directory, 'audit'), { recursive: true });
     const path = join(directory, 'audit', 'audit.log');
     writeFileSync(path, `${JSON.stringify({ on: 'whole' })}\n{"on":"cut`);
@@ -123,7 +123,7 @@ describe('the audit log', () => {
     expect(JSON.parse(after ?? '')).toMatchObject({ on: 'after' });
   });
 
-  it('keeps its history from a caller who is refused over and over, and says how often', async () => {
+  it('summarises repeated rejections of one caller, so that they cannot displace older records', async () => {
     let nowMs = 0;
     const clock = { ...testEnv.clock, monotonicMs: () => nowMs };
     const log = new AuditLog(testEnv, directory, 'n1');

@@ -11,13 +11,13 @@ const known = (labels: Record<string, string>) => [
 ];
 
 describe('labels in the file of a node', () => {
-  it('that differ from the cluster’s are named with the command that changes those', () => {
+  it('that differ from the cluster’s are reported, with the command to change them', () => {
     const problem = labelProblem(own, 'cluster.yaml', known({ zone: 'a', host: 'm1' }));
-    expect(problem).toContain('cluster.yaml says zone=b of n1, and the cluster goes by zone=a');
+    expect(problem).toContain('cluster.yaml gives n1 the labels zone=b, but the cluster uses zone=a');
     expect(problem).toMatch(/: railkv node label n1 zone=b$/);
   });
 
-  it('that agree, or are fewer, or of a node that is not known yet, are no problem', () => {
+  it('that match, are a subset, or belong to an unknown node cause no warning', () => {
     expect(labelProblem(own, 'f', known({ zone: 'b', host: 'm1', rack: '7' }))).toBeUndefined();
     expect(labelProblem({ ...own, labels: {} }, 'f', known({ zone: 'a' }))).toBeUndefined();
     expect(labelProblem(own, 'f', [])).toBeUndefined();

@@ -23,8 +23,8 @@ function recorded(): { end: ProcessEnd; written: string[]; codes: number[] } {
   };
 }
 
-describe('the end of a node', () => {
-  it('has one last line that says why, as JSON, and an exit code of its own', () => {
+describe('a fatal error', () => {
+  it('logs one JSON line with the reason, and exits with a dedicated code', () => {
     const { end, written, codes } = recorded();
     const fatal = fatalEnd(end, { node: 'n1' });
     expect(() => fatal('the log could not be written', new Error('ENOSPC'))).toThrow(Ended);
@@ -38,7 +38,7 @@ describe('the end of a node', () => {
     });
   });
 
-  it('says nothing more when something else fails on the way out', () => {
+  it('logs nothing more if another failure occurs during the exit', () => {
     const { end, written, codes } = recorded();
     const fatal = fatalEnd(end, {});
     for (const reason of ['first', 'second']) expect(() => fatal(reason)).toThrow(Ended);
@@ -47,8 +47,8 @@ describe('the end of a node', () => {
   });
 });
 
-describe('a log that nobody reads', () => {
-  it('holds up nothing, and is told on once somebody does', () => {
+describe('a log whose output is blocked', () => {
+  it('does not block the node, and resumes when the output is read', () => {
     const folder = mkdtempSync(join(tmpdir(), 'railkv-log-'));
     const path = join(folder, 'pipe');
     execFileSync('mkfifo', [path]);
@@ -84,7 +84,7 @@ describe('the machine’s environment', () => {
     expect(new Set(drawn).size).toBeGreaterThan(990);
   });
 
-  it('takes timers back', async () => {
+  it('cancels timers', async () => {
     let called = false;
     realClock
       .after(0, () => {

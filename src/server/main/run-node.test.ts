@@ -66,7 +66,7 @@ async function untilReady({ addresses }: RunningNode): Promise<void> {
   await until(async () => (await fetch(`http://${addresses.http}/readyz`)).status === 200);
 }
 
-describe('a node as a process runs it', () => {
+describe('a node with real disks and sockets', () => {
   it('listens, becomes ready, answers clients, and exports what it does', async () => {
     const node = await run(await prepared(await oneNode()));
     await untilReady(node);
@@ -80,7 +80,7 @@ describe('a node as a process runs it', () => {
     expect(metrics).toMatch(/^railkv_calls_total\{method="Placement\/GetCluster",reason="OK"\} 1$/m);
   });
 
-  it('stops in order, and starts again on the same directory', async () => {
+  it('stops gracefully, and restarts on the same directory', async () => {
     const options = await prepared(await oneNode());
     const first = await run(options);
     await untilReady(first);
@@ -90,7 +90,7 @@ describe('a node as a process runs it', () => {
     await untilReady(second);
   });
 
-  it('hands its leaders over before the calls that are open have ended', async () => {
+  it('transfers its leaderships before the open calls have ended', async () => {
     const options = await prepared(await oneNode());
     const config = { ...options.config, limits: { ...options.config.limits, drain: 3_600_000 } };
     let answer: () => void = () => {};
@@ -145,7 +145,7 @@ describe('a node as a process runs it', () => {
     await untilReady(await run(options));
   });
 
-  it('refuses a directory that was never made', async () => {
+  it('rejects a data directory that was never initialised', async () => {
     const options = await prepared(await oneNode());
     const missing = join(options.directory, 'elsewhere');
     await expect(run({ ...options, directory: missing })).rejects.toMatchObject({ code: 'NOT_FOUND' });

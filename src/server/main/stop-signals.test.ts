@@ -16,12 +16,12 @@ beforeEach(() => {
 
 const send = (signal: StopSignal): boolean => process.emit(signal, signal);
 
-/** What was said by now. */
+/** Returns the output so far. */
 const settled = async (promise: Promise<string>): Promise<string> =>
   await Promise.race([promise, new Promise<string>((resolve) => setImmediate(() => resolve('nothing')))]);
 
 describe('signals to stop', () => {
-  it('ask once, however often one Ctrl-C arrives, and insist when another comes later', async () => {
+  it('count a duplicated Ctrl-C once, and force the exit on a later signal', async () => {
     const now = vi.spyOn(performance, 'now').mockReturnValue(0);
     signals = listenForStop(1_000, true);
     expect(signals.isAsked()).toBe(false);
@@ -36,7 +36,7 @@ describe('signals to stop', () => {
     expect(await signals.insisted).toBe('SIGTERM');
   });
 
-  it('count the end of a terminal only where there is one: nohup means to stay', async () => {
+  it('ignore SIGHUP without a terminal, as under nohup', async () => {
     signals = listenForStop(1_000, false);
     send('SIGHUP');
     expect(signals.isAsked()).toBe(false);
@@ -46,20 +46,20 @@ describe('signals to stop', () => {
     expect(await signals.asked).toBe('SIGHUP');
   });
 
-  it('do not kill a process that has stopped in order when the same Ctrl-C arrives once more', () => {
+  it('do not kill a gracefully stopped process when the same Ctrl-C arrives again', () => {
     signals = listenForStop(1_000, true);
     send('SIGINT');
     signals.release();
     expect(send('SIGINT')).toBe(true); // somebody listens: the system does not end the process
   });
 
-  it('are not those that log rotation sends: they neither end the process nor open it to a debugger', () => {
+  it('exclude SIGUSR1 and SIGUSR2, which neither end the process nor open the debugger', () => {
     signals = listenForStop();
     for (const signal of ['SIGUSR1', 'SIGUSR2'] as const)
       expect(process.listenerCount(signal)).toBeGreaterThan(0);
   });
 
-  it('leave the exit code that a shell reports of them', () => {
+  it('give the exit code that a shell reports for the signal', () => {
     expect([exitCodeOfSignal('SIGTERM'), exitCodeOfSignal('SIGINT')]).toEqual([143, 130]);
   });
 });

@@ -17,7 +17,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function threadPoolProblem(environment: Environment): string | undefined {
   const size = Number(environment[THREAD_POOL_VARIABLE]);
   if (Number.isInteger(size) && size >= THREAD_POOL_SIZE_MIN) return undefined;
-  return `set ${THREAD_POOL_VARIABLE} to ${THREAD_POOL_SIZE} before the process starts, because synced writes delay reads in a smaller thread pool`;
+  return `${THREAD_POOL_VARIABLE} must be set to ${THREAD_POOL_SIZE} before the process starts, because synced writes delay reads in a smaller thread pool`;
 }
 
 /**

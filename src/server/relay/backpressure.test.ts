@@ -9,7 +9,7 @@ afterEach(() => void vi.useRealTimers());
 const MIB = 2 ** 20;
 const parcel = (byteLength: number): Parcel => ({ letters: [], bytes: { byteLength } as ArrayBuffer });
 
-/** Both sides in one thread: the node is handed what was posted when the test says so, and while the listener waits. */
+/** Runs both sides in one thread. The node receives posted batches when the test asks, and while the listener waits. */
 function threads() {
   const [events, taken] = [new EventEmitter(), nothingTaken()];
   const posted: Parcel[] = [];
@@ -42,7 +42,7 @@ it('lets the listener go on while the node keeps up, also once the count has wra
   expect(wait).toHaveBeenCalled();
 });
 
-it('stops the listener of a node that hangs, though nobody calls', () => {
+it('blocks the listener of a hung node, even without calls', () => {
   const { wait } = threads();
   vi.advanceTimersByTime(1_999);
   expect(wait).not.toHaveBeenCalled();
@@ -50,7 +50,7 @@ it('stops the listener of a node that hangs, though nobody calls', () => {
   expect(wait).toHaveBeenCalled();
 });
 
-it('gives the node a flood over several turns, in order', () => {
+it('delivers a flood of messages in order over several event loop turns', () => {
   const { listener, deliver, opened } = threads();
   const flood = Array.from({ length: 20 }, (_, i) => parcel(65_536 + i));
   for (const each of flood) listener.postMessage(each);

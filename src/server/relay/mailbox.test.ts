@@ -8,7 +8,7 @@ interface Letters {
   end(): void;
 }
 
-it('brings all letters in order, with the arguments that they were written with', async () => {
+it('delivers all messages in order, with their arguments', async () => {
   const bytes = fc.uint8Array().map((some) => Buffer.from(some));
   const argument = fc.oneof(
     bytes,
@@ -29,7 +29,7 @@ it('brings all letters in order, with the arguments that they were written with'
   await fc.assert(arrive, { seed: 1, numRuns: 30 });
 });
 
-it('encloses once what many are told, and lets no parcel grow with the answers of a turn', async () => {
+it('sends a shared Buffer once, and bounds the size of a batch', async () => {
   const parcels: Parcel[] = [];
   const write = new Mailbox({ postMessage: (parcel) => parcels.push(parcel), on() {} }).writer<Letters>();
   const same = Buffer.alloc(1_000);

@@ -21,7 +21,7 @@ function relayOf(method: RelayedMethod): Relay {
 
 const caughtUp = (relay: Relay): Promise<void> => new Promise((done) => relay.caughtUp(() => done()));
 
-it('has a method for all that clients can call, but for the stream whose queries come one by one', () => {
+it('has a method for every client RPC except QueryStream, whose queries are relayed individually', () => {
   const paths = Object.values(CLIENT_SERVICES).flatMap((methods) =>
     Object.values(methods).map(({ path }) => path),
   );
@@ -29,7 +29,7 @@ it('has a method for all that clients can call, but for the stream whose queries
   expect(paths.filter((path) => !served.has(path))).toEqual([TICKETS.queryStream.path]);
 });
 
-it('tells an error whole, and of a fault only that it is one', async () => {
+it('passes on a RailkvError in full, and hides the details of an internal error', async () => {
   const details = { metadata: { leader_node: 'n2' }, retryAfterMs: 5, routes: [{ group: 3 }] };
   const relay = relayOf((_, request) => {
     throw request.length === 0 ? new RailkvError('EPOCH_STALE', 'split', details) : new Error('secret');
@@ -41,7 +41,7 @@ it('tells an error whole, and of a fault only that it is one', async () => {
   });
 });
 
-it('lets nothing of a call that has ended reach the next one with its id', async () => {
+it('never delivers messages of an ended call to a later call with the same id', async () => {
   const calls: RelayedCall[] = [];
   const relay = relayOf((call) => {
     calls.push(call);
@@ -60,7 +60,7 @@ it('lets nothing of a call that has ended reach the next one with its id', async
   expect(String(await second)).toBe('of the second');
 });
 
-it('has a scan made at the pace of its reader, and freed when that one leaves', async () => {
+it('produces a scan at its reader’s pace, and releases it when the reader disconnects', async () => {
   const scan = { made: 0, isFreed: false };
   const [, method] = serverStream(ADMIN.scanReplica, async function* () {
     try {

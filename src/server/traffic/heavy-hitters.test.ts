@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { HeavyHitters } from './heavy-hitters.js';
 
 describe('heavy hitters', () => {
-  it('settle at the true rate of whoever comes steadily', () => {
+  it('converge on the true rate of a steady name', () => {
     const hitters = new HeavyHitters(10);
     for (let ms = 0; ms < 120_000; ms += 10) hitters.add('steady', 1, ms);
     const [first] = hitters.top(1, 120_000);
@@ -12,7 +12,7 @@ describe('heavy hitters', () => {
     expect(first?.perSecond).toBeLessThan(105);
   });
 
-  it('forget who was hot and comes no more', () => {
+  it('forget a name that is no longer used', () => {
     const hitters = new HeavyHitters(10);
     hitters.add('old', 1_000, 0);
     hitters.add('new', 10, 120_000);
@@ -20,7 +20,7 @@ describe('heavy hitters', () => {
     expect(hitters.top(5, 600_000)).toEqual([]);
   });
 
-  it('keep whoever has over a share of 1 in n, whatever else comes', () => {
+  it('keep every name with a share above 1/n', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 500 }), { minLength: 100, maxLength: 400 }), (others) => {
         const hitters = new HeavyHitters(20);

@@ -80,7 +80,7 @@ describe('traffic of a node', () => {
     }
   });
 
-  it('counts bytes that are no command without falling over them', () => {
+  it('counts malformed commands without failing', () => {
     const traffic = new Traffic(clockAt());
     traffic.commands('x', [{ command: Uint8Array.of(255, 255) }, { command: null }]);
     expect(traffic.figures().callers?.[0]?.name).toBe('x');

@@ -110,7 +110,7 @@ describe('frames between nodes', () => {
     expect(b.frames.length).toBeLessThan(sent.length / 4);
   });
 
-  it('are dropped, and counted, while the peer is away or unknown', async () => {
+  it('are dropped and counted while the peer is unavailable or unknown', async () => {
     const [a, b] = [await start('a'), await start('b')];
     expect(a.transport.send('b', message(1))).toBe(false);
     await b.transport.stop();
@@ -148,7 +148,7 @@ describe('frames between nodes', () => {
     await until(() => groups(again).length === 1);
   });
 
-  it('are not waited for when the peer has ended, and nobody is told so of one that merely closed its streams', async () => {
+  it('report a peer as exited when its process ends, but not when it only closes its streams', async () => {
     const [a, b, c] = [await start('a'), await start('b'), await start('c')];
     a.knows(b, c);
     await until(() => a.connected);
@@ -158,7 +158,7 @@ describe('frames between nodes', () => {
     expect(new Set(a.ended)).toEqual(new Set(['b']));
   });
 
-  it('that still come say that a peer lives, though nobody can reach it', async () => {
+  it('that still arrive show that a peer is alive, although it cannot be dialled', async () => {
     const [a, b] = [await start('a'), await start('b')];
     const wall = createServer((socket) => {
       const onward = connectTo(Number(b.address.split(':')[1]), '127.0.0.1');
@@ -187,7 +187,7 @@ describe('frames between nodes', () => {
     await until(() => a.ended.includes('b'));
   });
 
-  it('flow over a new connection when one was begun that nobody answers', async () => {
+  it('flow over a new connection after a handshake gets no response', async () => {
     const b = await start('b');
     const sockets: Socket[] = [];
     // The first one is as a connection begun while packets were lost: it is there, and nothing comes back.
@@ -213,7 +213,7 @@ describe('frames between nodes', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('find a node that moved wherever it may be, past whoever answers in its place', async () => {
+  it('reach a node that has moved, even if another node responds at its old address', async () => {
     const [a, b, c] = [await start('a'), await start('b'), await start('c')];
     await c.transport.stop();
     const [gone, other] = [c.address, await start('d')];
@@ -227,7 +227,7 @@ describe('frames between nodes', () => {
     expect(a.connected).toBe(true);
   });
 
-  it('come on one stream a node: a new one ends the old', async () => {
+  it('arrive on one stream per node, and a new stream closes the old one', async () => {
     const [a, b] = [await start('a', 1), await start('b')];
     a.knows(b);
     await until(() => a.connected);
@@ -241,7 +241,7 @@ describe('frames between nodes', () => {
 });
 
 describe('a handshake', () => {
-  it('that is refused tells the dialling side why, with the remedy', async () => {
+  it('that is rejected returns the reason and the remedy to the dialling side', async () => {
     const [a, b] = [await start('a'), await start('b')];
     b.check = (hello) => ({
       reason: 'OLD_COPY',
@@ -254,7 +254,7 @@ describe('a handshake', () => {
     await expect(a.transport.pullPlacement('b', {})).rejects.toMatchObject({ reason: 'PEER_REFUSED' });
   });
 
-  it('is looked at from both sides: a peer that is another one gets no frames', async () => {
+  it('is checked on both sides, so that the wrong peer gets no frames', async () => {
     const [a, b] = [await start('a'), await start('b')];
     let checked = 0;
     a.check = () => {
@@ -267,7 +267,7 @@ describe('a handshake', () => {
     expect(a.transport.send('b', message(1))).toBe(false);
   });
 
-  it('has to come first, and be one', async () => {
+  it('must be the first frame and must be valid', async () => {
     const b = await start('b');
     const client = new Client(b.address, credentials.createInsecure());
     for (const bytes of [PEER.exchange.requestSerialize(message(1)), Buffer.from([0xff, 0xff])]) {
@@ -342,7 +342,7 @@ describe('a pull', () => {
     });
   });
 
-  it('takes the placement whole from a node of before it came in parts', async () => {
+  it('falls back to a single placement message for an older node', async () => {
     const a = await start('a');
     const old = new Server();
     old.addService(
@@ -364,7 +364,7 @@ describe('a pull', () => {
     old.forceShutdown();
   });
 
-  it('that is broken off frees what the other side holds', async () => {
+  it('that is cancelled releases the resources of the other side', async () => {
     const [a, b] = [await start('a'), await start('b')];
     let made = 0;
     let freed = false;
@@ -384,7 +384,7 @@ describe('a pull', () => {
     expect(made).toBeLessThan(10_000);
   });
 
-  it('fails with what the other side refused with, or as unreachable', async () => {
+  it('fails with the peer’s error, or with UNREACHABLE', async () => {
     const [a, b] = [await start('a'), await start('b')];
     b.snapshot = async function* () {
       yield await Promise.reject(new RailkvError('GROUP_NOT_FOUND', 'no such group'));

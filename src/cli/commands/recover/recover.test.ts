@@ -114,7 +114,7 @@ describe('railkv recover', () => {
     await plan();
     const ran = await run(['verify', file], survivor());
     expect(ran.code).toBe(EXIT.attention);
-    expect(ran.stdout).toContain('replica 1 of before the recovery runs on node n1');
+    expect(ran.stdout).toContain('replica 1 from before the recovery still runs on node n1');
     const done = { replicaId: 2 ** 32 + 1, role: 'leader', recoveryEpoch: 1 };
     const after = await run(['verify', file], survivor(done, { recoveryEpoch: 1, lostNodes: ['n2', 'n3'] }));
     expect(after.code, after.stdout).toBe(EXIT.ok);
