@@ -85,7 +85,9 @@ export class StateStore {
       if (liveBytes !== undefined)
         holdings.push({ owner: `group ${group}`, ranges: rowsIn(spans), liveBytes });
     }
-    return [...holdings, { owner: 'nobody', ranges: rowsIn(gapsBetween(owned)), liveBytes: 0 }];
+    const gaps = gapsBetween(owned);
+    const unowned = [...rowsIn(gaps), ...gaps.map((span) => tableRange(TABLE_INDEXES, span))];
+    return [...holdings, { owner: 'nobody', ranges: unowned, liveBytes: 0 }];
   }
 
   /** Registers a group with complete rows as live. */

@@ -91,8 +91,8 @@ async function tasksOf(
   try {
     if (!replica.isCurrentLeader) return [];
     await replica.load(state.missingRuns([bucket], 'orders'));
-    const run =
-      replica.isCurrentLeader && state === replica.machine.state && state.runs.open(bucket, 'orders');
+    const isSplit = state !== replica.machine.state || replica.machine.splitOrdered !== undefined;
+    const run = replica.isCurrentLeader && !isSplit && state.runs.open(bucket, 'orders');
     return run ? owedOfRun(run, kind, max) : [];
   } catch (error) {
     haltIfUnreadable(replica, error);

@@ -60,7 +60,7 @@ export function planRestore(
   metas: readonly GroupMeta[],
   rows: Rows,
 ): RestorePlan {
-  const recoveryEpoch = 1 + Math.max(0, ...metas.map((meta) => meta.recoveryEpoch));
+  const recoveryEpoch = 1 + metas.reduce((highest, meta) => Math.max(highest, meta.recoveryEpoch), 0);
   const headRow = rows.get(HEAD_ROW);
   if (headRow === undefined) fail('group 0 was saved before its bootstrap');
   const head = decodeHead(headRow);

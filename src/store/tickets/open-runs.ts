@@ -2,6 +2,7 @@
 import { fail } from '../../env/invariant.js';
 import type { BucketId, Rows } from '../bucket.js';
 import { sameBucketDigest } from '../bucket-digest.js';
+import { damage } from './damage.js';
 import type { Run } from './run.js';
 import { openRun, openTable, type RunParts, rebuildRun } from './run-loading.js';
 
@@ -15,12 +16,20 @@ export interface OpenRunsParts extends RunParts {
   noteOwes(run: Run): void;
 }
 
+const fingerprintOf = ({ rows }: Run): number => rows.digest.digest.low | 0;
+
 export class OpenRuns {
   readonly #runs = new Map<BucketId, Run>();
   /** Runs that may have changed since they were flushed. */
   readonly #touched = new Set<Run>();
   /** Runs in which orders were placed since their full rows were written. */
   readonly #selling = new Set<Run>();
+  /**
+   * Half of the digest that each changed run had when it was evicted. If LevelDB lost a whole checkpoint, a run's digest row, index
+   * and rows would all be outdated and still agree with each other. A start detects that from the group's digest, and this does so
+   * while the node runs.
+   */
+  readonly #evicted = new Map<BucketId, number>();
 
   constructor(private readonly parts: OpenRunsParts) {}
 
@@ -64,6 +73,9 @@ export class OpenRuns {
 
   #keep(run: Run | undefined): Run | undefined {
     if (run === undefined) return undefined;
+    const expected = this.#evicted.get(run.bucket);
+    if (expected !== undefined && expected !== fingerprintOf(run))
+      throw damage(`run ${run.train} ${run.date} does not have the rows that it had when it was evicted`);
     this.#runs.set(run.bucket, run);
     run.cached = this.parts.cache.add({ weigh: () => run.shrink(), evict: () => this.#evict(run) });
     return run;
@@ -72,6 +84,9 @@ export class OpenRuns {
   #evict(run: Run): boolean {
     if (this.parts.isPinned(run.bucket)) return false;
     if (this.#touched.has(run)) this.#flush(run);
+    if (run.table !== undefined && run.rows.digest.rows > 0)
+      this.#evicted.set(run.bucket, fingerprintOf(run));
+    else if (run.table !== undefined) this.#evicted.delete(run.bucket);
     this.#runs.delete(run.bucket);
     return true;
   }

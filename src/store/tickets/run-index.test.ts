@@ -78,6 +78,17 @@ describe('a run that is opened through its index', () => {
 });
 
 describe('the index of a run', () => {
+  it('does not hide that the last checkpoint of an evicted run was lost as a whole', () => {
+    const replica = sold(40);
+    const old = replica.store.reopened();
+    replica.one(T0, buy(40));
+    replica.cache.trim(0);
+    for (const bucket of [BUCKET, INDEX])
+      for (const [row, value] of old.rowsOf(bucket))
+        replica.store.write(bucket, row, value, old.digestOf(bucket), old.digestOf(bucket));
+    expect(() => replica.one(T0, buy(40))).toThrow('when it was evicted');
+  });
+
   it('is rebuilt if any of its rows is lost or outdated, and is then used again', () => {
     const rows = [...sold(1_100).store.rowsOf(INDEX).keys()];
     expect(rows).toHaveLength(4);

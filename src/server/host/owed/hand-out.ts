@@ -96,6 +96,8 @@ export class HandOut {
       this.end();
       return 'nothing to do';
     }
+    // During a split the rows of the child may already be gone. The next machine lists what is left.
+    if (replica.machine.splitOrdered !== undefined) return 'nothing to do';
     if (this.#machine !== replica.machine) this.#reset(replica.machine);
     const { answerable } = replica.raft;
     for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
@@ -262,7 +264,8 @@ export class HandOut {
     this.#isListing = true;
     try {
       await replica.load(machine.state.missingRuns(runs, 'orders'));
-      if (machine === replica.machine) for (const run of runs) listOwed(machine, run);
+      if (machine === replica.machine && machine.splitOrdered === undefined)
+        for (const run of runs) listOwed(machine, run);
       this.schedule(this);
     } catch (error) {
       // Any other error means that the replica has closed or was split, and its next machine begins again.
