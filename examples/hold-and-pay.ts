@@ -1,11 +1,12 @@
 /**
- * Holds seats while the buyer pays, confirms them, and refunds one: node dist/examples/hold-and-pay.js [seeds] [date]
- * It also shows how to handle a purchase whose outcome is unknown. Like buy-a-ticket, it needs the sample timetable.
+ * Holds seats, confirms them, and refunds one: node dist/examples/hold-and-pay.js [seeds] [date]
+ * railkv charges nothing here. This is the flow of an application that takes the money itself, between the hold and the confirmation.
+ * It also shows how to handle a purchase whose outcome is unknown. It needs the sample timetable.
  */
 import { connect, type Order, RailkvError } from 'railkv/client';
 
-const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
-const [seeds = '127.0.0.1:7201', date = tomorrow] = process.argv.slice(2);
+const inFourDays = new Date(Date.now() + 4 * 86_400_000).toISOString().slice(0, 10);
+const [seeds = '127.0.0.1:7201', date = inFourDays] = process.argv.slice(2);
 const railkv = await connect({ seeds: seeds.split(','), caller: 'hold-and-pay' });
 
 /** A purchase has three possible outcomes: it succeeded, it was rejected, or it is not known yet. */

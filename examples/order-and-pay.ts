@@ -4,8 +4,8 @@
  */
 import { connect, formatAmount } from 'railkv/client';
 
-const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
-const [seeds = '127.0.0.1:7201', date = tomorrow] = process.argv.slice(2);
+const inFourDays = new Date(Date.now() + 4 * 86_400_000).toISOString().slice(0, 10);
+const [seeds = '127.0.0.1:7201', date = inFourDays] = process.argv.slice(2);
 const railkv = await connect({ seeds: seeds.split(','), caller: `passenger-${Date.now()}` });
 
 const train = { train: 'G1', date, from: '北京南', to: '上海虹桥' };

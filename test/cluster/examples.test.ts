@@ -29,12 +29,6 @@ const run = (example: string, ...args: string[]): Promise<Said> => {
   return watch(process.execPath, [script, seeds, ...args], { cwd: cluster.directory }).ended;
 };
 
-it('buy-a-ticket prints train, seat and order', async () => {
-  const said = await run('buy-a-ticket', date);
-  expect(said).toMatchObject({ code: 0, err: '' });
-  expect(said.out).toMatch(new RegExp(`^[GDC]\\d+ on ${date}: coach \\d+, seat \\d+[A-F], jinghu/\\S+\\n$`));
-});
-
 it('hold-and-pay holds, sells, and refunds one of two', async () => {
   const said = await run('hold-and-pay', date);
   expect(said).toMatchObject({ code: 0, err: '' });
@@ -55,7 +49,7 @@ it('publish-a-run shows its train, and again when it is repeated', async () => {
   }
 });
 
-it('order-and-pay orders, pays, and gets the money back', async () => {
+it('buy-a-ticket pays for its seat, and order-and-pay also gets the money back', async () => {
   const { directory: cwd, client, nodes } = cluster;
   const bank = railkv(['payments', 'sandbox', '--directory', 'bank'], { cwd });
   const [, address = ''] = await bank.printed(/(http:\/\/\S+)/);
@@ -74,6 +68,12 @@ it('order-and-pay orders, pays, and gets the money back', async () => {
   try {
     await services.printed(/services listening/);
     await until(() => client.orders.available());
+    const bought = await run('buy-a-ticket', date);
+    expect(bought).toMatchObject({ code: 0, err: '' });
+    expect(bought.out).toMatch(
+      new RegExp(`^paid CNY 553\\.00 for [GDC]\\d+ on ${date}: coach \\d+, seat \\d+[A-F], jinghu/\\S+\\n$`),
+    );
+
     const said = await run('order-and-pay', date);
     expect(said).toMatchObject({ code: 0, err: '' });
     expect(said.out).toMatch(
