@@ -1,0 +1,76 @@
+/** Runs the snippets of the README, the tutorial and the SDK guide against real clusters, from a packed and installed package. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { codeBlocks, readPage } from '../markdown.js';
+import { watch } from './faults/command-line.js';
+import { ManualReader } from './manual-reader.js';
+import { freePorts } from './node-processes.js';
+import { projectRoot } from './project-root.js';
+
+/** The ports of the nodes, the services and the tutorial's webhook receiver. */
+const PORTS = [7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7401, 7402, 8080];
+
+let folder: string;
+let withFreePorts: (text: string) => string;
+let reader: ManualReader;
+
+async function npm(cwd: string, ...args: string[]): Promise<void> {
+  const { code, err } = await watch('npm', args, { cwd }).ended;
+  expect(code, err).toBe(0);
+}
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'railkv-manual-'));
+  await npm(projectRoot, 'pack', '--pack-destination', folder);
+  const [tarball = ''] = readdirSync(folder);
+  expect(readPage('README.md')).toContain(`npm install /path/to/${tarball}`);
+  writeFileSync(join(folder, 'package.json'), '{}');
+  await npm(folder, 'install', '--no-audit', '--no-fund', join(folder, tarball));
+
+  const free = await freePorts(PORTS.length);
+  const named = new RegExp(`\\b(${PORTS.join('|')})\\b`, 'g');
+  withFreePorts = (text) => text.replaceAll(named, (port) => String(free[PORTS.indexOf(Number(port))]));
+  // `railkv start` copies this file into a folder that has no cluster file.
+  const template = join(folder, 'node_modules/railkv/cluster.yaml');
+  writeFileSync(template, withFreePorts(readFileSync(template, 'utf8')));
+});
+beforeEach(() => {
+  reader = new ManualReader(folder, withFreePorts);
+});
+afterEach(async () => {
+  await reader.close();
+  for (const name of ['.railkv', 'cluster.yaml'])
+    rmSync(join(folder, name), { recursive: true, force: true });
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+it('the README buys and pays for a ticket with the CLI and with the SDK', async () => {
+  const section = /^## Buy a ticket$[\s\S]*?^## /m.exec(readPage('README.md'))?.[0] ?? '';
+  const blocks = codeBlocks(section);
+  expect(blocks.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
+  await reader.run('npm start');
+  await reader.follow(blocks);
+});
+
+it('the tutorial leads to a paid order, its webhooks, a refund and a sale with a dead node', async () => {
+  const blocks = codeBlocks(readPage('docs/tutorial.md'));
+  expect(blocks.length).toBeGreaterThan(20);
+  await reader.follow(blocks);
+});
+
+it('the JavaScript snippets of the SDK guide run as one program, and so does its first example', async () => {
+  const page = readPage('docs/client.md');
+  const snippets = codeBlocks(page).filter(({ language }) => language === 'js');
+  const example = /^ +(node node_modules\/\S+)/m.exec(page)?.[1];
+  expect(example).toBeDefined();
+  await reader.run('npm start');
+  await reader.follow([
+    { language: 'js', code: `// guide.mjs\n${snippets.map(({ code }) => code).join('')}` },
+    { language: 'sh', code: 'node guide.mjs' },
+    { language: 'text', code: 'pay CNY 553.00 by ...\nsold\nNOT_A_HOLD' },
+    { language: 'sh', code: `${example} 127.0.0.1:7201` },
+    { language: 'text', code: 'paid CNY 553.00 for ...' },
+  ]);
+});
