@@ -3,7 +3,7 @@
 
 import protobuf from 'protobufjs';
 import type { RunKey } from '../../src/client/index.js';
-import { KnownTexts } from '../../src/proto/known-texts.js';
+import { StringCache } from '../../src/proto/known-texts.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
 import { raisePriority } from '../../src/server/main/thread-priority.js';
 import { type Call, GrpcConnection } from './grpc-connection.js';
@@ -193,7 +193,7 @@ function reasonIn(reader: protobuf.Reader, end: number): string {
   return reader.pos < end && reader.uint32() >>> 3 === FIELD.reason ? textAt(reader) : 'UNNAMED';
 }
 
-const texts = new KnownTexts();
+const texts = new StringCache();
 
 function textAt(reader: protobuf.Reader): string {
   const length = reader.uint32();

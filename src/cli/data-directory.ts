@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
-export interface Places {
+export interface ClusterPaths {
   /** Contains one directory for each node. */
   readonly data: string;
   readonly logs: string;
@@ -11,7 +11,7 @@ export interface Places {
 }
 
 /** @param configPath The path of the cluster file, against which a relative data directory is resolved. */
-export function placesOf(configPath: string, dataDirectory: string): Places {
+export function clusterPathsOf(configPath: string, dataDirectory: string): ClusterPaths {
   const data = resolve(dirname(resolve(configPath)), dataDirectory);
   const logs = join(dirname(data), 'logs');
   return {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { addDays, daysBetween } from '../proto/dates.js';
-import { checkTimezone, dateIn, isoIn, parseDate, parseSpan, timeIn } from './dates.js';
+import { checkTimezone, dateIn, isoIn, parseDate, parseDurationFlag, timeIn } from './dates.js';
 import { UsageError } from './usage-error.js';
 
 describe('dates on the command line', () => {
@@ -64,10 +64,10 @@ describe('durations', () => {
     ['7d', 604_800_000],
     ['10 m', 600_000],
   ])('%s is %i ms', (text, ms) => {
-    expect(parseSpan(text)).toBe(ms);
+    expect(parseDurationFlag(text)).toBe(ms);
   });
 
   it.each(['', 'soon', '-5s', '1.5h', '10 min'])('refuses %j', (text) => {
-    expect(() => parseSpan(text)).toThrow(UsageError);
+    expect(() => parseDurationFlag(text)).toThrow(UsageError);
   });
 });

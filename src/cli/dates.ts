@@ -66,7 +66,7 @@ export function checkTimezone(timezone: string): string {
  * @returns milliseconds
  * @throws UsageError if the text is not a duration
  */
-export function parseSpan(text: string): number {
+export function parseDurationFlag(text: string): number {
   const ms = parseDuration(/^\d+$/.test(text) ? `${text}s` : text);
   if (ms !== undefined) return ms;
   throw new UsageError(

@@ -2,10 +2,10 @@
 
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { compareText } from '../env/sorted.js';
-import { isNearlyCalled, trainsCalled } from '../proto/train-names.js';
+import { matchesTrainLoosely, matchingTrains } from '../proto/train-names.js';
 import { inParallel } from './in-parallel.js';
 import type { Invocation } from './invocation.js';
-import { onMeantDate } from './meant-date.js';
+import { onLocalDate } from './meant-date.js';
 import { CommandFailed } from './output/errors.js';
 import { shellWord } from './output/shell-word.js';
 import { UsageError } from './usage-error.js';
@@ -34,14 +34,14 @@ export async function findRun(
     const called: RunSummary[] = [];
     await inParallel(lines, LINE_CONCURRENCY, async (each) => {
       for await (const summary of client.tickets.runs(each, { ...call, date }))
-        if (isNearlyCalled(summary.run.train, train)) called.push(summary);
+        if (matchesTrainLoosely(summary.run.train, train)) called.push(summary);
     });
     return called;
   };
-  const { date, answer } = await onMeantDate(text, invocation, ask, ([first]) =>
+  const { date, answer } = await onLocalDate(text, invocation, ask, ([first]) =>
     first === undefined ? undefined : (first.fromTimezone ?? invocation.timezone),
   );
-  const found = trainsCalled(
+  const found = matchingTrains(
     answer.map(({ run }) => run),
     train,
     (run) => run.train,

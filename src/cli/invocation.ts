@@ -9,10 +9,10 @@ import { EXIT, type ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { type CommonValues, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';
-import { complaintOf, renderComplaint, renderComplaintJson, renderNext } from './output/errors.js';
+import { errorReportOf, renderError, renderErrorJson, renderNext } from './output/errors.js';
 import { type Json, renderJson } from './output/json.js';
 import { pasteable } from './output/pasteable.js';
-import { harmless } from './output/shown.js';
+import { escapeForTerminal } from './output/shown.js';
 import { findSecurity } from './security.js';
 import { findSeeds } from './seeds.js';
 import { OutputLost, type Terminal } from './terminal.js';
@@ -71,18 +71,18 @@ export async function invoke(
   const { terminal } = host;
   const json = options.output === 'json';
   let connected: Promise<RailkvClient> | undefined;
-  const aside = (text: string): void => terminal.err(terminal.errIsTty ? harmless(text) : text);
+  const aside = (text: string): void => terminal.err(terminal.errIsTty ? escapeForTerminal(text) : text);
   const suggested = (text: string): string => pasteable(text, command);
   const note = (text: string): void => {
     if (!json) aside(suggested(text));
   };
   const asideColours = coloursFor(terminal.errIsTty, terminal.env);
   const complain = (error: unknown): void => {
-    const found = complaintOf(error, changes);
+    const found = errorReportOf(error, changes);
     const complaint = { ...found, next: found.next && suggested(found.next) };
     ending(complaint.exitCode);
-    if (json && !(error instanceof OutputLost)) terminal.out(renderComplaintJson(complaint));
-    else aside(renderComplaint(complaint, asideColours));
+    if (json && !(error instanceof OutputLost)) terminal.out(renderErrorJson(complaint));
+    else aside(renderError(complaint, asideColours));
   };
   try {
     if (host.garbled !== undefined)
@@ -114,7 +114,8 @@ export async function invoke(
     });
     ending(result.exitCode ?? EXIT.ok);
     const { human } = result;
-    if (!json) terminal.out(terminal.outIsTty && typeof human === 'string' ? harmless(human) : human);
+    if (!json)
+      terminal.out(terminal.outIsTty && typeof human === 'string' ? escapeForTerminal(human) : human);
     else if (result.json !== undefined) terminal.out(renderJson(result.json));
     if (result.aside !== undefined) note(result.aside);
     if (result.next !== undefined) note(renderNext(result.next, asideColours));

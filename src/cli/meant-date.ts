@@ -15,7 +15,7 @@ const LATEST = 'Pacific/Kiritimati';
  * @param zoneOf Returns the time zone of the trains in a result, or undefined if the result has none.
  * @throws UsageError if `text` is not a valid date.
  */
-export async function onMeantDate<Answer>(
+export async function onLocalDate<Answer>(
   text: string,
   invocation: Pick<Invocation, 'today' | 'isZoneNamed' | 'terminal'>,
   ask: (date: string) => Promise<Answer>,

@@ -1,6 +1,6 @@
 /** Options that many commands have, declared once so that they read and mean the same everywhere. */
 import { type Command, Option } from 'commander';
-import { parseSpan } from './dates.js';
+import { parseDurationFlag } from './dates.js';
 import { UsageError } from './usage-error.js';
 
 const COMMON = 'Common options:';
@@ -123,7 +123,7 @@ export function requestIdOption(command: Command): Command {
 /** Parses `--timeout` into milliseconds. Undefined means the SDK's default. */
 export function timeoutMs(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  const ms = parseSpan(text);
+  const ms = parseDurationFlag(text);
   if (ms === 0)
     throw new UsageError('--timeout must be greater than 0', 'give a duration, such as --timeout 5s');
   return ms;

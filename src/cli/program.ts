@@ -5,7 +5,7 @@ import { addCommands } from './command-table.js';
 import { EXIT, type ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { coloursFor } from './output/colour.js';
-import { complaintOf, renderComplaint } from './output/errors.js';
+import { errorReportOf, renderError } from './output/errors.js';
 import { OutputLost } from './terminal.js';
 
 const OVERVIEW = `
@@ -37,7 +37,7 @@ export async function runCli(
     return code;
   } catch (error) {
     if (error instanceof OutputLost) {
-      host.terminal.err(renderComplaint(complaintOf(error, false), coloursFor(false, {})));
+      host.terminal.err(renderError(errorReportOf(error, false), coloursFor(false, {})));
       return code === EXIT.ok ? EXIT.refused : code;
     }
     if (!(error instanceof CommanderError)) throw error;

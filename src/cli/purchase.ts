@@ -5,7 +5,7 @@
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
 import { timeIn } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
-import { onMeantDate, zoneOfOffers } from './meant-date.js';
+import { onLocalDate, zoneOfOffers } from './meant-date.js';
 import { CommandFailed } from './output/errors.js';
 import { nextOfOrder, orderJson, renderOrder } from './output/order.js';
 import { shellWord } from './output/shell-word.js';
@@ -29,7 +29,7 @@ export async function findOffer(
   invocation: Invocation,
 ): Promise<Offer> {
   const { train, from, to, line, departs } = choice;
-  const { date, answer: found } = await onMeantDate(
+  const { date, answer: found } = await onLocalDate(
     choice.date,
     invocation,
     (day) => client.tickets.search({ train, date: day, from, to, ...invocation.call }),
@@ -140,7 +140,7 @@ export function orderResult(order: Order, timezone: string, invocation: Invocati
 }
 
 /** Rethrows `error`. If it reports a passenger who is not in the order, the new message lists the order's passengers. */
-export async function whoIsInIt(error: unknown, look: () => Promise<Order>): Promise<never> {
+export async function explainMissingPassenger(error: unknown, look: () => Promise<Order>): Promise<never> {
   if (!(error instanceof RailkvError) || error.reason !== 'ORDER_NOT_FOUND') throw error;
   const { passenger } = error.metadata;
   if (passenger === undefined) throw error;

@@ -86,7 +86,7 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Proper
     return { sequence, method, request: bytes, timeoutMs };
   }
 
-  protected tell(call: StreamedCall, { response, failure }: pb.QueryReply.$Properties): void {
+  protected deliverResponse(call: StreamedCall, { response, failure }: pb.QueryReply.$Properties): void {
     if (failure) call.failed(errorFromFailure(failure));
     else call.answered(response ?? EMPTY_RESPONSE);
   }

@@ -10,8 +10,8 @@ import type { GroupChange, GroupChangeProgress, Route } from './cluster-types.js
 import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
 import type { Placement } from './placement.js';
-import { makeAskingId } from './request-id.js';
-import { callUntilAnswered } from './retrying.js';
+import { makeRandomId } from './request-id.js';
+import { callWithRetries } from './retrying.js';
 
 export interface ChangeRequest {
   readonly group: number;
@@ -36,7 +36,7 @@ export async function changeGroup(
 ): Promise<GroupChangeProgress> {
   const { group, deadline, dryRun = false } = request;
   context.routes.learnLeader(request.route ?? (await placement.routeOf(group, deadline)));
-  const askingId = makeAskingId(context.env.random);
+  const askingId = makeRandomId(context.env.random);
   const message = { ...changeToWire(request.change), group, dryRun, askingId };
   let lastStatus = '';
   for (;;) {
@@ -65,17 +65,17 @@ function callLeader(
     const route = await placement.routeOf(group, deadline);
     routes.learnLeader(route);
     const members = await placement.addressesOf(route, deadline);
-    return leaders.worthAsking(group, tried) ?? directory.pickAmong(members, tried);
+    return leaders.usableAddress(group, tried) ?? directory.pickAmong(members, tried);
   };
-  return callUntilAnswered(context, deadline, {
+  return callWithRetries(context, deadline, {
     attemptTimeoutMs: ATTEMPT_MS,
     choose: async (tried) => {
-      const address = leaders.worthAsking(group, tried) ?? (await locate(tried));
+      const address = leaders.usableAddress(group, tried) ?? (await locate(tried));
       return {
         address,
         send: async (attempt) => {
           const progress = progressFrom(await transport.unary(address, ADMIN.changeGroup, message, attempt));
-          leaders.answered(progress.route, address);
+          leaders.confirm(progress.route, address);
           return progress;
         },
         learn: (error) => {

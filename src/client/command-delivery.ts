@@ -8,12 +8,12 @@ import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import type { Attempt } from './client-transport.js';
 import type { Route } from './cluster-types.js';
-import { type Asked, Command } from './command.js';
+import { Command, type CommandIdentity } from './command.js';
 import { type CommandAttempt, CommandStream } from './command-stream.js';
 import type { ClientContext } from './context.js';
 import { abortReason, type Deadline } from './deadline.js';
 import { onAbort } from './on-abort.js';
-import { callUntilAnswered, type Destination, type FailedAttempt } from './retrying.js';
+import { callWithRetries, type Destination, type FailedAttempt } from './retrying.js';
 import type { Router } from './router.js';
 import type { Session } from './session.js';
 import { refusalError, unknownError } from './unknown-outcome.js';
@@ -50,7 +50,7 @@ export class CommandDelivery {
    */
   deliver(command: Command, deadline: Deadline): Promise<Answer> {
     const route = this.router.known(command.subject.key);
-    const leader = route && this.context.leaders.worthAsking(route.group, NONE_TRIED);
+    const leader = route && this.context.leaders.usableAddress(route.group, NONE_TRIED);
     if (route === undefined || leader === undefined || deadline.ended)
       return this.#retryAndSettle(command, deadline);
     const timeoutMs = Math.min(ATTEMPT_MS, deadline.remainingMs - settleMsOf(deadline));
@@ -68,13 +68,13 @@ export class CommandDelivery {
   /** @param first An attempt that has already failed. */
   async #retryAndSettle(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
     try {
-      const sendUntil = command.isStatement ? deadline : deadline.lessBy(settleMsOf(deadline));
+      const sendUntil = command.isIdempotent ? deadline : deadline.lessBy(settleMsOf(deadline));
       const answer = await this.#send(command, sendUntil, first);
       if (!command.maybeDone || answer.refusal?.reason !== 'REQUEST_EXPIRED') return answer;
       // REQUEST_EXPIRED only means that this attempt was too late. An earlier one may still have run.
     } catch (error) {
       if (!command.maybeDone) throw error;
-      if (command.isStatement || deadline.ended || !(error instanceof RailkvError))
+      if (command.isIdempotent || deadline.ended || !(error instanceof RailkvError))
         throw unknownError(command, error);
     }
     let settled: Answer;
@@ -88,7 +88,10 @@ export class CommandDelivery {
   }
 
   /** Asks for the outcome of a command with GetOutcome, and returns the result that is recorded for its request id. */
-  async settle({ subject, requestId, notAfterMs, buyer }: Asked, deadline: Deadline): Promise<Answer> {
+  async settle(
+    { subject, requestId, notAfterMs, buyer }: CommandIdentity,
+    deadline: Deadline,
+  ): Promise<Answer> {
     const getOutcome = { ...subject.outcomeOf, askedRequestId: requestId, askedNotAfterMs: notAfterMs };
     const { env } = this.context;
     const question = Command.of(env, subject, { getOutcome }, { buyer }, deadline.timeoutMs);
@@ -120,18 +123,18 @@ export class CommandDelivery {
     const { directory, leaders } = this.context;
     const to = (route: Route, address: string) =>
       new DeliveryAttempt(this, command, route, address, deadline.signal);
-    return callUntilAnswered(
+    return callWithRetries(
       this.context,
       deadline,
       {
         attemptTimeoutMs: ATTEMPT_MS,
         choose: async (tried) => {
           const route = await this.router.routeFor(key, deadline);
-          const leader = leaders.worthAsking(route.group, tried);
+          const leader = leaders.usableAddress(route.group, tried);
           if (leader !== undefined) return to(route, leader);
           const located = await this.router.located(key, deadline);
           const address =
-            leaders.worthAsking(located.route.group, tried) ?? directory.pick(located.addresses, tried);
+            leaders.usableAddress(located.route.group, tried) ?? directory.pick(located.addresses, tried);
           if (address === undefined) fail('a located route has no address');
           return to(located.route, address);
         },
@@ -181,8 +184,8 @@ class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
     const { context, session } = this.delivery;
     this.#stopListening?.();
     session.saw(answer.position?.group ?? this.route.group, answer.position?.index ?? 0);
-    context.directory.markWell(this.address);
-    context.leaders.answered(this.route, this.address);
+    context.directory.markAvailable(this.address);
+    context.leaders.confirm(this.route, this.address);
     this.#callbacks?.answered(answer);
   }
 

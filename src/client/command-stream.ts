@@ -29,7 +29,7 @@ export class CommandStream extends SharedStream<CommandAttempt, pb.Outcome.$Prop
     );
   }
 
-  protected tell(attempt: CommandAttempt, { answer, failure }: pb.Outcome.$Properties): void {
+  protected deliverResponse(attempt: CommandAttempt, { answer, failure }: pb.Outcome.$Properties): void {
     if (failure) attempt.failed(errorFromFailure(failure));
     else if (answer) attempt.answered(answer);
     else

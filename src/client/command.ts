@@ -21,7 +21,7 @@ export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs
 type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'>;
 
 /** The fields that GetOutcome needs to identify a command. */
-export interface Asked {
+export interface CommandIdentity {
   readonly subject: Subject;
   readonly requestId: string;
   /** When the command expires, in milliseconds since the epoch. */
@@ -30,7 +30,7 @@ export interface Asked {
   readonly buyer: string;
 }
 
-export class Command implements Asked {
+export class Command implements CommandIdentity {
   /** True once an attempt was sent and got no response. From then on, no failure proves that the command did not run. */
   maybeDone = false;
 
@@ -75,7 +75,7 @@ export class Command implements Asked {
    * True for the idempotent payment and notification commands. They have no request id and no stored result, so they are simply
    * retried until a response arrives.
    */
-  get isStatement(): boolean {
+  get isIdempotent(): boolean {
     return this.requestId === '';
   }
 

@@ -14,7 +14,7 @@ import { refusalError, type Subject } from './unknown-outcome.js';
 const CLOCKS_DIFFER = `the command did not run, because the cluster's clocks are over ${NOT_AFTER_MS_MAX / 60_000} minutes ahead of this machine's: synchronise the clocks`;
 
 /** Describes how the response to a command becomes the result of the call. */
-export interface Wanted<T> {
+export interface ResultMapping<T> {
   /** Converts the response to the value that the caller gets. */
   result(answer: Answer): T;
   /** Rejection reasons that are passed to `result` instead of being thrown. */
@@ -41,7 +41,7 @@ export class Commands {
     subject: Subject,
     body: CommandBody,
     options: CommandOptions & BuyerOption,
-    { result, expected = [] }: Wanted<T>,
+    { result, expected = [] }: ResultMapping<T>,
     deadline = this.context.commandDeadline(options),
   ): Promise<T> {
     const { env } = this.context;

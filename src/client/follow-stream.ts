@@ -22,7 +22,7 @@ const REJECTED_RETRY_MS = 10_000;
 
 /** Identifies one delivery of a task, so that it can be acknowledged on the connection on which it arrived. */
 export interface Delivery {
-  readonly stream: FollowStream;
+  readonly stream: OutboxStream;
   /** Counts the connections to the node. Acknowledgements for an earlier connection are dropped. */
   readonly generation: number;
   readonly number: number;
@@ -38,7 +38,7 @@ export interface StreamConsumer {
   failed(node: string, error: RailkvError, wasAccepted: boolean): void;
 }
 
-export class FollowStream {
+export class OutboxStream {
   /** How many more tasks the node may send. */
   credit = 0;
   /** The number of tasks that were received and not yet acknowledged. */

@@ -8,11 +8,11 @@ import type { Timer } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import type { ClientContext } from './context.js';
-import { type Delivery, FollowStream, type StreamConsumer } from './follow-stream.js';
+import { type Delivery, OutboxStream, type StreamConsumer } from './follow-stream.js';
 import type { OutboxTask, SubscribeOptions, Subscription } from './ledger-api.js';
 import { closedError } from './lifetime.js';
-import { KINDS, owedFrom } from './owed-results.js';
-import { makeAskingId } from './request-id.js';
+import { OUTBOX_KINDS, outboxTaskFrom } from './owed-results.js';
+import { makeRandomId } from './request-id.js';
 
 /** How often the open streams are compared with the list of known nodes. */
 const NODE_CHECK_INTERVAL_MS = 1_000;
@@ -29,7 +29,7 @@ interface LocalTask {
 
 export class OutboxConsumer implements Subscription, StreamConsumer {
   readonly handshake: pb.FollowRequest.$Properties;
-  readonly #streams = new Map<string, FollowStream>();
+  readonly #streams = new Map<string, OutboxStream>();
   /** The waiting and running tasks, keyed by kind, buyer and order reference. */
   readonly #tasks = new Map<string, LocalTask>();
   #waiting: LocalTask[] = [];
@@ -63,9 +63,9 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
       );
     if (context.lifetime.closed) throw closedError();
     this.handshake = {
-      kinds: kinds.map((kind) => KINDS[kind]),
+      kinds: kinds.map((kind) => OUTBOX_KINDS[kind]),
       address,
-      name: makeAskingId(context.env.random),
+      name: makeRandomId(context.env.random),
     };
     this.#stopListening = context.lifetime.onClose(() => void this.stop());
     this.#syncStreams();
@@ -81,7 +81,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
     }
     for (const [node, address] of directory.nodes)
       if (!this.#streams.has(node))
-        this.#streams.set(node, new FollowStream(this.context, node, address, this));
+        this.#streams.set(node, new OutboxStream(this.context, node, address, this));
     this.#nodeCheckTimer = env.clock.after(NODE_CHECK_INTERVAL_MS, () => this.#syncStreams());
   }
 
@@ -106,7 +106,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
     }
     let owed: OutboxTask;
     try {
-      owed = owedFrom(order);
+      owed = outboxTaskFrom(order);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       this.failed(delivery.stream.node, error, false); // The node runs a newer version.

@@ -24,15 +24,15 @@ export class Leaders {
    * Returns the leader's address, unless it was already `tried` or was recently unreachable. The caller should then try another
    * replica, which may know of a new leader.
    */
-  worthAsking(group: number, tried: ReadonlySet<string>): string | undefined {
+  usableAddress(group: number, tried: ReadonlySet<string>): string | undefined {
     const address = this.addressOf(group);
-    return address === undefined || tried.has(address) || this.directory.isAway(address)
+    return address === undefined || tried.has(address) || this.directory.isUnavailable(address)
       ? undefined
       : address;
   }
 
   /** Records that the node at `address` served a request that only the leader can serve. */
-  answered({ group, replicas }: Pick<Route, 'group' | 'replicas'>, address: string): void {
+  confirm({ group, replicas }: Pick<Route, 'group' | 'replicas'>, address: string): void {
     if (this.addressOf(group) === address) return;
     const replica = replicas.find(({ nodeId }) => this.directory.addressOf(nodeId) === address);
     if (replica !== undefined) this.routes.leaders.set(group, replica.nodeId);
@@ -46,11 +46,11 @@ export class Leaders {
     const gone = error.retry === 'elsewhere' || error.reason === 'UNKNOWN';
     if (hint !== undefined) this.routes.leaders.set(group, hint.nodeId);
     else if (error.reason === 'NOT_LEADER' || error.reason === 'NO_LEADER') this.routes.leaders.delete(group);
-    else if (gone) this.lost(group, address);
+    else if (gone) this.forget(group, address);
   }
 
   /** Forgets the group's leader if it is the node at `address`. */
-  lost(group: number, address: string): void {
+  forget(group: number, address: string): void {
     if (this.addressOf(group) === address) this.routes.leaders.delete(group);
   }
 }

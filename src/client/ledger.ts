@@ -21,7 +21,7 @@ import type {
 } from './ledger-api.js';
 import { amountOf, numberOf } from './money-results.js';
 import type { OrderCommands, OrderOptions } from './order-commands.js';
-import { KINDS, listFrom } from './owed-results.js';
+import { mergeOutboxLists, OUTBOX_KINDS } from './owed-results.js';
 import type { Placement } from './placement.js';
 import type { HoldRequest, Order } from './ticket-types.js';
 
@@ -44,7 +44,7 @@ export class Ledger implements LedgerApi {
         { metadata: { field: 'fares' } },
       );
     const price = { fares: fares.map((fare) => amountOf(fare, 'fares')), currency };
-    await this.placement.needLevel(
+    await this.placement.requireLevel(
       LEVEL_OF.ledger,
       'the order has a price',
       this.context.readDeadline(request),
@@ -122,7 +122,7 @@ export class Ledger implements LedgerApi {
     const { directory, transport } = this.context;
     const deadline = this.context.readDeadline(call);
     const [only, other] = kinds;
-    const kind = only !== undefined && other === undefined ? KINDS[only] : 0;
+    const kind = only !== undefined && other === undefined ? OUTBOX_KINDS[only] : 0;
     const nodes = [...directory.nodes];
     const answers = await Promise.allSettled(
       nodes.map(([, address]) =>
@@ -135,7 +135,7 @@ export class Ledger implements LedgerApi {
       ),
     );
     deadline.throwIfEnded();
-    return listFrom(
+    return mergeOutboxLists(
       nodes.map(([node]) => node),
       answers,
       limit,

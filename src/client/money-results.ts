@@ -6,7 +6,12 @@ import type { Order } from './ticket-types.js';
 
 type LedgerFields = Pick<Order, 'money' | 'changes' | 'told' | 'untold'>;
 
-export function notedFrom({ money, changes = [], told, untold = [] }: pb.Order.$Properties): LedgerFields {
+export function ledgerFieldsFrom({
+  money,
+  changes = [],
+  told,
+  untold = [],
+}: pb.Order.$Properties): LedgerFields {
   return {
     ...(money && { money: moneyFrom(money) }),
     ...(changes && changes.length > 0 && { changes: changes.map(changeFrom), told: told ?? 0 }),

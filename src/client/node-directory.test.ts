@@ -16,7 +16,7 @@ describe('a new list of nodes', () => {
     const { of } = directory();
     of.learnNodes([node('n1'), node('n2')], 5);
     of.learnNodes([node('n2'), node('n3')], 6);
-    expect(of.everybody()).toEqual(['n2:1', 'n3:1', 's1:1', 's2:1']);
+    expect(of.allAddresses()).toEqual(['n2:1', 'n3:1', 's1:1', 's2:1']);
     expect(of.placementNodes()).toEqual([]);
   });
 
@@ -29,13 +29,13 @@ describe('a new list of nodes', () => {
     expect(of.addressOf('n1')).toBe('n1:1');
     expect(of.placementNodes()).toEqual([]);
     of.learnNodes([node('n3')], 7);
-    expect(of.everybody()).toEqual(['n3:1', 's1:1', 's2:1']);
+    expect(of.allAddresses()).toEqual(['n3:1', 's1:1', 's2:1']);
   });
 
   test('is stored without the nodes that have no address', () => {
     const { of } = directory();
     of.learnNodes([{ nodeId: 'n1', clientAddress: '', placement: true }], 1);
-    expect(of.everybody()).toEqual(['s1:1', 's2:1']);
+    expect(of.allAddresses()).toEqual(['s1:1', 's2:1']);
     expect(of.placementNodes()).toEqual([]);
   });
 });
@@ -60,9 +60,9 @@ describe('the address that is picked', () => {
   test('avoids an unresponsive node for 30 seconds if there is another', async () => {
     const { of, clock } = directory(['s1:1']);
     of.learnNodes([node('n1'), node('n2')], 1);
-    of.markAway('n1:1');
+    of.markUnavailable('n1:1');
     await clock.advance(29_000);
-    expect(of.isAway('n1:1')).toBe(false);
+    expect(of.isUnavailable('n1:1')).toBe(false);
     expect(asked(of, 8)).toEqual(new Set(['n2:1']));
     await clock.advance(2_000);
     expect(asked(of, 8)).toEqual(new Set(['n1:1', 'n2:1']));
@@ -71,8 +71,8 @@ describe('the address that is picked', () => {
   test('is an unresponsive node if all are unresponsive', () => {
     const { of } = directory(['s1:1']);
     of.learnNodes([node('n1')], 1);
-    of.markAway('n1:1');
-    of.markAway('s1:1');
+    of.markUnavailable('n1:1');
+    of.markUnavailable('s1:1');
     expect(of.pickAmong([], new Set())).toBe('n1:1');
     expect(of.pickAmong([], new Set(['n1:1']))).toBe('s1:1');
     expect(of.pickAmong([], new Set(['n1:1', 's1:1']))).toBeDefined();

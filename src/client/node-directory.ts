@@ -54,7 +54,7 @@ export class NodeDirectory {
     this.#placement = addressable
       .filter(({ placement }) => placement)
       .map(({ clientAddress }) => clientAddress);
-    const candidates = new Set(this.everybody());
+    const candidates = new Set(this.allAddresses());
     for (const address of this.#failedAtMs.keys())
       if (!candidates.has(address)) this.#failedAtMs.delete(address);
   }
@@ -78,12 +78,12 @@ export class NodeDirectory {
   }
 
   /** Returns true if all of these nodes were recently unreachable or have no known address. */
-  areAway(nodes: readonly { readonly nodeId: string }[]): boolean {
-    return this.addressesOf(nodes).every((address) => this.isAway(address));
+  areUnavailable(nodes: readonly { readonly nodeId: string }[]): boolean {
+    return this.addressesOf(nodes).every((address) => this.isUnavailable(address));
   }
 
   /** Returns every address without duplicates, nodes first and then seeds. */
-  everybody(): readonly string[] {
+  allAddresses(): readonly string[] {
     return [...new Set([...this.#addresses.values(), ...this.seeds])];
   }
 
@@ -92,15 +92,15 @@ export class NodeDirectory {
     return this.#placement;
   }
 
-  markAway(address: string): void {
+  markUnavailable(address: string): void {
     this.#failedAtMs.set(address, this.env.clock.monotonicMs());
   }
 
-  markWell(address: string): void {
+  markAvailable(address: string): void {
     this.#failedAtMs.delete(address);
   }
 
-  isAway(address: string): boolean {
+  isUnavailable(address: string): boolean {
     return this.#failedWithin(address, UNAVAILABLE_MS);
   }
 
@@ -116,7 +116,7 @@ export class NodeDirectory {
     if (candidates.length === 0) return undefined;
     const ordered = inOrder ? candidates : rotated(candidates, this.#nextTurn());
     const fresh = ordered.filter((address) => !tried.has(address));
-    return fresh.find((address) => !this.isAway(address)) ?? fresh[0] ?? ordered[0];
+    return fresh.find((address) => !this.isUnavailable(address)) ?? fresh[0] ?? ordered[0];
   }
 
   /**
@@ -124,7 +124,7 @@ export class NodeDirectory {
    * node, which can report their replacements.
    */
   pickAmong(candidates: readonly string[], tried: ReadonlySet<string>): string {
-    const answering = candidates.some((address) => !this.isAway(address));
+    const answering = candidates.some((address) => !this.isUnavailable(address));
     const address = answering ? this.pick(candidates, tried) : this.#pickAny(tried);
     return address ?? fail('the client has no seed address');
   }
@@ -143,7 +143,7 @@ export class NodeDirectory {
     const fresh = ordered.filter((address) => !tried.has(address));
     return (
       fresh.find((address) => !this.#failedWithin(address, SUSPECT_MS)) ??
-      fresh.find((address) => !this.isAway(address)) ??
+      fresh.find((address) => !this.isUnavailable(address)) ??
       fresh[0] ??
       ordered[0]
     );

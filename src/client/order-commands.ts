@@ -2,10 +2,10 @@
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { parseOrderReference } from '../proto/order-reference.js';
-import { trainsCalled } from '../proto/train-names.js';
+import { matchingTrains } from '../proto/train-names.js';
 import type { BuyerOption, CallOptions, CommandOptions } from './call-options.js';
 import type { CommandBody } from './command.js';
-import type { Commands, Wanted } from './commands.js';
+import type { Commands, ResultMapping } from './commands.js';
 import type { ClientContext } from './context.js';
 import type { HoldOptions } from './ledger-api.js';
 import type { Search } from './search.js';
@@ -15,8 +15,8 @@ import { runSubject } from './unknown-outcome.js';
 
 export type OrderOptions = CommandOptions & BuyerOption;
 
-const ORDER: Wanted<Order> = { result: ({ order }) => orderFrom(order) };
-const NEW_ORDER: Wanted<Order> = {
+const ORDER: ResultMapping<Order> = { result: ({ order }) => orderFrom(order) };
+const NEW_ORDER: ResultMapping<Order> = {
   result: ({ order, repeated, requestId }) => {
     if (repeated !== true) return orderFrom(order);
     const metadata = { requestId: requestId ?? '', reference: order?.reference ?? '' };
@@ -73,7 +73,7 @@ export class OrderCommands {
     body: (order: pb.OrderRef.$Properties) => CommandBody,
     options: OrderOptions,
   ): Promise<Order> {
-    const { run, orderId } = addressed(reference);
+    const { run, orderId } = requireOrderAddress(reference);
     return await this.commands.execute(runSubject(run), body({ run, orderId }), options, ORDER);
   }
 
@@ -91,7 +91,7 @@ export class OrderCommands {
       timeoutMs,
       ...(signal && { signal }),
     });
-    const matches = trainsCalled(offers, train, ({ run }) => run.train);
+    const matches = matchingTrains(offers, train, ({ run }) => run.train);
     const [offer] = matches;
     const names = new Set(matches.map(({ run }) => `${run.train} of line ${run.line}`));
     if (names.size > 1)
@@ -120,7 +120,7 @@ export function passengerOf(passenger: Passenger | string): pb.Passenger.$Proper
  * Parses an order reference.
  * @throws RailkvError INVALID_REQUEST.
  */
-export function addressed(reference: string): { readonly run: RunKey; readonly orderId: string } {
+export function requireOrderAddress(reference: string): { readonly run: RunKey; readonly orderId: string } {
   const address = parseOrderReference(reference);
   if (address === undefined) {
     throw new RailkvError('INVALID_REQUEST', `${reference} is not an order reference (line/train/date/id)`);

@@ -4,14 +4,14 @@ import { pb } from '../proto/index.js';
 import type { OutboxKind, OutboxList, OutboxTask } from './ledger-api.js';
 import { orderFrom } from './ticket-results.js';
 
-export const KINDS: Readonly<Record<OutboxKind, pb.OwedKind>> = {
+export const OUTBOX_KINDS: Readonly<Record<OutboxKind, pb.OwedKind>> = {
   money: pb.OwedKind.OWED_KIND_MONEY,
   messages: pb.OwedKind.OWED_KIND_MESSAGES,
 };
 
-export function owedFrom({ kind, buyer, order, sinceMs, again }: pb.OwedOrder.$Properties): OutboxTask {
+export function outboxTaskFrom({ kind, buyer, order, sinceMs, again }: pb.OwedOrder.$Properties): OutboxTask {
   return {
-    kind: kind === KINDS.money ? 'money' : 'messages',
+    kind: kind === OUTBOX_KINDS.money ? 'money' : 'messages',
     buyer: buyer ?? '',
     order: orderFrom(order),
     sinceMs: sinceMs ?? 0,
@@ -24,7 +24,7 @@ export function owedFrom({ kind, buyer, order, sinceMs, again }: pb.OwedOrder.$P
  * taken over its groups.
  * @throws RailkvError The first node's error if no node responded, or the error of any node that rejected the request.
  */
-export function listFrom(
+export function mergeOutboxLists(
   nodes: readonly string[],
   answers: readonly PromiseSettledResult<pb.ListOwedResponse>[],
   limit: number,
@@ -41,7 +41,7 @@ export function listFrom(
   const oldest = lists.flatMap(({ oldestMs }) => (oldestMs > 0 ? [oldestMs] : []));
   return {
     orders: lists
-      .flatMap(({ orders }) => orders.map(owedFrom))
+      .flatMap(({ orders }) => orders.map(outboxTaskFrom))
       .sort((a, b) => a.sinceMs - b.sinceMs)
       .slice(0, limit),
     waiting: lists.reduce((sum, { waiting }) => sum + waiting, 0),

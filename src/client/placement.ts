@@ -9,7 +9,7 @@ import { clusterFrom, routeFrom } from './cluster-results.js';
 import type { Cluster, Route } from './cluster-types.js';
 import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
-import { callUntilAnswered, mayPass } from './retrying.js';
+import { callWithRetries, isTransient } from './retrying.js';
 
 /** Nodes serve these reads from memory, so a node that takes longer is unhealthy. */
 const READ_ATTEMPT_MS = 1_500;
@@ -46,7 +46,7 @@ export class Placement {
     revision = 0,
   ): Promise<DR> {
     const { directory, queries } = this.context;
-    return callUntilAnswered<DR>(this.context, deadline, {
+    return callWithRetries<DR>(this.context, deadline, {
       attemptTimeoutMs: READ_ATTEMPT_MS,
       choose: async (tried) => {
         const address = directory.pickAmong(among, tried);
@@ -103,12 +103,12 @@ export class Placement {
   async addressesOf({ replicas }: Route, deadline: Deadline): Promise<readonly string[]> {
     const { directory } = this.context;
     const known = directory.addressesOf(replicas);
-    if (known.length === replicas.length && !directory.areAway(replicas)) return known;
+    if (known.length === replicas.length && !directory.areUnavailable(replicas)) return known;
     try {
       await this.cluster(deadline);
     } catch (error) {
       // No node responds at the moment, so fall back to the known addresses.
-      if (!mayPass(error, deadline)) throw error;
+      if (!isTransient(error, deadline)) throw error;
     }
     return directory.addressesOf(replicas);
   }
@@ -134,11 +134,11 @@ export class Placement {
     deadline: Deadline,
   ): Promise<DR> {
     const { directory, leaders, transport } = this.context;
-    return callUntilAnswered<DR>(this.context, deadline, {
+    return callWithRetries<DR>(this.context, deadline, {
       attemptTimeoutMs: WRITE_ATTEMPT_MS,
       choose: async (tried) => {
         const address =
-          leaders.worthAsking(PLACEMENT_GROUP, tried) ??
+          leaders.usableAddress(PLACEMENT_GROUP, tried) ??
           directory.pickAmong(directory.placementNodes(), tried);
         return {
           address,
@@ -146,7 +146,7 @@ export class Placement {
           learn: (error) => {
             leaders.learn(PLACEMENT_GROUP, error, address);
             // This leader may be partitioned from its group, in which case it would return this error forever.
-            if (error.reason === 'ACK_QUORUM_AWAY') leaders.lost(PLACEMENT_GROUP, address);
+            if (error.reason === 'ACK_QUORUM_AWAY') leaders.forget(PLACEMENT_GROUP, address);
             return false;
           },
         };
@@ -160,7 +160,7 @@ export class Placement {
    * @param what Describes the feature for the error message.
    * @throws RailkvError VERSION_TOO_OLD.
    */
-  async needLevel(needed: number, what: string, deadline: Deadline): Promise<void> {
+  async requireLevel(needed: number, what: string, deadline: Deadline): Promise<void> {
     if (this.#level >= needed) return; // The level never decreases.
     this.#level = levelFromWire((await this.read(PLACEMENT.getCluster, {}, deadline)).level);
     if (this.#level >= needed) return;

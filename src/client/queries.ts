@@ -4,7 +4,7 @@ import { RailkvError } from '../proto/errors.js';
 import { type Method, PERSONAL_QUERIES, QUERIES, TICKETS } from '../proto/services.js';
 import { CallStream } from './call-stream.js';
 import type { Attempt, CallMetadata, ClientTransport } from './client-transport.js';
-import { isOutlived } from './shared-stream.js';
+import { hasStaleCredentials } from './shared-stream.js';
 
 export class Queries {
   /** The streams to the nodes that have advertised QueryStream, by address. */
@@ -33,7 +33,7 @@ export class Queries {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason === 'NOT_IMPLEMENTED')
         this.#streams.delete(address); // The node now runs an older version.
-      else if (!isOutlived(error)) throw error; // A unary call presents a fresh token.
+      else if (!hasStaleCredentials(error)) throw error; // A unary call presents a fresh token.
     }
     const timeoutMs = Math.max(1, endMs - this.clock.monotonicMs());
     return this.transport.unary(address, method, request, { ...attempt, timeoutMs });

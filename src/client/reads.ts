@@ -6,7 +6,7 @@ import type { AsOf, ReadLevel } from './call-options.js';
 import type { Route } from './cluster-types.js';
 import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
-import { callUntilAnswered } from './retrying.js';
+import { callWithRetries } from './retrying.js';
 import type { Located, Router } from './router.js';
 import type { Session } from './session.js';
 
@@ -49,12 +49,13 @@ export class Reads {
   ): Promise<Answered<DR>> {
     const { queries } = this.context;
     let attempts = 0;
-    const answered = await callUntilAnswered<Answered<DR>>(this.context, deadline, {
+    const answered = await callWithRetries<Answered<DR>>(this.context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
         const located = await this.router.located(key, deadline);
         const { route } = located;
-        const effectiveLevel = level === 'session' && this.session.isBefore(route) ? 'linearizable' : level;
+        const effectiveLevel =
+          level === 'session' && this.session.predatesSeenSplit(route) ? 'linearizable' : level;
         const address = this.#replica(located, effectiveLevel, attempts > 0, tried);
         attempts += 1;
         const { group, epoch } = route;
@@ -93,7 +94,7 @@ export class Reads {
     const { directory, leaders } = this.context;
     const leaderFirst = level === 'linearizable' || (level === 'session' && isRetry);
     const leader = leaderFirst ? leaders.addressOf(route.group) : undefined;
-    const known = leader !== undefined && !directory.isAway(leader);
+    const known = leader !== undefined && !directory.isUnavailable(leader);
     const ordered = known ? [leader, ...addresses.filter((address) => address !== leader)] : addresses;
     const address = directory.pick(ordered, tried, known);
     if (address === undefined)

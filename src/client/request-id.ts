@@ -22,7 +22,7 @@ export function makeOrderId(random: Random): string {
 export const isOrderId = (id: string): boolean => ORDER_ID.test(id);
 
 /** Returns a random id for one `changeGroup` call across all its polls, or for one outbox consumer across all its streams. */
-export function makeAskingId(random: Random): string {
+export function makeRandomId(random: Random): string {
   return randomText(random, 24);
 }
 

@@ -3,7 +3,7 @@ import { silentLogger } from '../env/env.js';
 import { seededRandom } from '../env/testing/seeded-random.js';
 import { RailkvError, type Reason } from '../proto/errors.js';
 import { ClientContext } from './context.js';
-import { callUntilAnswered } from './retrying.js';
+import { callWithRetries } from './retrying.js';
 import { FakeCluster } from './testing/fake-cluster.js';
 import { VirtualClock } from './testing/virtual-clock.js';
 
@@ -41,29 +41,25 @@ async function called(fates: readonly (Error | 'ok')[], wishes: Wishes = {}): Pr
   const addresses = wishes.addresses ?? ['n1:1', 'n2:1'];
   const attempts: { address: string; atMs: number; timeoutMs: number }[] = [];
   const pass = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
-  const call = callUntilAnswered(
-    context,
-    context.commandDeadline({ timeoutMs: wishes.timeoutMs ?? 10_000 }),
-    {
-      attemptTimeoutMs: 2_000,
-      choose: async (tried) => {
-        await pass(wishes.choosingMs ?? 0);
-        const address = addresses.find((each) => !tried.has(each)) ?? addresses[0] ?? '';
-        return {
-          address,
-          send: async ({ timeoutMs }) => {
-            attempts.push({ address, atMs: clock.monotonicMs(), timeoutMs });
-            if (attempts.length > ATTEMPTS_MAX) throw new Error('it asks for ever'); // which no retry is for
-            const fate = fates[Math.min(attempts.length, fates.length) - 1];
-            await pass(wishes.takesMs ?? 0);
-            if (fate instanceof Error) throw fate;
-            return `from ${address}`;
-          },
-          learn: () => wishes.learns === true,
-        };
-      },
+  const call = callWithRetries(context, context.commandDeadline({ timeoutMs: wishes.timeoutMs ?? 10_000 }), {
+    attemptTimeoutMs: 2_000,
+    choose: async (tried) => {
+      await pass(wishes.choosingMs ?? 0);
+      const address = addresses.find((each) => !tried.has(each)) ?? addresses[0] ?? '';
+      return {
+        address,
+        send: async ({ timeoutMs }) => {
+          attempts.push({ address, atMs: clock.monotonicMs(), timeoutMs });
+          if (attempts.length > ATTEMPTS_MAX) throw new Error('it asks for ever'); // which no retry is for
+          const fate = fates[Math.min(attempts.length, fates.length) - 1];
+          await pass(wishes.takesMs ?? 0);
+          if (fate instanceof Error) throw fate;
+          return `from ${address}`;
+        },
+        learn: () => wishes.learns === true,
+      };
     },
-  );
+  });
   const ended = await clock.run(
     call.then(
       (answer) => ({ answer, error: undefined }),

@@ -45,7 +45,7 @@ const TIMEOUT_FACTOR_MAX = 4;
  * @param first An attempt that has already failed.
  * @throws RailkvError The last attempt's error, if it is not retryable or the deadline or retry budget runs out.
  */
-export async function callUntilAnswered<R>(
+export async function callWithRetries<R>(
   context: ClientContext,
   deadline: Deadline,
   plan: CallPlan<R>,
@@ -58,7 +58,7 @@ export async function callUntilAnswered<R>(
     try {
       const timeoutMs = plan.attemptTimeoutMs * rounds.timeoutFactor(destination.address);
       const answer = await destination.send(deadline.attempt(context.metadata, timeoutMs));
-      context.directory.markWell(destination.address);
+      context.directory.markAvailable(destination.address);
       return answer;
     } catch (error) {
       await rounds.failed({ error, destination });
@@ -122,7 +122,7 @@ class Rounds {
       this.#timeoutFactors.set(address, Math.min(TIMEOUT_FACTOR_MAX, 2 * this.timeoutFactor(address)));
     }
     const error = attemptError(thrown, address);
-    if (error.reason === 'UNREACHABLE') this.context.directory.markAway(address);
+    if (error.reason === 'UNREACHABLE') this.context.directory.markUnavailable(address);
     // Learn from the error even if this call is over, so that the next call does not try the same node in vain.
     const changed = await changedBeforeDeadline(this.deadline, destination.learn(error));
     this.#applyRetryPolicy(this.deadline.remainingMs > 1 ? error : thrown, address, changed);
@@ -170,7 +170,7 @@ class Rounds {
  * Returns true if the error may be transient. A lookup's own timeout counts as transient while the call that needs it has time
  * left.
  */
-export function mayPass(error: unknown, deadline: Deadline): error is RailkvError {
+export function isTransient(error: unknown, deadline: Deadline): error is RailkvError {
   if (!(error instanceof RailkvError)) return false;
   return error.retry !== 'never' || (error.reason === 'DEADLINE_EXCEEDED' && deadline.remainingMs > 0);
 }

@@ -11,7 +11,7 @@ import type { Route } from './cluster-types.js';
 import type { ClientContext } from './context.js';
 import type { Deadline } from './deadline.js';
 import type { Placement } from './placement.js';
-import { mayPass } from './retrying.js';
+import { isTransient } from './retrying.js';
 import type { Session } from './session.js';
 
 const TTL_MS = 600_000;
@@ -73,7 +73,7 @@ export class Router {
         if (!found) throw notFound(key);
       } catch (error) {
         if (deadline.remainingMs <= 0 && last !== undefined) throw last;
-        if (!mayPass(error, deadline)) throw error;
+        if (!isTransient(error, deadline)) throw error;
         last = error;
       }
       // The cache may have rejected the response, because it has meanwhile learned a newer route from an error.
@@ -118,7 +118,7 @@ export class Router {
       default:
         leaders.learn(route.group, error, address);
         // All of the group's nodes may have been replaced while this client was idle, so none of them can redirect it.
-        if (error.reason === 'UNREACHABLE' && directory.areAway(route.replicas))
+        if (error.reason === 'UNREACHABLE' && directory.areUnavailable(route.replicas))
           routes.invalidate(route.group);
         return false;
     }
@@ -156,7 +156,7 @@ export class Router {
     let changed = false;
     for (const route of routes) {
       const expiresMs = env.clock.monotonicMs() + TTL_MS + env.random.next() * TTL_JITTER_MS;
-      this.session.knows(route);
+      this.session.recordRoute(route);
       const insertion = cache.insert(route, expiresMs);
       changed ||= insertion.changed;
       for (const parent of insertion.tookFrom) this.session.inherit(parent, route.group);

@@ -9,7 +9,7 @@ import { CallStream } from './call-stream.js';
 import type { Attempt } from './client-transport.js';
 import type { ClientContext } from './context.js';
 import type { Placement } from './placement.js';
-import { callUntilAnswered } from './retrying.js';
+import { callWithRetries } from './retrying.js';
 import { ServiceDirectory } from './service-directory.js';
 
 /** The timeout is long because a service may have to call a bank or a mail server. */
@@ -40,7 +40,7 @@ export class ServiceCalls {
   ): Promise<DR> {
     const deadline = this.context.commandDeadline(options);
     const unsupported = new Set<string>();
-    return callUntilAnswered<DR>(this.context, deadline, {
+    return callWithRetries<DR>(this.context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
         const address = await this.#directory.choose(method.path, tried, unsupported, deadline);
@@ -49,7 +49,7 @@ export class ServiceCalls {
           send: (attempt) => this.#send(address, method, request, attempt, unsupported),
           learn: (error) => {
             // A process that lacks this method is not down, and the attempt had no effect.
-            if (unsupported.has(address)) this.context.directory.markWell(address);
+            if (unsupported.has(address)) this.context.directory.markAvailable(address);
             else failed(error);
             return false;
           },

@@ -46,7 +46,7 @@ export class ServiceDirectory {
   ): Promise<string> {
     const { directory, env } = this.context;
     const isGood = (address: string): boolean =>
-      !tried.has(address) && !directory.isAway(address) && !this.lacks(address, path);
+      !tried.has(address) && !directory.isUnavailable(address) && !this.lacks(address, path);
     if (!this.#addresses.some(isGood)) this.#addresses = await this.#list(deadline);
     else if (env.clock.monotonicMs() >= this.#refreshDueMs) this.#refreshInBackground();
     const good = this.#addresses.filter(isGood);

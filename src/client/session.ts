@@ -32,7 +32,7 @@ export class Session {
   }
 
   /** Remembers a route that came from a split. */
-  knows({ group, range, epoch }: Route): void {
+  recordRoute({ group, range, epoch }: Route): void {
     if (epoch.rangeVersion > FIRST_RANGE_VERSION)
       this.#splitRoutes.set(`${group} ${epoch.rangeVersion}`, { group, range, epoch });
   }
@@ -45,7 +45,7 @@ export class Session {
    * learn of new ranges late return such routes. The old route cannot simply be discarded, because it may be correct again after
    * a recovery from lost quorum. The caller therefore makes a linearizable read instead.
    */
-  isBefore(route: Route): boolean {
+  predatesSeenSplit(route: Route): boolean {
     for (const { group, range, epoch } of this.#splitRoutes.values()) {
       const isNewer = epoch.rangeVersion > route.epoch.rangeVersion;
       if (isNewer && this.seen(group) > 0 && overlaps(range, route.range)) return true;

@@ -7,7 +7,7 @@
  */
 import type { Clock, Timer } from '../env/env.js';
 import { RailkvError, type Reason } from '../proto/errors.js';
-import { saysNothingRead } from '../proto/nothing-read.js';
+import { hasNothingReadFlag } from '../proto/nothing-read.js';
 import type { Method } from '../proto/services.js';
 import type { CallMetadata, ClientTransport, OutgoingStream, StreamEvents } from './client-transport.js';
 import { IN_FLIGHT_MAX, InFlight, type Written, type WrittenBatch } from './in-flight.js';
@@ -69,7 +69,7 @@ const AUTHENTICATION_FAILURES: ReadonlySet<Reason> = new Set<Reason>(['UNAUTHENT
  * Returns true if a request failed because the credentials with which its stream was opened are no longer valid. The node itself
  * is healthy.
  */
-export const isOutlived = ({ cause }: RailkvError): boolean =>
+export const hasStaleCredentials = ({ cause }: RailkvError): boolean =>
   cause instanceof RailkvError && AUTHENTICATION_FAILURES.has(cause.reason);
 
 export abstract class SharedStream<Request extends SharedRequest, Answer extends Reply> {
@@ -119,7 +119,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   }
 
   /** Passes a response to the sender of its request. */
-  protected abstract tell(request: Request, answer: Answer): void;
+  protected abstract deliverResponse(request: Request, answer: Answer): void;
 
   /**
    * Builds the error for a request that was written and got no response.
@@ -205,7 +205,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     this.#lastResponseMs = this.clock.monotonicMs();
     for (const answer of answers) {
       const request = this.#inFlight.take(answer.sequence ?? 0);
-      if (request !== undefined) this.tell(request, answer); // Otherwise it was withdrawn or has expired.
+      if (request !== undefined) this.deliverResponse(request, answer); // Otherwise it was withdrawn or has expired.
     }
     if (this.#waiting.length > 0) this.#flushSoon();
     else if (this.#inFlight.size === 0) this.#expireBy(this.#lastResponseMs + IDLE_MS);
@@ -234,7 +234,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     this.#expiry?.timer.cancel();
     this.#expiry = undefined;
     if (state.name !== 'closed') state.stream.cancel();
-    const refused = REJECTED_ON_OPEN.has(error.reason) || saysNothingRead(error);
+    const refused = REJECTED_ON_OPEN.has(error.reason) || hasNothingReadFlag(error);
     const maybeDone = refused ? error : this.unanswered('the stream was lost', error);
     const tooLarge = this.#tooLarge(inFlight, error);
     for (const { request, batch } of inFlight) {

@@ -2,7 +2,7 @@
 import { RailkvError } from '../proto/errors.js';
 import { pb } from '../proto/index.js';
 import type { AsOf } from './call-options.js';
-import { notedFrom } from './money-results.js';
+import { ledgerFieldsFrom } from './money-results.js';
 import { asOfFrom } from './reads.js';
 import type {
   ClassInventory,
@@ -114,7 +114,7 @@ export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
     departureMs: order.departureMs ?? 0,
     arrivalMs: order.arrivalMs ?? 0,
     ...(state === 'held' && { holdUntilMs: order.deadlineMs ?? 0 }),
-    ...notedFrom(order),
+    ...ledgerFieldsFrom(order),
   };
 }
 

@@ -11,9 +11,9 @@ import type {
   ReadCallOptions,
   SettleOptions,
 } from './call-options.js';
-import type { Commands, Wanted } from './commands.js';
+import type { Commands, ResultMapping } from './commands.js';
 import type { ClientContext } from './context.js';
-import { addressed, type OrderCommands } from './order-commands.js';
+import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import type { Placement } from './placement.js';
 import type { Reads } from './reads.js';
 import { registrationBatches } from './registration-batches.js';
@@ -82,7 +82,7 @@ export class Tickets implements TicketsApi {
   }
 
   async settle(reference: string, options: SettleOptions & BuyerOption = {}): Promise<Settlement> {
-    const { run, orderId } = addressed(reference);
+    const { run, orderId } = requireOrderAddress(reference);
     const { refusal, order } = await this.commands.settle(runSubject(run), orderId, options);
     if (refusal?.reason === 'ABANDONED') return { outcome: 'never' };
     if (refusal?.reason === 'REQUEST_EXPIRED') throw expiredError(reference);
@@ -91,7 +91,7 @@ export class Tickets implements TicketsApi {
   }
 
   async order(reference: string, options: ReadCallOptions & BuyerOption = {}): Promise<Order> {
-    const { run, orderId } = addressed(reference);
+    const { run, orderId } = requireOrderAddress(reference);
     const key = runKey(run.line, run.train, run.date);
     const deadline = this.context.readDeadline(options);
     const { response } = await this.reads.at(
@@ -181,7 +181,7 @@ export class Tickets implements TicketsApi {
   async publish(plan: RunPlan, options: CommandOptions = {}): Promise<void> {
     const hasRules = plan.stops.some((stop) => stop.boarding || stop.alighting || stop.timezone);
     if (hasRules)
-      await this.placement.needLevel(
+      await this.placement.requireLevel(
         LEVEL_OF.stopRules,
         'the run has boarding or alighting restrictions, or time zones for individual stops',
         this.context.readDeadline(options),
@@ -196,4 +196,4 @@ export class Tickets implements TicketsApi {
   }
 }
 
-const NO_RESULT: Wanted<void> = { result: () => {} };
+const NO_RESULT: ResultMapping<void> = { result: () => {} };

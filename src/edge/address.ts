@@ -20,7 +20,7 @@ export function formatAddress(address: Address): string {
 }
 
 /** Whether the host is a wildcard (0.0.0.0 or ::). A server can listen on a wildcard, but cannot advertise it to clients. */
-export function isEverywhere(host: string): boolean {
+export function isWildcardHost(host: string): boolean {
   return /^[0.:]+$/.test(host);
 }
 

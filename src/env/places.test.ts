@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
-import { Places } from './places.js';
+import { Slab } from './places.js';
 
 it('contains the items that were added and not removed', () => {
-  const places = new Places<{ readonly name: string }>();
+  const places = new Slab<{ readonly name: string }>();
   const [a, b, c] = [{ name: 'a' }, { name: 'b' }, { name: 'c' }];
   const placeOfA = places.add(a);
   const placeOfB = places.add(b);
-  places.leave(placeOfA, a);
+  places.remove(placeOfA, a);
   expect([...places]).toEqual([b]);
   const placeOfC = places.add(c);
-  places.leave(placeOfA, a); // C has it now
+  places.remove(placeOfA, a); // C has it now
   expect(new Set(places)).toEqual(new Set([b, c]));
   expect(places.size).toBe(2);
-  for (const item of places) places.leave(item === b ? placeOfB : placeOfC, item);
+  for (const item of places) places.remove(item === b ? placeOfB : placeOfC, item);
   expect(places.size).toBe(0);
 });

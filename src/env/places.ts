@@ -5,7 +5,7 @@
  * reached the old generation, all later tables, and every item that they ever held, survive and are copied until the next full
  * garbage collection. An array slot keeps no reference to an item that was removed.
  */
-export class Places<T extends object> {
+export class Slab<T extends object> {
   readonly #items: (T | undefined)[] = [];
   readonly #free: number[] = [];
 
@@ -25,7 +25,7 @@ export class Places<T extends object> {
   }
 
   /** Removes the item. Does nothing if the slot is empty or has been reused for another item. */
-  leave(place: number, item: T): void {
+  remove(place: number, item: T): void {
     if (this.#items[place] !== item) return;
     this.#items[place] = undefined;
     this.#free.push(place);

@@ -18,7 +18,7 @@ describe('the fields of an encoded message', () => {
     expect([routed.next(), routed.number, routed.value, routed.next()]).toEqual([true, 1, 7, false]);
     expect([fields.next(), fields.number]).toEqual([true, 3]);
     expect([...bytes.subarray(fields.from, fields.to)]).toEqual([...command]);
-    expect([fields.next(), fields.isBroken]).toEqual([false, false]);
+    expect([fields.next(), fields.isMalformed]).toEqual([false, false]);
   });
 
   it('end promptly for any bytes, and report a malformed message', () => {
@@ -31,6 +31,6 @@ describe('the fields of an encoded message', () => {
       }),
     );
     const cut = new Fields(Uint8Array.of(0x0a, 0x05, 0x01));
-    expect([cut.next(), cut.isBroken]).toEqual([false, true]);
+    expect([cut.next(), cut.isMalformed]).toEqual([false, true]);
   });
 });

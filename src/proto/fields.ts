@@ -20,7 +20,7 @@ export class Fields {
   /** The current field's value if it is a varint. It is exact up to 2^53. */
   value = 0;
   /** True if the iteration stopped because the bytes are truncated or malformed. */
-  isBroken = false;
+  isMalformed = false;
   /** The offset of the next field. */
   #at = 0;
   #end = 0;
@@ -37,7 +37,7 @@ export class Fields {
   over(from: number, end: number): this {
     this.#at = from;
     this.#end = end;
-    this.isBroken = false;
+    this.isMalformed = false;
     return this;
   }
 
@@ -53,11 +53,11 @@ export class Fields {
     else if (type === VARINT) this.value = this.#varint();
     else this.#at += length;
     this.to = this.#at;
-    return !this.isBroken;
+    return !this.isMalformed;
   }
 
   #markMalformed(): void {
-    this.isBroken = true;
+    this.isMalformed = true;
     this.#at = this.#end;
   }
 

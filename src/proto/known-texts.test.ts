@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { KnownTexts } from './known-texts.js';
+import { StringCache } from './known-texts.js';
 
 test('a string is decoded correctly whatever is in the cache', () => {
-  const texts = new KnownTexts();
+  const texts = new StringCache();
   const text = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 30 }),
     fc.constantFrom('南京南', 'G1', '\ufffd', '\0'),
@@ -18,7 +18,7 @@ test('a string is decoded correctly whatever is in the cache', () => {
 });
 
 test('invalid UTF-8 is rejected every time', () => {
-  const texts = new KnownTexts();
+  const texts = new StringCache();
   for (const bytes of [[0xff], [0xe5, 0x8d], [0xed, 0xa0, 0x80]])
     for (let time = 0; time < 2; time += 1)
       expect(() => texts.read(Buffer.from(bytes), 0, bytes.length)).toThrow(TypeError);

@@ -9,7 +9,7 @@ const BYTES_MAX = 16;
 
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-export class KnownTexts {
+export class StringCache {
   /** The string that was last decoded for each slot. `#bytes` and `#lengths` hold its encoding. */
   readonly #texts: string[] = Array.from({ length: SLOTS }, () => '');
   readonly #bytes = new Uint8Array(SLOTS * BYTES_MAX);

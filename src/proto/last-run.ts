@@ -6,7 +6,7 @@
 type OfRun<T> = (line: string, train: string, date: string) => T;
 
 /** @param make A pure function. Its result is shared between callers and must not be modified. */
-export function ofLastRun<T>(make: OfRun<T>): OfRun<T> {
+export function memoiseLastRun<T>(make: OfRun<T>): OfRun<T> {
   let last:
     | { readonly line: string; readonly train: string; readonly date: string; readonly made: T }
     | undefined;

@@ -13,6 +13,6 @@ export function withNothingRead(failure: pb.Failure.$Properties): pb.Failure.$Pr
   return { ...failure, metadata: { ...failure.metadata, ...NOTHING_READ_METADATA } };
 }
 
-export function saysNothingRead({ metadata }: RailkvError): boolean {
+export function hasNothingReadFlag({ metadata }: RailkvError): boolean {
   return metadata[NOTHING_READ] === 'true';
 }

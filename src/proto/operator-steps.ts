@@ -18,7 +18,7 @@ export type OperatorStep =
  * Describes a step for display. Do not reword these texts: group 0 stores them in its rows, so different wording would make
  * replicas diverge and needs a new PLACEMENT_FORMAT.
  */
-export function sayStep(step: OperatorStep): string {
+export function describeStep(step: OperatorStep): string {
   switch (step.kind) {
     case 'addLearner':
       return `${step.node} gets a copy that does not vote yet`;

@@ -2,7 +2,7 @@
  * Formats and parses order references: `line/train/date/order-id`, with each part percent-encoded where necessary. A reference
  * contains everything needed to route a command to the order, so finding an order never needs a scan.
  */
-import { ofLastRun } from './last-run.js';
+import { memoiseLastRun } from './last-run.js';
 
 /** The parts of an order reference. */
 export interface OrderAddress {
@@ -31,7 +31,7 @@ function escapePart(part: string): string {
 const hexOf = (character: string): string =>
   `%${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
 
-const runPart = ofLastRun((...names) => [...names.map(escapePart), ''].join('/'));
+const runPart = memoiseLastRun((...names) => [...names.map(escapePart), ''].join('/'));
 
 /** Builds the printable reference of an order: `line/train/date/order-id`, with special characters percent-encoded. */
 export function formatOrderReference(order: OrderAddress): string {

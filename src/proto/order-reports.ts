@@ -5,7 +5,7 @@
 import type { pb } from './index.js';
 
 /** The `failure` of a `Told` command if the buyer has no contact details. Unlike other failures, it does not need an operator. */
-export const NOBODY_TO_TELL = 'nobody to tell';
+export const NO_CONTACT = 'nobody to tell';
 
 interface Report {
   readonly order?: pb.OrderRef.$Properties | null;

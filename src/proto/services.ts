@@ -66,7 +66,7 @@ function method<Req, DReq extends Req, Res, DRes extends Res>(
 }
 
 /** Returns a variant of a method for a handler whose responses are already encoded. */
-export const answeredInBytes = <Req, DReq extends Req, Res, DRes extends Res>({
+export const withEncodedResponse = <Req, DReq extends Req, Res, DRes extends Res>({
   path,
   requestStream,
   responseStream,

@@ -4,7 +4,7 @@
  */
 
 /** The maximum number of alternative names that the catalogue stores for a station. */
-export const ALSO_MAX = 32;
+export const ALTERNATIVE_NAMES_MAX = 32;
 
 /**
  * The combining accents of the Latin, Greek and Cyrillic scripts. Marks of other scripts are kept, because they distinguish

@@ -10,11 +10,11 @@ export function numbersOf(train: string): readonly string[] {
 }
 
 /** Returns true if `asked` is exactly the train's name or one of its numbers. */
-export const isCalled = (train: string, asked: string): boolean =>
+export const matchesTrain = (train: string, asked: string): boolean =>
   train === asked || numbersOf(train).includes(asked);
 
-/** Like `isCalled`, but ignores case, spaces and hyphens, so that `ice1003` matches ICE 1003. */
-export function isNearlyCalled(train: string, asked: string): boolean {
+/** Like `matchesTrain`, but ignores case, spaces and hyphens, so that `ice1003` matches ICE 1003. */
+export function matchesTrainLoosely(train: string, asked: string): boolean {
   const wanted = normalise(asked);
   return wanted !== '' && [train, ...numbersOf(train)].some((name) => normalise(name) === wanted);
 }
@@ -26,7 +26,11 @@ const normalise = (name: string): string =>
     .replace(/[\s\p{Pd}]/gu, '');
 
 /** Returns the trains that match exactly or, if there are none, those that match approximately. */
-export function trainsCalled<T>(all: readonly T[], asked: string, nameOf: (each: T) => string): readonly T[] {
-  const exact = all.filter((each) => isCalled(nameOf(each), asked));
-  return exact.length > 0 ? exact : all.filter((each) => isNearlyCalled(nameOf(each), asked));
+export function matchingTrains<T>(
+  all: readonly T[],
+  asked: string,
+  nameOf: (each: T) => string,
+): readonly T[] {
+  const exact = all.filter((each) => matchesTrain(nameOf(each), asked));
+  return exact.length > 0 ? exact : all.filter((each) => matchesTrainLoosely(nameOf(each), asked));
 }

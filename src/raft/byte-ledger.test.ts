@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { ByteLedger, entriesBytes, payloadBytes } from './byte-ledger.js';
+import { entriesBytes, OutstandingBytes, payloadBytes } from './byte-ledger.js';
 import { entryOf } from './testing/solo.js';
 
 test('bytes are outstanding until their index is reached, batch by batch', () => {
-  const ledger = new ByteLedger();
+  const ledger = new OutstandingBytes();
   ledger.add(5, 100);
   ledger.add(9, 10);
   expect(ledger.total).toBe(110);
@@ -16,7 +16,7 @@ test('bytes are outstanding until their index is reached, batch by batch', () =>
 });
 
 test('a long queue releases memory while it is in use', () => {
-  const ledger = new ByteLedger();
+  const ledger = new OutstandingBytes();
   for (let index = 1; index <= 1_000; index++) {
     ledger.add(index, 1);
     ledger.releaseTo(index - 3);
@@ -25,7 +25,7 @@ test('a long queue releases memory while it is in use', () => {
 });
 
 test('batch indexes must increase', () => {
-  const ledger = new ByteLedger();
+  const ledger = new OutstandingBytes();
   ledger.add(5, 1);
   expect(() => ledger.add(5, 1)).toThrow();
 });

@@ -28,7 +28,7 @@ export function payloadBytes(payloads: readonly Uint8Array[]): number {
 }
 
 /** A queue with one (last index, bytes) pair for each outstanding batch of entries. */
-export class ByteLedger {
+export class OutstandingBytes {
   #indexes: LogIndex[] = [];
   #sizes: number[] = [];
   #head = 0;

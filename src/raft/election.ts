@@ -82,7 +82,7 @@ function becomeCandidate(raft: Raft): void {
 
 function becomeLeader(raft: Raft): void {
   if (raft.role !== 'candidate') fail('a replica that is not a candidate tried to become leader');
-  raft.succession = undefined;
+  raft.fastFailover = undefined;
   raft.reset(raft.term);
   raft.role = 'leader';
   raft.leader = raft.id;

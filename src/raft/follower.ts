@@ -26,7 +26,7 @@ export function handleAppend(raft: Raft, message: Message): void {
 
 export function handleHeartbeat(raft: Raft, message: Message): void {
   raft.log.commitTo(message.commit);
-  raft.forwardedReads.heardLeader();
+  raft.forwardedReads.onHeartbeat();
   // This response need not wait for a write. It only confirms that we have seen no higher term so far, which a restart cannot
   // undo.
   raft.send(outgoing.heartbeatResp(message.from, raft.id, raft.term, message.readPosition));

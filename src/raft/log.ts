@@ -7,7 +7,7 @@
  */
 
 import { fail } from '../env/invariant.js';
-import { ByteLedger, entriesBytes, entryBytes } from './byte-ledger.js';
+import { entriesBytes, entryBytes, OutstandingBytes } from './byte-ledger.js';
 import type { LogIndex, Term } from './ids.js';
 import type { Entry, SnapshotMetadata } from './message.js';
 import type { RaftStorage } from './storage.js';
@@ -50,7 +50,7 @@ export class RaftLog {
   #snapshotWritten = false;
   #applying: LogIndex;
   /** The bytes that were given to the host to apply and are not yet reported as applied. */
-  readonly #applyingBytes = new ByteLedger();
+  readonly #applyingBytes = new OutstandingBytes();
   #applyPaused = false;
   #applyAwaitsEntries = false;
 

@@ -29,13 +29,13 @@ describe('probing', () => {
 
   test('steps back to the hint, never to or below what is known to match', () => {
     const probed = progress(5, 10);
-    expect(probed.refused(9, 2)).toBe(true);
+    expect(probed.rejected(9, 2)).toBe(true);
     expect(probed.next).toBe(6);
   });
 
   test('ignores the refusal of another probe', () => {
     const probed = progress(0, 10);
-    expect(probed.refused(4, 2)).toBe(false);
+    expect(probed.rejected(4, 2)).toBe(false);
     expect(probed.next).toBe(10);
   });
 });
@@ -71,8 +71,8 @@ describe('replicating', () => {
     const replica = progress(5);
     replica.becomeReplicate();
     replica.sentEntries(4, 10);
-    expect(replica.refused(5, 0)).toBe(false);
-    expect(replica.refused(8, 7)).toBe(true);
+    expect(replica.rejected(5, 0)).toBe(false);
+    expect(replica.rejected(8, 7)).toBe(true);
     expect(replica.next).toBe(6);
   });
 });

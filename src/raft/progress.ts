@@ -134,7 +134,7 @@ export class Progress {
    * @param hint the highest index at which the logs may match
    * @returns false if the rejection is stale and was ignored
    */
-  refused(rejected: LogIndex, hint: LogIndex): boolean {
+  rejected(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === 'replicate') {
       if (rejected <= this.match) return false;
       this.next = this.match + 1;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Hearing } from './quiescence.js';
+import type { ReplicaLiveness } from './quiescence.js';
 import { changeOf } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';
 import { entryOf, Solo } from './testing/solo.js';
@@ -14,7 +14,10 @@ function quiet(): Network {
 }
 
 /** Of a host that has waited long enough to leave them behind, unless it says otherwise. */
-const silent = (...ids: number[]): Hearing => ({ isSilent: (id) => ids.includes(id), leavesSilent: true });
+const silent = (...ids: number[]): ReplicaLiveness => ({
+  isUnresponsive: (id) => ids.includes(id),
+  mayLeaveUnresponsiveBehind: true,
+});
 const asleep = (network: Network) => network.all.filter(({ node }) => node.asleep).map(({ id }) => id);
 
 test('an idle group quiesces, and ticks then change and send nothing', () => {
@@ -63,7 +66,7 @@ describe('a leader stays awake', () => {
 
   test('while the unresponsive voters could elect another leader, even if they are caught up', () => {
     const { node } = quiet().get(1);
-    expect(node.quiesce({ isSilent: (id) => id !== 1, leavesSilent: false })).toBe(false);
+    expect(node.quiesce({ isUnresponsive: (id) => id !== 1, mayLeaveUnresponsiveBehind: false })).toBe(false);
     expect(node.quiesce(silent(2, 3))).toBe(false);
     expect(node.quiesce(silent(2))).toBe(true);
   });
@@ -201,7 +204,7 @@ describe('a dead follower', () => {
   test('keeps its leader awake, until the host says that it may be left behind', () => {
     const { node } = leaderWithout3();
     expect(node.quiesce()).toBe(false);
-    expect(node.quiesce({ ...silent(3), leavesSilent: false })).toBe(false);
+    expect(node.quiesce({ ...silent(3), mayLeaveUnresponsiveBehind: false })).toBe(false);
     expect(node.quiesce(silent(2))).toBe(false);
     expect(node.quiesce(silent(3))).toBe(true);
   });

@@ -202,7 +202,7 @@ function asksAt(solo: Solo, ticks: number): number[] {
 test('a follower whose leader has stopped campaigns early and often, then returns to the normal timeout', () => {
   const solo = new Solo();
   solo.step('heartbeat', 2);
-  solo.node.succeed(1);
+  solo.node.startFastFailover(1);
   const asked = asksAt(solo, 100);
   expect(asked.slice(0, 8)).toEqual([1, 5, 10, 16, 23, 31, 40, 50]);
   expect(asked[8]! - 50).toBeGreaterThanOrEqual(10);
@@ -211,7 +211,7 @@ test('a follower whose leader has stopped campaigns early and often, then return
 test('a head start applies to every attempt, also after the other replicas have voted for themselves', () => {
   const solo = new Solo();
   solo.step('heartbeat', 2);
-  solo.node.succeed(4);
+  solo.node.startFastFailover(4);
   expect(asksAt(solo, 12)).toEqual([4, 11]);
   solo.step('preVoteResp', 3, { term: 2 });
   solo.settle();
@@ -224,7 +224,7 @@ test('a head start applies to every attempt, also after the other replicas have 
 
 test('succeed does nothing on a leader or on a replica without a leader', () => {
   const solo = new Solo();
-  solo.node.succeed(1);
+  solo.node.startFastFailover(1);
   expect(asksAt(solo, 9)).toEqual([]);
 });
 

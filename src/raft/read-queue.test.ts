@@ -60,7 +60,7 @@ describe('a follower’s reads', () => {
     const reads = new ForwardedReads(0);
     reads.add(1);
     reads.send();
-    for (let i = 0; i < 3; i++) reads.heardLeader();
+    for (let i = 0; i < 3; i++) reads.onHeartbeat();
     expect(reads.hasUnsent).toBe(true);
   });
 

@@ -129,7 +129,7 @@ export class ForwardedReads {
    * Counts a heartbeat from the leader. After three heartbeats without a response, the request or its response was probably lost,
    * so the waiting reads are sent again.
    */
-  heardLeader(): void {
+  onHeartbeat(): void {
     if (this.#waiting.length === 0) return;
     this.#heardSinceSent++;
     if (this.#heardSinceSent >= 3) this.#sent = (this.#waiting[0]?.position ?? 1) - 1;

@@ -13,7 +13,7 @@ import { NO_REPLICA } from './ids.js';
 import { maybeLeaveJoint } from './membership.js';
 import type { Message } from './message.js';
 import * as outgoing from './outgoing.js';
-import { handleQuiesce, leavesAsleep, wake } from './quiescence.js';
+import { handleQuiesce, staysQuiesced, wake } from './quiescence.js';
 import type { Raft } from './raft.js';
 import { handleReadAck, handleReadRequest, handleReadResponse } from './reads.js';
 import { handleAppResp, handleHeartbeatResp } from './replication.js';
@@ -24,7 +24,7 @@ export function step(raft: Raft, message: Message): void {
     ignore(raft, message, 'it is for another replica');
     return;
   }
-  if (raft.asleep && !leavesAsleep(raft, message)) wake(raft, message.type);
+  if (raft.asleep && !staysQuiesced(raft, message)) wake(raft, message.type);
   if (message.type === 'voteResp' || message.type === 'preVoteResp') learnCommitted(raft, message);
   if (message.type === 'readIndex') stepRead(raft, message);
   else if (message.term < raft.term) stepLowerTerm(raft, message);
@@ -130,7 +130,7 @@ function stepFollower(raft: Raft, message: Message): void {
   if (fromLeader(message)) {
     raft.electionElapsed = 0;
     raft.leader = message.from;
-    raft.succession = undefined;
+    raft.fastFailover = undefined;
     if (type === 'app') handleAppend(raft, message);
     else if (type === 'heartbeat') handleHeartbeat(raft, message);
     else if (type === 'snap') handleSnapshot(raft, message);

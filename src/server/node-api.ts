@@ -74,12 +74,12 @@ export interface AdminService {
   nodeTraffic(request: pb.NodeTrafficRequest.$Properties): Promise<pb.NodeTrafficResponse.$Properties>;
 }
 
-export interface OwedService {
+export interface OutboxService {
   /**
    * Subscribes a consumer to the outbox tasks of the groups that this node leads.
    * @param send Delivers a batch of tasks. It is never called before `take` has returned.
    */
-  follow(send: (batch: pb.OwedBatch.$Properties) => void): OwedStream;
+  follow(send: (batch: pb.OwedBatch.$Properties) => void): OutboxStream;
   listOwed(
     request: pb.ListOwedRequest.$Properties,
     deadlineMs: number,
@@ -87,7 +87,7 @@ export interface OwedService {
 }
 
 /** The messages from one outbox consumer to the node. */
-export interface OwedStream {
+export interface OutboxStream {
   take(request: pb.FollowRequest): void;
   /** Reports that the consumer has disconnected. Its unfinished tasks are redelivered to other consumers. */
   end(): void;
@@ -125,5 +125,5 @@ export interface Services {
   readonly placement: PlacementService;
   readonly admin: AdminService;
   readonly operations: OperationsService;
-  readonly owed: OwedService;
+  readonly owed: OutboxService;
 }

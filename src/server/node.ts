@@ -17,9 +17,9 @@ import { NodeStore } from '../store/node-store.js';
 import { NodeAdminService } from './api/admin.js';
 import { NodeKvService } from './api/kv.js';
 import { NodeOperationsService } from './api/operations.js';
-import { NodeOwedService } from './api/owed.js';
+import { NodeOutboxService } from './api/owed.js';
 import { NodePlacementService } from './api/placement.js';
-import { SharedAnswers } from './api/shared-answers.js';
+import { ResponseCache } from './api/shared-answers.js';
 import { NodeTicketsService } from './api/tickets.js';
 import type { ClusterMemory } from './host/cluster-memory.js';
 import { firstMeta } from './host/new-group.js';
@@ -55,14 +55,14 @@ export class RailNode implements NodeRef {
   constructor(options: RailNodeOptions) {
     this.#options = options;
     const traffic = new Traffic(options.env.clock);
-    const answers = new SharedAnswers(options.config.limits.answerBytesMax);
+    const answers = new ResponseCache(options.config.limits.answerBytesMax);
     this.services = {
       tickets: new MeteredTickets(new NodeTicketsService(this, answers), traffic, options.env.clock),
       kv: new NodeKvService(this),
       placement: new NodePlacementService(this, answers),
       admin: new NodeAdminService(this, options.vitals ?? (() => ({ rssBytes: 0, cpuSeconds: 0 })), traffic),
       operations: new NodeOperationsService(this),
-      owed: new NodeOwedService(this),
+      owed: new NodeOutboxService(this),
     };
   }
 

@@ -58,7 +58,7 @@ export type Contact = Readonly<z.output<typeof contactSchema>>;
 const updateSchema = contactSchema.extend({ language: language.optional() });
 
 /** The contact details that a buyer asks to set. An empty string counts as absent, as in protobuf. */
-export interface ContactWish {
+export interface ContactUpdate {
   readonly email?: string;
   readonly webhook?: string;
   /** If absent, an unchanged webhook keeps its secret and a new webhook gets a generated one. */
@@ -92,7 +92,7 @@ export class Contacts {
    *   once.
    * @throws RailkvError INVALID_REQUEST
    */
-  async set(buyer: string, update: ContactWish): Promise<Contact> {
+  async set(buyer: string, update: ContactUpdate): Promise<Contact> {
     const parsed = updateSchema.safeParse(
       Object.fromEntries(Object.entries(update).filter(([, value]) => value !== undefined && value !== '')),
     );
@@ -148,10 +148,10 @@ function read(value: Uint8Array): Contact | undefined {
   }
 }
 
-function refused({ issues }: z.ZodError, update: ContactWish): RailkvError {
+function refused({ issues }: z.ZodError, update: ContactUpdate): RailkvError {
   const [issue] = issues;
   const field = String(issue?.path[0]);
-  const given = field === 'secret' ? 'the value' : `'${update[field as keyof ContactWish]}'`;
+  const given = field === 'secret' ? 'the value' : `'${update[field as keyof ContactUpdate]}'`;
   return new RailkvError('INVALID_REQUEST', `${field}: ${given} ${issue?.message}`, { metadata: { field } });
 }
 

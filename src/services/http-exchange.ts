@@ -9,7 +9,7 @@ export interface HttpRequest {
   readonly body: string;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -19,13 +19,13 @@ export interface HttpAnswer {
  * Sends a request to another server. It throws if no response arrives, in which case the server may still have processed the
  * request.
  */
-export type HttpSend = (request: HttpRequest) => Promise<HttpAnswer>;
+export type HttpSend = (request: HttpRequest) => Promise<HttpResponse>;
 
 /** A longer Retry-After is reduced to this value. */
 const RETRY_AFTER_S_MAX = 24 * 3_600;
 
 /** Returns the delay in the response's Retry-After header, or undefined if the header is missing or is not a number of seconds. */
-export function retryAfterMs({ headers }: HttpAnswer): number | undefined {
+export function retryAfterMs({ headers }: HttpResponse): number | undefined {
   const seconds = headers['retry-after'] ?? '';
   return /^\d{1,9}$/.test(seconds) ? 1_000 * Math.min(Number(seconds), RETRY_AFTER_S_MAX) : undefined;
 }

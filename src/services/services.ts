@@ -44,7 +44,7 @@ export interface Worker {
 }
 
 /** One metric sample for /metrics, read at scrape time. */
-export interface Figure {
+export interface MetricSample {
   /** A name that ends in `_total`, such as `railkv_messages_sent_total`, is a counter. Any other is a gauge. */
   readonly name: string;
   readonly help: string;
@@ -52,6 +52,6 @@ export interface Figure {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-export interface HasFigures {
-  figures(): readonly Figure[];
+export interface HasMetrics {
+  figures(): readonly MetricSample[];
 }

@@ -10,7 +10,7 @@ import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
 import { compareEnds, isEmptyRange, overlaps } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
-import type { Hearing } from './driver/hearing.js';
+import type { LatestReports } from './driver/hearing.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -99,7 +99,7 @@ export function adopted(
 }
 
 /** The reason for refusing new groups after a recovery. It lists no nodes, because only the leader knows which ones it waits for. */
-export const NOT_ALL_HEARD =
+export const NOT_ALL_REPORTED =
   'the placement driver was recovered from a lost quorum and may have lost track of running groups: it creates no new group until every surviving node has reported its groups';
 
 /**
@@ -138,7 +138,7 @@ export function reconcile(
   epoch: number,
   { view, reconciledEpoch }: { readonly view: PlacementView; readonly reconciledEpoch: number },
   own: readonly Recovery[],
-  hearing: Pick<Hearing, 'node'>,
+  hearing: Pick<LatestReports, 'node'>,
 ): Reconciling {
   const members = view.nodes().filter(({ state }) => state !== 'removed');
   let recoveries = mergeRecoveries(view.recoveries, own);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ALSO_MAX } from '../proto/station-names.js';
+import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
 import { Catalogue } from './catalogue.js';
 
 function chinese(): Catalogue {
@@ -75,10 +75,10 @@ describe('the catalogue', () => {
     });
 
     it('keeps aliases across later entries, up to the limit', () => {
-      const many = Array.from({ length: 2 * ALSO_MAX }, (_, at) => `name ${at}`);
+      const many = Array.from({ length: 2 * ALTERNATIVE_NAMES_MAX }, (_, at) => `name ${at}`);
       expect(catalogue.enter('x', '', [{ code: 'KK', name: 'Köln Hbf' }]).stations).toEqual([]);
       expect(catalogue.enter('x', '', [{ code: 'KK', name: '', also: many }]).stations).toEqual(['KK']);
-      expect(catalogue.station('KK')?.also).toHaveLength(ALSO_MAX);
+      expect(catalogue.station('KK')?.also).toHaveLength(ALTERNATIVE_NAMES_MAX);
       expect(codes('Cologne Central')).toEqual(['KK']);
     });
   });

@@ -7,7 +7,7 @@
 
 import { compareText, partitionPoint } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
-import { ALSO_MAX, beginsWith, foldedSpellings, foldName } from '../proto/station-names.js';
+import { ALTERNATIVE_NAMES_MAX, beginsWith, foldedSpellings, foldName } from '../proto/station-names.js';
 import { nearNames } from './near-names.js';
 
 export interface CatalogueLine {
@@ -161,7 +161,7 @@ export class Catalogue {
     const held = this.#stations.get(code);
     const name = station.name || held?.name || code;
     const heldAlso = held?.also ?? [];
-    const also = [...new Set([...heldAlso, ...(station.also ?? [])])].slice(0, ALSO_MAX);
+    const also = [...new Set([...heldAlso, ...(station.also ?? [])])].slice(0, ALTERNATIVE_NAMES_MAX);
     if (held?.name === name && also.length === heldAlso.length) return false;
     if (held !== undefined) this.#index(held, (codes) => codes.delete(code));
     const named = { code, name, ...(also.length > 0 && { also }) };

@@ -11,7 +11,7 @@ import { placementFormatOf } from './placement-entry.js';
 import type { PlacementState } from './placement-state.js';
 
 /** The version and the highest supported level that a node has reported. */
-export interface SaidVersion {
+export interface ReportedVersion {
   readonly level: number;
   readonly version: string;
 }

@@ -37,7 +37,7 @@ export interface LeaderReport {
 }
 
 /** Whether the report contains anything that the stored descriptor `held` lacks. */
-export function isNews(held: PlacedGroup, led: LeaderReport): boolean {
+export function hasChanges(held: PlacedGroup, led: LeaderReport): boolean {
   return (
     held.epoch.confVersion < led.epoch.confVersion ||
     held.leader.term < led.term ||

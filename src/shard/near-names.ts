@@ -2,7 +2,7 @@
 import { compareText } from '../env/sorted.js';
 
 /** One folded name of a station. A station may have several. */
-export interface Called {
+export interface StationName {
   readonly code: string;
   readonly name: string;
 }
@@ -12,9 +12,13 @@ export interface Called {
  * @param asked the folded search text
  * @returns at most `limit` stations, best match first
  */
-export function nearNames(asked: string, known: Iterable<Called>, limit: number): readonly Called[] {
+export function nearNames(
+  asked: string,
+  known: Iterable<StationName>,
+  limit: number,
+): readonly StationName[] {
   if (asked === '') return [];
-  const best = new Map<string, { called: Called; score: number }>();
+  const best = new Map<string, { called: StationName; score: number }>();
   for (const called of known) {
     const score = distance(asked, called.name);
     if (score < (best.get(called.code)?.score ?? FAR)) best.set(called.code, { called, score });

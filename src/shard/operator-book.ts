@@ -31,7 +31,7 @@ export type NewOperator = Pick<
   | 'total'
 >;
 
-export class OperatorBook {
+export class OperatorRegistry {
   readonly #running = new Map<number, PlacedOperator>();
   readonly #byGroup = new Map<GroupId, PlacedOperator>();
   readonly #byNode = new Map<string, PlacedOperator>();

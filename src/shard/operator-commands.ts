@@ -2,13 +2,13 @@
  * Applies group 0's commands about operators (see operator.ts) and settings. A plan is validated again when it is applied,
  * because the state may have changed since it was made. All functions are deterministic and accept any input.
  *
- * The text of `sayStep` and the message with which a replaced operator is ended are stored in rows. Do not reword them, because
+ * The text of `describeStep` and the message with which a replaced operator is ended are stored in rows. Do not reword them, because
  * replicas that run different versions compare the digests of their rows.
  */
 
 import type { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
-import { type OperatorStep, sayStep, stepFromWire } from '../proto/operator-steps.js';
+import { describeStep, type OperatorStep, stepFromWire } from '../proto/operator-steps.js';
 import { OPERATOR_KINDS, OPERATOR_RESULTS, type OperatorKind } from '../proto/placement-names.js';
 import type { PlacedGroup } from './descriptor.js';
 import { preferring } from './group-report.js';
@@ -94,7 +94,7 @@ function start(
     node: '',
     kind,
     steps,
-    doing: first === undefined ? '' : sayStep(first),
+    doing: first === undefined ? '' : describeStep(first),
     reason: plan.reason ?? '',
     caller,
     startedMs: timeMs,
@@ -118,7 +118,7 @@ function checkConflicts(
       'CHANGE_PENDING',
       `group ${group.group} has changed since the plan was made: check it and try again`,
     );
-  if (maintenance.on && !goesOnInMaintenance(kind, steps, maintenance.repairs))
+  if (maintenance.on && !isAllowedInMaintenance(kind, steps, maintenance.repairs))
     return refuse(
       'CHANGE_PENDING',
       'the cluster is in maintenance, so nothing is moved: to end it, run railkv maintenance off',
@@ -136,7 +136,7 @@ function checkConflicts(
  * Whether an operator may run during maintenance. That is true for operators that an administrator requested, for leadership
  * transfers off a draining node, and for repairs if `repairs` is set.
  */
-export function goesOnInMaintenance(
+export function isAllowedInMaintenance(
   kind: OperatorKind,
   steps: readonly OperatorStep[],
   repairs: boolean,

@@ -6,7 +6,7 @@
 import type { Reason } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
-import { ALSO_MAX } from '../proto/station-names.js';
+import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
 
 export interface PlacementRefusal {
   readonly kind: 'refused';
@@ -112,9 +112,12 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
           `line ${line.line} has a station whose code or name is invalid: "${station.code ?? ''}"`,
         );
       const also = station.also ?? [];
-      if (also.length > ALSO_MAX || !also.every((text) => text !== '' && isText(text, NAME_BYTES_MAX)))
+      if (
+        also.length > ALTERNATIVE_NAMES_MAX ||
+        !also.every((text) => text !== '' && isText(text, NAME_BYTES_MAX))
+      )
         return invalid(
-          `station ${station.code} of line ${line.line} has more than ${ALSO_MAX} aliases, or one that is empty, too long or not printable`,
+          `station ${station.code} of line ${line.line} has more than ${ALTERNATIVE_NAMES_MAX} aliases, or one that is empty, too long or not printable`,
         );
     }
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { placementCopies } from './placement-copies.js';
+import { placementReplicaCount } from './placement-copies.js';
 import { DrivenCluster } from './testing/driven-cluster.js';
 import { apply, BOOTSTRAP, MemoryBucket, machineOn } from './testing/machine.js';
 
@@ -33,7 +33,8 @@ const decommission = (driven: DrivenCluster, nodeId: string) =>
 
 describe('the replicas of group 0', () => {
   it('match the configured number if enough nodes remain, and are an odd number otherwise', () => {
-    const wanted = (asked: number) => [1, 2, 3, 4, 5, 6, 9].map((staying) => placementCopies(asked, staying));
+    const wanted = (asked: number) =>
+      [1, 2, 3, 4, 5, 6, 9].map((staying) => placementReplicaCount(asked, staying));
     expect(wanted(5)).toEqual([1, 2, 3, 3, 5, 5, 5]);
     expect(wanted(7)).toEqual([1, 2, 3, 3, 5, 5, 7]);
     expect(wanted(3)).toEqual([1, 2, 3, 3, 3, 3, 3]);

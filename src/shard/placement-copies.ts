@@ -13,7 +13,7 @@ const LEAST_ODD = 3;
  * @param asked the configured number of replicas of group 0
  * @param staying the number of nodes that are neither removed nor being decommissioned
  */
-export function placementCopies(asked: number, staying: number): number {
+export function placementReplicaCount(asked: number, staying: number): number {
   if (staying >= asked) return asked;
   if (staying < LEAST_ODD) return Math.max(1, staying);
   return staying >= MOST ? MOST : LEAST_ODD;

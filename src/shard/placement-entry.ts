@@ -30,7 +30,7 @@ function hasFurtherNames({ lines }: pb.RegisterLinesRequest.$Properties): boolea
  * Removes station aliases, which older nodes cannot store. Until the next import, the stations are found only by code and main
  * name.
  */
-export function withoutFurtherNames(
+export function withoutStationAliases(
   request: pb.RegisterLinesRequest.$Properties,
 ): pb.RegisterLinesRequest.$Properties {
   const lines = (request.lines ?? []).map((line) => ({

@@ -14,7 +14,7 @@ import { salesFromWire, salesToWire } from '../proto/placement-names.js';
 import { LEVEL_OF, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { BucketId, BucketStore, Rows } from '../store/bucket.js';
 import type { ApplyContext, StateMachine, StateMachineFactory } from '../store/state-machine.js';
-import { adopted, NOT_ALL_HEARD, nextGroupId, noteRecoveries } from './after-recovery.js';
+import { adopted, NOT_ALL_REPORTED, nextGroupId, noteRecoveries } from './after-recovery.js';
 import type { CatalogueStation } from './catalogue.js';
 import { raiseLevel } from './cluster-level.js';
 import {
@@ -35,7 +35,7 @@ import {
   setNodeLabels,
   setNodeState,
 } from './node-commands.js';
-import type { OperatorBook } from './operator-book.js';
+import type { OperatorRegistry } from './operator-book.js';
 import { endOperators, setSettings, startOperators, updateOperators } from './operator-commands.js';
 import { Loads, lineRange, placeGroup } from './place-group.js';
 import type { PlacementAnswer } from './placement-answer.js';
@@ -151,7 +151,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /** The running and finished operators. Do not keep the reference, because `adopt` replaces the object. */
-  get operators(): OperatorBook {
+  get operators(): OperatorRegistry {
     return this.#state.operators;
   }
 
@@ -328,7 +328,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       stationsOf.set(line, all);
     }
     if (fresh.size > 0 && recoveryEpoch > this.#state.head.reconciledEpoch)
-      return refuse('RECOVERY_PENDING', NOT_ALL_HEARD);
+      return refuse('RECOVERY_PENDING', NOT_ALL_REPORTED);
     const { defaultAckQuorum } = this.#state.head;
     if (fresh.size > 0 && able < defaultAckQuorum)
       return refuse(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pb } from '../proto/index.js';
-import { PART_BYTES_MAX, partsOf, wholeOf } from './placement-parts.js';
+import { joinDelta, PART_BYTES_MAX, splitDelta } from './placement-parts.js';
 
 const NODES = [{ nodeId: 'n1', labels: {}, revision: 3 }];
 const LONG = 'n'.repeat(60);
@@ -20,27 +20,27 @@ const delta = (groups: number): pb.PlacementDelta.$Properties => ({
 describe('partsOf', () => {
   it('splits a delta of many groups into bounded messages that reassemble to the original', () => {
     const asked = delta(20_000);
-    const parts = [...partsOf(asked)];
+    const parts = [...splitDelta(asked)];
     expect(parts.length).toBeGreaterThan(3);
     for (const part of parts) {
       expect(part.revision).toBe(7);
       expect(pb.PlacementDelta.encode(part).finish().length).toBeLessThan(1.2 * PART_BYTES_MAX);
     }
     expect(parts.slice(1).flatMap(({ nodes }) => nodes ?? [])).toEqual([]);
-    expect(wholeOf(parts)).toEqual(asked);
+    expect(joinDelta(parts)).toEqual(asked);
   });
 
   it('yields one part for an empty or small delta', () => {
     for (const groups of [0, 1]) {
-      const parts = [...partsOf(delta(groups))];
+      const parts = [...splitDelta(delta(groups))];
       expect(parts).toHaveLength(1);
-      expect(wholeOf(parts)).toEqual(delta(groups));
+      expect(joinDelta(parts)).toEqual(delta(groups));
     }
   });
 });
 
 describe('wholeOf', () => {
   it('returns undefined for an empty stream', () => {
-    expect(wholeOf([])).toBeUndefined();
+    expect(joinDelta([])).toBeUndefined();
   });
 });

@@ -10,7 +10,7 @@ type Delta = pb.PlacementDelta.$Properties;
 export const PART_BYTES_MAX = 1_024 * 1_024;
 
 /** Yields at least one part. The first part also carries all fields other than `groups`. */
-export function* partsOf({ groups, ...head }: Delta): Generator<Delta, void, undefined> {
+export function* splitDelta({ groups, ...head }: Delta): Generator<Delta, void, undefined> {
   let part: Delta = head;
   let held: pb.GroupDescriptor.$Properties[] = [];
   let bytes = 0;
@@ -29,7 +29,7 @@ export function* partsOf({ groups, ...head }: Delta): Generator<Delta, void, und
 }
 
 /** @param parts all parts of one delta, in order */
-export function wholeOf(parts: readonly Delta[]): Delta | undefined {
+export function joinDelta(parts: readonly Delta[]): Delta | undefined {
   const [first] = parts;
   return first && { ...first, groups: parts.flatMap(({ groups }) => groups ?? []) };
 }

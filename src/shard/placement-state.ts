@@ -18,7 +18,7 @@ import {
   type PlacedNode,
 } from './descriptor.js';
 import { operatorFromWire, operatorToWire, type PlacedOperator } from './operator.js';
-import { OperatorBook, type OperatorCounters } from './operator-book.js';
+import { type OperatorCounters, OperatorRegistry } from './operator-book.js';
 import {
   COUNTERS_ROW,
   decodeHead,
@@ -55,7 +55,7 @@ const EMPTY_HEAD: PlacementHead = {
 export class PlacementState {
   readonly view = new PlacementView();
   readonly catalogue = new Catalogue();
-  readonly operators = new OperatorBook((id) => {
+  readonly operators = new OperatorRegistry((id) => {
     this.#dirty.add(operatorRow(id));
     this.#dirty.add(COUNTERS_ROW);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { apartSince, lostIn, lostNodes, mergeRecoveries } from './recoveries.js';
+import { lostIn, lostNodes, mergeRecoveries, splitBrainEpoch } from './recoveries.js';
 
 const recovery = (epoch: number, id: string, ...lost: string[]) => ({ epoch, id, lostNodes: lost });
 
@@ -15,14 +15,14 @@ describe('recoveries', () => {
   });
 
   it('with the same epoch and different ids are a split brain', () => {
-    expect(apartSince([recovery(1, 'a')], [recovery(1, 'b')])).toBe(1);
-    expect(apartSince([recovery(1, 'a'), recovery(2, 'c')], [recovery(2, 'd')])).toBe(2);
+    expect(splitBrainEpoch([recovery(1, 'a')], [recovery(1, 'b')])).toBe(1);
+    expect(splitBrainEpoch([recovery(1, 'a'), recovery(2, 'c')], [recovery(2, 'd')])).toBe(2);
   });
 
   it('do not conflict if one side knows fewer or has no ids', () => {
-    expect(apartSince([recovery(1, 'a')], [recovery(1, 'a'), recovery(2, 'b')])).toBeUndefined();
-    expect(apartSince([recovery(1, 'a')], [])).toBeUndefined();
-    expect(apartSince([recovery(1, 'a')], [recovery(1, '')])).toBeUndefined();
-    expect(apartSince([recovery(1, '')], [recovery(1, 'b')])).toBeUndefined();
+    expect(splitBrainEpoch([recovery(1, 'a')], [recovery(1, 'a'), recovery(2, 'b')])).toBeUndefined();
+    expect(splitBrainEpoch([recovery(1, 'a')], [])).toBeUndefined();
+    expect(splitBrainEpoch([recovery(1, 'a')], [recovery(1, '')])).toBeUndefined();
+    expect(splitBrainEpoch([recovery(1, '')], [recovery(1, 'b')])).toBeUndefined();
   });
 });

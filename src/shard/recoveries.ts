@@ -59,7 +59,7 @@ export const lostIn = (recoveries: readonly Recovery[], node: string): Recovery 
  * same ids but different logs.
  * @returns that epoch, or undefined if there is none
  */
-export function apartSince(own: readonly Recovery[], theirs: readonly Recovery[]): number | undefined {
+export function splitBrainEpoch(own: readonly Recovery[], theirs: readonly Recovery[]): number | undefined {
   const rival = own.find(({ epoch, id }) => {
     const same = theirs.filter((each) => each.epoch === epoch && each.id !== '');
     return id !== '' && same.length > 0 && same.every((each) => each.id !== id);

@@ -166,7 +166,7 @@ export class GroupPart {
   }
 
   /** Updates the in-memory log. Call it once the batch is durable. */
-  tell(log: GroupLog): void {
+  applyTo(log: GroupLog): void {
     for (const step of this.steps) {
       switch (step.kind) {
         case 'reset':

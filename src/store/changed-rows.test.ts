@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ChangedRows } from './changed-rows.js';
 import { fromLatin1, toLatin1 } from './latin1.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 
 /** Empty, small, around what shares a chunk, and larger than a chunk. */
 const length = fc.oneof(fc.nat(300), fc.integer({ min: 8_180, max: 8_200 }), fc.constantFrom(0, 70_000));
@@ -23,7 +23,7 @@ describe('changed rows', () => {
         });
         const written = [...changed.operations((row) => fromLatin1(row))].map((op) => [
           toLatin1(op.key),
-          op.type === 'put' ? toLatin1(unseal(op.key, op.value)!) : undefined,
+          op.type === 'put' ? toLatin1(verifyChecksum(op.key, op.value)!) : undefined,
         ]);
         expect(written).toEqual([...last]);
         for (const { value, text } of read) expect(value && toLatin1(value)).toBe(text);

@@ -7,7 +7,7 @@
  */
 import type { RowKey } from './bucket.js';
 import type { Op } from './engine.js';
-import { SEAL_BYTES, sealInPlace } from './sealed.js';
+import { appendChecksumInPlace, CHECKSUM_BYTES } from './sealed.js';
 
 /** Chunks start small and double up to this size, because an import changes a few small rows in each of thousands of buckets. */
 const CHUNK_BYTES_MAX = 64 * 1_024;
@@ -38,7 +38,7 @@ export class ChangedRows {
   }
 
   #allocate(length: number): Uint8Array {
-    const sealed = length + SEAL_BYTES;
+    const sealed = length + CHECKSUM_BYTES;
     if (sealed > SHARING_BYTES_MAX) return new Uint8Array(new ArrayBuffer(sealed), 0, length);
     if (this.#used + sealed > this.#chunk.byteLength) {
       this.#chunk = new ArrayBuffer(Math.max(sealed, Math.min(this.#usedInAll, CHUNK_BYTES_MAX)));
@@ -53,7 +53,9 @@ export class ChangedRows {
   *operations(keyOf: (row: RowKey) => Uint8Array): Generator<Op, void> {
     for (const [row, value] of this.#rows) {
       const key = keyOf(row);
-      yield value === undefined ? { type: 'del', key } : { type: 'put', key, value: sealInPlace(key, value) };
+      yield value === undefined
+        ? { type: 'del', key }
+        : { type: 'put', key, value: appendChecksumInPlace(key, value) };
     }
   }
 }

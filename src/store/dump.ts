@@ -8,11 +8,11 @@ import {
   decodeEntry,
   decodeEntryKey,
   decodeGroupRecord,
+  decodeHeadRow,
   decodeRecordKey,
   ENTRIES,
   HEAD_KEY,
   RECORDS,
-  unsealHead,
 } from './log-layout.js';
 import {
   decodeDigestKey,
@@ -31,7 +31,7 @@ import {
 } from './physical-key.js';
 import { decodeDamage, decodeRecovery, decodeTombstone } from './replica-records.js';
 import { scanAll } from './scan-all.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 import { decodeIntent } from './snapshot-install.js';
 
 export interface DumpedRow {
@@ -71,7 +71,7 @@ export async function* dumpLog(disk: Disk, group?: GroupId): AsyncGenerator<Dump
   const engine = await disk.openEngine('log', { create: false });
   try {
     const [headValue] = await engine.getMany([HEAD_KEY]);
-    const head = headValue === undefined ? undefined : unsealHead(headValue);
+    const head = headValue === undefined ? undefined : decodeHeadRow(headValue);
     const base = { database: 'log' as const, bytes: new Uint8Array(0) };
     yield {
       ...base,
@@ -86,7 +86,7 @@ export async function* dumpLog(disk: Disk, group?: GroupId): AsyncGenerator<Dump
     for await (const pairs of scanAll(engine, RECORDS, CHUNK_BYTES)) {
       for (const { key, value } of pairs) {
         const of = decodeRecordKey(key);
-        const bytes = unseal(key, value);
+        const bytes = verifyChecksum(key, value);
         const record = bytes !== undefined && of?.kind === 'group' ? decodeGroupRecord(bytes) : undefined;
         if (of !== undefined && record !== undefined) chains.set(of.group, record.start.chain);
         if (group !== undefined && of?.group !== group) continue;
@@ -146,7 +146,7 @@ export async function* dumpState(disk: Disk, group?: GroupId): AsyncGenerator<Du
     for await (const pairs of scanAll(engine, METAS, CHUNK_BYTES)) {
       for (const { key, value } of pairs) {
         const of = decodeMetaKey(key);
-        const bytes = unseal(key, value);
+        const bytes = verifyChecksum(key, value);
         const meta = bytes === undefined ? undefined : decodeGroupMeta(bytes);
         if (group !== undefined && of !== group) continue;
         if (group !== undefined && meta !== undefined) spans = ownedSpans(group, meta.range);
@@ -171,11 +171,11 @@ export async function* dumpState(disk: Disk, group?: GroupId): AsyncGenerator<Du
         for await (const pairs of scanAll(engine, tableRange(table, span), CHUNK_BYTES))
           for (const { key, value } of pairs)
             yield table === TABLE_DIGESTS
-              ? digestRow(key, unseal(key, value))
-              : plainRow(key, unseal(key, value));
+              ? digestRow(key, verifyChecksum(key, value))
+              : plainRow(key, verifyChecksum(key, value));
     const staged = group === undefined ? STAGED : stagedRange(group);
     for await (const pairs of scanAll(engine, staged, CHUNK_BYTES))
-      for (const { key, value } of pairs) yield stagedRow(key, unseal(key, value));
+      for (const { key, value } of pairs) yield stagedRow(key, verifyChecksum(key, value));
   } finally {
     await engine.close();
   }

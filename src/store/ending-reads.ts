@@ -13,7 +13,7 @@ const UNREADABLE = 'a database of this node can no longer be read';
 
 const isUnusable = (error: unknown): boolean => error instanceof StoreError && error.code === 'UNUSABLE';
 
-export function endingReads(engine: Engine, env: Env): Engine {
+export function withFatalReads(engine: Engine, env: Env): Engine {
   const read = async <T>(reading: Promise<T>): Promise<T> => {
     try {
       return await reading;

@@ -30,7 +30,7 @@ export class GroupLog implements RaftStorage {
   /** Incremented when entries are overwritten, so that a fetch in progress can tell that its result is stale. */
   #generation = 0;
   /** The lowest range for which `entries` returned 'unavailable'. The host should fetch it. */
-  wish: { readonly low: LogIndex; readonly high: LogIndex } | undefined;
+  wantedRange: { readonly low: LogIndex; readonly high: LogIndex } | undefined;
 
   constructor(
     readonly group: GroupId,
@@ -87,7 +87,7 @@ export class GroupLog implements RaftStorage {
       if (found !== undefined) return found;
     }
     // Prefer the lowest range, so that applying is served first. The other reader will ask again.
-    if (this.wish === undefined || low < this.wish.low) this.wish = { low, high };
+    if (this.wantedRange === undefined || low < this.wantedRange.low) this.wantedRange = { low, high };
     return 'unavailable';
   }
 
@@ -118,7 +118,7 @@ export class GroupLog implements RaftStorage {
    * @throws StoreError DAMAGED if the checksum chain is broken. The replica then stops.
    */
   async fetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<void> {
-    this.wish = undefined;
+    this.wantedRange = undefined;
     if (await this.#tryFetch(low, high, bytesMax)) return;
     // A concurrent overwrite also breaks the chain. Wait for pending writes and retry before reporting corruption.
     await this.settled();

@@ -30,7 +30,7 @@ import {
   rowKey,
   TABLE_DIGESTS,
 } from './physical-key.js';
-import { seal, unseal } from './sealed.js';
+import { verifyChecksum, withChecksum } from './sealed.js';
 import { metaOp, type StateStore } from './state-store.js';
 import { StoreError } from './store-error.js';
 
@@ -127,7 +127,7 @@ async function digestsOf(
   for await (const { key, value } of state.rowsOf(TABLE_DIGESTS, parent.spans)) {
     const bucket = decodeDigestKey(key);
     if (bucket === undefined || counted.has(bucket)) continue;
-    const bytes = unseal(key, value);
+    const bytes = verifyChecksum(key, value);
     const digest = bytes === undefined ? undefined : decodeBucketDigest(bytes);
     if (digest === undefined)
       throw new StoreError('DAMAGED', `the digest at ${Buffer.from(key).toString('hex')} is corrupt`);
@@ -162,7 +162,7 @@ function firstRows(rows: readonly FirstRow[], child: GroupId, range: KeyRange, o
   for (const { bucket, row, value } of rows) {
     if (!owns(spans, bucket, row)) fail(`a first row of group ${child} is not its own`);
     const key = rowKey(bucket, row);
-    ops.push({ type: 'put', key, value: seal(key, value) });
+    ops.push({ type: 'put', key, value: withChecksum(key, value) });
     buckets.set(bucket, plusRow(buckets.get(bucket) ?? EMPTY_BUCKET, rowHash(key, value)));
   }
   let sum = ZERO_DIGEST;

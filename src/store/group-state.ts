@@ -28,7 +28,7 @@ import {
 } from './physical-key.js';
 import { readBucket, storedDigest, storedValue } from './read-bucket.js';
 import { type BucketChanges, RowsView } from './rows-view.js';
-import { seal } from './sealed.js';
+import { withChecksum } from './sealed.js';
 import { costOf, inSlices, WRITE_SLICE } from './slices.js';
 import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
 import { StoreError } from './store-error.js';
@@ -314,7 +314,7 @@ export class GroupState implements PagedStore {
     const chain = await this.parts.chainAt(this.group, unchained.applied.index);
     const meta = { ...unchained, chain };
     const key = metaKey(this.group);
-    ops.push({ type: 'put', key, value: seal(key, encodeGroupMeta(meta)) });
+    ops.push({ type: 'put', key, value: withChecksum(key, encodeGroupMeta(meta)) });
     await this.#composeRows(ops);
     try {
       await this.parts.engine.write(ops, { sync: true });

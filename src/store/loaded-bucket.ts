@@ -7,7 +7,7 @@ import { ChangedRows } from './changed-rows.js';
 import { type Digest, rowHash } from './digest.js';
 import type { Op } from './engine.js';
 import { isUndigested, rowKey } from './physical-key.js';
-import { seal } from './sealed.js';
+import { withChecksum } from './sealed.js';
 
 export class LoadedBucket {
   readonly #hashes = new Map<RowKey, Digest>();
@@ -100,5 +100,5 @@ export class LoadedBucket {
 export function digestOp(key: Uint8Array, summary: BucketDigest): Op {
   return summary.rows === 0
     ? { type: 'del', key }
-    : { type: 'put', key, value: seal(key, encodeBucketDigest(summary)) };
+    : { type: 'put', key, value: withChecksum(key, encodeBucketDigest(summary)) };
 }

@@ -13,7 +13,7 @@ import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
 import type { Entry, HardState } from '../raft/message.js';
 import type { Digest } from './digest.js';
 import type { BoundedRange, Range } from './engine.js';
-import { readU32, readU53, seal, unseal, writeU32, writeU53 } from './sealed.js';
+import { readU32, readU53, verifyChecksum, withChecksum, writeU32, writeU53 } from './sealed.js';
 import { smallBytes } from './small-bytes.js';
 
 const TABLE_HEAD = 1;
@@ -44,10 +44,10 @@ export function decodeHead(bytes: Uint8Array): Head | undefined {
   return { seq: readU53(bytes, 0), digest: { high: readU32(bytes, 8), low: readU32(bytes, 12) } };
 }
 
-export const sealHead = (head: Head): Uint8Array => seal(HEAD_KEY, encodeHead(head));
+export const encodeHeadRow = (head: Head): Uint8Array => withChecksum(HEAD_KEY, encodeHead(head));
 
-export function unsealHead(value: Uint8Array): Head | undefined {
-  const bytes = unseal(HEAD_KEY, value);
+export function decodeHeadRow(value: Uint8Array): Head | undefined {
+  const bytes = verifyChecksum(HEAD_KEY, value);
   return bytes === undefined ? undefined : decodeHead(bytes);
 }
 

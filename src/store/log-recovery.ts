@@ -16,6 +16,7 @@ import {
   decodeEntryKey,
   decodeGroupRecord,
   decodeHead,
+  decodeHeadRow,
   decodeRecordKey,
   ENTRIES,
   type GroupRecord,
@@ -23,11 +24,10 @@ import {
   type Head,
   RECORDS,
   type RecordKind,
-  unsealHead,
 } from './log-layout.js';
 import { RecordTable } from './record-table.js';
 import { scanAll } from './scan-all.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 export interface RecoveredRecords {
@@ -61,7 +61,7 @@ export async function recoverRecords(
 ): Promise<RecoveredRecords> {
   const [headValue] = await engine.getMany([HEAD_KEY]);
   if (headValue === undefined) throw damaged('its head is missing');
-  const head = unsealHead(headValue);
+  const head = decodeHeadRow(headValue);
   if (head === undefined) throw damaged('its head is corrupt');
   const recorded = decodeHead(slot);
   if (recorded === undefined) throw damaged('the slot file has no valid head');
@@ -76,7 +76,7 @@ export async function recoverRecords(
   for await (const pairs of scanAll(engine, RECORDS, bytesMax)) {
     for (const { key, value: sealed } of pairs) {
       const of = decodeRecordKey(key);
-      const value = unseal(key, sealed);
+      const value = verifyChecksum(key, sealed);
       if (of === undefined || value === undefined)
         throw damaged(`record ${Buffer.from(key).toString('hex')} is corrupt`);
       table.put(of.kind, of.group, value);

@@ -19,13 +19,13 @@ import type { StoreLimits } from './limits.js';
 import {
   ENTRIES,
   encodeHead,
+  encodeHeadRow,
   entryDiskBytes,
   entryKey,
   type GroupRecord,
   HEAD_KEY,
   type Head,
   type RecordKind,
-  sealHead,
 } from './log-layout.js';
 import type { Holding } from './reclaimer.js';
 import type { RecordTable } from './record-table.js';
@@ -302,7 +302,7 @@ export class LogStore {
     if (ops.length === 0) return;
     this.#seq += 1;
     const head = { seq: this.#seq, digest: records.digest };
-    ops.push({ type: 'put', key: HEAD_KEY, value: sealHead(head) });
+    ops.push({ type: 'put', key: HEAD_KEY, value: encodeHeadRow(head) });
     this.#recordSlot();
     await Promise.all([engine.write(ops, { sync: true }), this.#slotWrite]);
     this.#durable = head;
@@ -354,7 +354,7 @@ export class LogStore {
       const log = this.#logs.get(group) ?? this.adopt(group, newRecord(part.record.replica));
       const before = log.memoryBytes;
       const start = log.firstIndex();
-      part.tell(log);
+      part.applyTo(log);
       this.#memoryBytes += log.memoryBytes - before;
       part.completes?.();
       if (log.firstIndex() > start) void this.#clean(group, start, log.firstIndex() - 1);

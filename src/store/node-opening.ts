@@ -2,7 +2,7 @@
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
-import { endingReads } from './ending-reads.js';
+import { withFatalReads } from './ending-reads.js';
 import type { Disk, Engine } from './engine.js';
 import type { GroupMeta } from './group-meta.js';
 import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './identity.js';
@@ -12,13 +12,13 @@ import { startLog } from './log-start.js';
 import { LogStore } from './log-store.js';
 import { type GroupFindings, judge, type RecoveredReplica } from './node-recovery.js';
 import type { NodeParts, OpenOptions } from './node-store.js';
-import { PeerLives } from './peer-lives.js';
-import { raisingFormat } from './raising-format.js';
+import { PeerBootIds } from './peer-lives.js';
+import { withFormatUpgrade } from './raising-format.js';
 import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { giveUpReserveWhenFull, keepReserve } from './reserve.js';
 import { SLOTS_FILE, SlotFile } from './slot-file.js';
 import { metadataOf } from './snapshot-export.js';
-import { decodeIntent, putInPlace, type SnapshotIntent } from './snapshot-install.js';
+import { decodeIntent, installRows, type SnapshotIntent } from './snapshot-install.js';
 import { readStaged, type Staged, Staging, stagedGroups } from './staging.js';
 import { recoverMetas } from './state-recovery.js';
 import { StateStore } from './state-store.js';
@@ -39,16 +39,16 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
         return await openExisting(disk, name);
       });
       engines.push(engine);
-      return endingReads(engine, options.env);
+      return withFatalReads(engine, options.env);
     };
     const logEngine = await open('log');
     const stateEngine = await open('state');
     await giveUpReserve(); // safe now, because holding the database locks excludes other processes
-    const peerLives = await PeerLives.open(disk, options.env);
+    const peerLives = await PeerBootIds.open(disk, options.env);
     files.push(peerLives);
     const life = 1 + Math.floor(options.env.random.next() * 2 ** 32);
     const raised = new OpenIdentity(file, await raiseIncarnation(file, identity, life), options.env);
-    const recovery = new Recovery(logEngine, raisingFormat(stateEngine, raised), slots, options, limits);
+    const recovery = new Recovery(logEngine, withFormatUpgrade(stateEngine, raised), slots, options, limits);
     const recovered = await recovery.run();
     await keepReserve(disk, limits.reserveBytes);
     return {
@@ -57,7 +57,7 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
       limits,
       identity: raised,
       slots,
-      peerLives,
+      peerBootIds: peerLives,
       engines,
       ...recovered,
     };
@@ -304,7 +304,7 @@ class Recovery {
     const { meta } = staged;
     const { group, replica } = meta;
     try {
-      await putInPlace({ log, state, staging: this.#staging }, staged);
+      await installRows({ log, state, staging: this.#staging }, staged);
       return { kind: 'live', group, replica, meta };
     } catch (error) {
       if (!(error instanceof StoreError) || error.code !== 'DAMAGED') throw error;

@@ -9,7 +9,7 @@ import type { GroupMeta } from './group-meta.js';
 import { metaAfter } from './group-recovery.js';
 import type { GroupRecord } from './log-layout.js';
 import type { RecoveryRecord } from './replica-records.js';
-import { isMeant, type SnapshotIntent } from './snapshot-install.js';
+import { matchesIntent, type SnapshotIntent } from './snapshot-install.js';
 import type { Staged } from './staging.js';
 
 export type RecoveredReplica =
@@ -93,7 +93,7 @@ export async function judge(found: GroupFindings): Promise<Verdict> {
 }
 
 function install({ group, staged, meta }: GroupFindings, intent: SnapshotIntent): Verdict {
-  if (isMeant(intent, staged)) return { kind: 'finishInstall', staged };
+  if (matchesIntent(intent, staged)) return { kind: 'finishInstall', staged };
   const reason = `the snapshot at ${intent.index} that was being installed is incomplete`;
   return { kind: 'damaged', group, replica: intent.replica, reason, meta };
 }

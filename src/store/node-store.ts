@@ -19,17 +19,17 @@ import { type SplitRequest, split } from './group-split.js';
 import type { GroupState } from './group-state.js';
 import { createIdentity, type NodeIdentity, type OpenIdentity, readIdentity } from './identity.js';
 import { STORE_LIMITS, type StoreLimits } from './limits.js';
-import { encodeHead, firstChain, HEAD_KEY, sealHead } from './log-layout.js';
+import { encodeHead, encodeHeadRow, firstChain, HEAD_KEY } from './log-layout.js';
 import { startLog } from './log-start.js';
 import type { LogStore } from './log-store.js';
 import { openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
-import { PeerLives } from './peer-lives.js';
+import { PeerBootIds } from './peer-lives.js';
 import { Reclaimer } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { keepReserve } from './reserve.js';
 import { SLOTS_FILE, SlotFile } from './slot-file.js';
-import { encodeIntent, metaOfHeader, putInPlace } from './snapshot-install.js';
+import { encodeIntent, installRows, metaOfHeader } from './snapshot-install.js';
 import type { Staged, Staging } from './staging.js';
 import type { StateStore } from './state-store.js';
 import { StoreError } from './store-error.js';
@@ -62,7 +62,7 @@ export interface NodeParts {
   readonly limits: StoreLimits;
   readonly identity: OpenIdentity;
   readonly slots: SlotFile;
-  readonly peerLives: PeerLives;
+  readonly peerBootIds: PeerBootIds;
   readonly engines: readonly Engine[];
   readonly log: LogStore;
   readonly state: StateStore;
@@ -104,10 +104,10 @@ export class NodeStore {
     const state = await disk.openEngine('state', { create: true });
     await state.close();
     const log = await disk.openEngine('log', { create: true });
-    await log.write([{ type: 'put', key: HEAD_KEY, value: sealHead(head) }], { sync: true });
+    await log.write([{ type: 'put', key: HEAD_KEY, value: encodeHeadRow(head) }], { sync: true });
     await log.close();
     await (await SlotFile.create(disk, SLOTS_FILE, encodeHead(head))).close();
-    await PeerLives.create(disk);
+    await PeerBootIds.create(disk);
     await keepReserve(disk, { ...STORE_LIMITS, ...limits }.reserveBytes);
     await createIdentity(disk, identity.cluster, identity.node); // written last, because it marks the store as complete
   }
@@ -137,8 +137,8 @@ export class NodeStore {
   }
 
   /** The boot ids of the other nodes. */
-  get peerLives(): PeerLives {
-    return this.parts.peerLives;
+  get peerBootIds(): PeerBootIds {
+    return this.parts.peerBootIds;
   }
 
   get log(): LogStore {
@@ -244,7 +244,7 @@ export class NodeStore {
     state.claim(group, [...state.claimed(group), range]);
     await log.setRecord(group, 'intent', encodeIntent(group, replica, meta));
     try {
-      await putInPlace(this.parts, staged);
+      await installRows(this.parts, staged);
     } catch (error) {
       // The next start retries the install, and marks the replica as damaged if the staged rows are corrupt.
       return die(env, `the staged snapshot of group ${group} could not be installed`, error);
@@ -312,7 +312,7 @@ export class NodeStore {
   }
 
   /** Whether a split in progress is creating this group. It must not be removed until the split is done. */
-  isBeingBorn(group: GroupId): boolean {
+  isSplitChildPending(group: GroupId): boolean {
     return this.#splitChildren.has(group);
   }
 
@@ -411,7 +411,7 @@ export class NodeStore {
     try {
       for (const engine of this.parts.engines) await engine.close();
       await this.parts.slots.close();
-      await this.parts.peerLives.close();
+      await this.parts.peerBootIds.close();
       await this.parts.identity.close();
     } catch (error) {
       return die(this.parts.env, 'the store could not be closed', error);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { DiskError } from './memory/faults.js';
 import { MemoryDisk } from './memory/memory-disk.js';
-import { PEERS_FILE, PeerLives } from './peer-lives.js';
+import { PEERS_FILE, PeerBootIds } from './peer-lives.js';
 import { newDisk, openNode, testEnv } from './testing/world.js';
 
 const turns = async (): Promise<void> => {
@@ -13,15 +13,15 @@ const FILE_BYTES = 2 * 64 * 1024;
 describe('the boot ids of peers', () => {
   test('are persisted in batches, and survive a power cut', async () => {
     const disk = new MemoryDisk();
-    const lives = await PeerLives.open(disk, testEnv());
-    lives.note('n2', { incarnation: 5, life: 77 });
+    const lives = await PeerBootIds.open(disk, testEnv());
+    lives.record('n2', { incarnation: 5, life: 77 });
     expect(lives.isDurable('n2', 5)).toBe(false);
-    lives.note('n3', { incarnation: 2, life: 33 });
-    lives.note('n2', { incarnation: 6, life: 78 });
+    lives.record('n3', { incarnation: 2, life: 33 });
+    lives.record('n2', { incarnation: 6, life: 78 });
     await turns();
     expect([5, 6, 7].map((incarnation) => lives.isDurable('n2', incarnation))).toEqual([true, true, false]);
     disk.crash();
-    const again = await PeerLives.open(disk, testEnv());
+    const again = await PeerBootIds.open(disk, testEnv());
     expect(again.of('n2')).toEqual({ incarnation: 6, life: 78 });
     expect(again.of('n3')).toEqual({ incarnation: 2, life: 33 });
     expect(again.isDurable('n3', 2)).toBe(true);
@@ -30,23 +30,23 @@ describe('the boot ids of peers', () => {
 
   test('are not accepted before they are durable', async () => {
     const disk = new MemoryDisk();
-    const lives = await PeerLives.open(disk, testEnv());
-    lives.note('n2', { incarnation: 5, life: 77 });
+    const lives = await PeerBootIds.open(disk, testEnv());
+    lives.record('n2', { incarnation: 5, life: 77 });
     disk.crash();
     await turns();
     expect(lives.isDurable('n2', 5)).toBe(false);
-    expect((await PeerLives.open(disk, testEnv())).of('n2')).toBeUndefined();
+    expect((await PeerBootIds.open(disk, testEnv())).of('n2')).toBeUndefined();
   });
 
   test('the file is created if an older version or a crash left it missing or incomplete', async () => {
     const disk = await newDisk();
     await disk.removeFile(PEERS_FILE);
-    expect((await openNode(disk)).peerLives.of('n2')).toBeUndefined();
+    expect((await openNode(disk)).peerBootIds.of('n2')).toBeUndefined();
     disk.crash();
     await disk.removeFile(PEERS_FILE);
     const file = await disk.openFile(PEERS_FILE, { create: true });
     await file.write(0, new Uint8Array(100));
-    expect((await openNode(disk)).peerLives.of('n2')).toBeUndefined();
+    expect((await openNode(disk)).peerBootIds.of('n2')).toBeUndefined();
   });
 
   test('an unreadable file is rejected with the next step', async () => {
@@ -61,25 +61,25 @@ describe('the boot ids of peers', () => {
   test('a failed write ends the process', async () => {
     const disk = new MemoryDisk();
     const env = testEnv();
-    const lives = await PeerLives.open(disk, env);
+    const lives = await PeerBootIds.open(disk, env);
     disk.hooks = {
       ...disk.hooks,
       fail: ({ kind }) => (kind === 'fileWrite' ? new DiskError('EIO', 'a write failed') : undefined),
     };
-    lives.note('n2', { incarnation: 5, life: 77 });
+    lives.record('n2', { incarnation: 5, life: 77 });
     await turns();
     expect(env.fatals).toHaveLength(1);
     expect(lives.isDurable('n2', 5)).toBe(false);
   });
 
   test('the oldest peers are dropped when the file is full', async () => {
-    const lives = await PeerLives.open(new MemoryDisk(), testEnv());
+    const lives = await PeerBootIds.open(new MemoryDisk(), testEnv());
     const name = (at: number): string => `node-${'x'.repeat(100)}-${at}`;
-    for (let at = 0; at < 1_000; at += 1) lives.note(name(at), { incarnation: 1, life: at + 1 });
+    for (let at = 0; at < 1_000; at += 1) lives.record(name(at), { incarnation: 1, life: at + 1 });
     await turns();
     expect(lives.of(name(0))).toBeUndefined();
     expect(lives.isDurable(name(999), 1)).toBe(true);
-    lives.note(name(0), { incarnation: 1, life: 1 });
+    lives.record(name(0), { incarnation: 1, life: 1 });
     await turns();
     expect(lives.isDurable(name(0), 1)).toBe(true);
   });

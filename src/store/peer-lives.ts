@@ -12,7 +12,7 @@ import type { Disk } from './engine.js';
 import { SlotFile } from './slot-file.js';
 import { StoreError } from './store-error.js';
 
-export interface PeerLife {
+export interface PeerBootId {
   readonly incarnation: number;
   /** The boot id, or 0 if the peer sent none. */
   readonly life: number;
@@ -24,7 +24,7 @@ export const PEERS_FILE = 'peers';
 const SLOT_BYTES = 64 * 1024;
 
 /** Ordered by last handshake, oldest first. It is stored as JSON so that a person can read it. */
-type Table = Map<string, PeerLife>;
+type Table = Map<string, PeerBootId>;
 
 const encode = (table: Table): Uint8Array =>
   Buffer.from(JSON.stringify([...table].map(([node, { incarnation, life }]) => [node, incarnation, life])));
@@ -51,7 +51,7 @@ const unreadable = (cause?: unknown): StoreError =>
     { cause },
   );
 
-export class PeerLives {
+export class PeerBootIds {
   #durable: Table;
   #heard: Table;
   #writing = false;
@@ -68,8 +68,8 @@ export class PeerLives {
    * Creates the file if it is missing, as in a directory written by an older version.
    * @throws StoreError DAMAGED
    */
-  static async open(disk: Disk, env: Env): Promise<PeerLives> {
-    return new PeerLives(env, await openFile(disk));
+  static async open(disk: Disk, env: Env): Promise<PeerBootIds> {
+    return new PeerBootIds(env, await openFile(disk));
   }
 
   /** Creates the empty file of a new directory. */
@@ -78,12 +78,12 @@ export class PeerLives {
   }
 
   /** The latest incarnation and boot id seen from the node, which may not be durable yet. */
-  of(node: string): PeerLife | undefined {
+  of(node: string): PeerBootId | undefined {
     return this.#heard.get(node);
   }
 
   /** Records a handshake. A new boot id is persisted in the background. */
-  note(node: string, heard: PeerLife): void {
+  record(node: string, heard: PeerBootId): void {
     const known = this.#heard.get(node);
     const same = known?.incarnation === heard.incarnation && known.life === heard.life;
     this.#heard.delete(node);
@@ -128,7 +128,7 @@ export class PeerLives {
     return encode(this.#heard);
   }
 
-  /** Do not call `note` afterwards. */
+  /** Do not call `record` afterwards. */
   close(): Promise<void> {
     return this.file.close();
   }

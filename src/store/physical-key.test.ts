@@ -8,11 +8,11 @@ import {
   decodeRowKey,
   digestKey,
   intersect,
-  meet,
   ownedSpans,
   owns,
   rowKey,
   type Span,
+  spansOverlap,
   subtract,
   tableRange,
 } from './physical-key.js';
@@ -106,11 +106,11 @@ describe('physical keys', () => {
   test('spans meet exactly where they have something in common', () => {
     fc.assert(
       fc.property(fc.array(span, { maxLength: 3 }), fc.array(span, { maxLength: 3 }), (a, b) => {
-        expect(meet(a, b)).toBe(intersect(a, b).length > 0);
+        expect(spansOverlap(a, b)).toBe(intersect(a, b).length > 0);
         expect(
           subtract(
             a,
-            b.filter((each) => meet(a, [each])),
+            b.filter((each) => spansOverlap(a, [each])),
           ),
         ).toEqual(subtract(a, b));
       }),

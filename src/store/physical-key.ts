@@ -320,7 +320,7 @@ export function intersect(a: readonly Span[], b: readonly Span[]): Span[] {
 }
 
 /** Whether the two sets of spans overlap. It allocates nothing, because each install calls it for every group of the node. */
-export function meet(a: readonly Span[], b: readonly Span[]): boolean {
+export function spansOverlap(a: readonly Span[], b: readonly Span[]): boolean {
   for (const x of a)
     for (const y of b) if (x.from < y.to && y.from < x.to && x.from < x.to && y.from < y.to) return true;
   return false;

@@ -19,7 +19,7 @@ const NEEDS = [
   { format: SHARED_ROWS_DIRECTORY_FORMAT, isRow: isOrdersRow },
 ];
 
-export function raisingFormat(engine: Engine, identity: OpenIdentity): Engine {
+export function withFormatUpgrade(engine: Engine, identity: OpenIdentity): Engine {
   return {
     write: (ops, options) => {
       const needed = NEEDS.find(

@@ -7,7 +7,7 @@ import type { Engine } from './engine.js';
 import { LoadedBucket } from './loaded-bucket.js';
 import { decodeRowKey, rowKey, type Span, TABLE_ROWS, tableRange } from './physical-key.js';
 import { scanAll } from './scan-all.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 export interface BucketLocation {
@@ -32,7 +32,7 @@ export function storedValue(
   key: Uint8Array,
   sealed: Uint8Array,
 ): Uint8Array {
-  const value = unseal(key, sealed);
+  const value = verifyChecksum(key, sealed);
   if (value === undefined) throw corruptBucket(group, bucket, `the value at ${hex(key)} is corrupt`);
   return value;
 }
@@ -45,7 +45,7 @@ export function storedDigest(
   sealed: Uint8Array | undefined,
 ): BucketDigest {
   if (sealed === undefined) return EMPTY_BUCKET;
-  const value = unseal(key, sealed);
+  const value = verifyChecksum(key, sealed);
   const digest = value && decodeBucketDigest(value);
   if (digest === undefined) throw corruptBucket(group, bucket, 'its digest is corrupt');
   return digest;

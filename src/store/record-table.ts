@@ -6,7 +6,7 @@ import type { GroupId } from '../raft/ids.js';
 import { addDigest, type Digest, rowHash, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
 import { type RecordKind, recordKey } from './log-layout.js';
-import { seal } from './sealed.js';
+import { withChecksum } from './sealed.js';
 
 interface Row {
   readonly key: Uint8Array;
@@ -36,7 +36,7 @@ export class RecordTable {
     const hash = rowHash(key, value);
     this.digest = addDigest(this.digest, hash);
     table.set(group, { key, hash });
-    return { type: 'put', key, value: seal(key, value) };
+    return { type: 'put', key, value: withChecksum(key, value) };
   }
 
   has(kind: RecordKind, group: GroupId): boolean {

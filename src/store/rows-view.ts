@@ -6,7 +6,7 @@
 import type { BucketId, RowKey } from './bucket.js';
 import type { EngineSnapshot } from './engine.js';
 import { decodeRowKey, rowKey } from './physical-key.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 export type BucketChanges = ReadonlyMap<RowKey, Uint8Array | undefined>;
@@ -42,7 +42,7 @@ export class RowsView {
     const stored = (await this.snapshot.getMany(keys)).values();
     const found = keys.map((key) => {
       const sealed = stored.next().value;
-      const value = sealed && unseal(key, sealed);
+      const value = sealed && verifyChecksum(key, sealed);
       if (value !== undefined) return value;
       const where = Buffer.from(key).toString('hex');
       throw new StoreError('DAMAGED', `the value at ${where} is corrupt`);

@@ -5,17 +5,17 @@
 import { crc32c } from '@node-rs/crc32';
 import { smallBytes } from './small-bytes.js';
 
-export const SEAL_BYTES = 4;
+export const CHECKSUM_BYTES = 4;
 
-export function seal(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const sealed = smallBytes(value.length + SEAL_BYTES);
+export function withChecksum(key: Uint8Array, value: Uint8Array): Uint8Array {
+  const sealed = smallBytes(value.length + CHECKSUM_BYTES);
   sealed.set(value);
   return withSeal(sealed, key, value);
 }
 
-/** @param value must be followed by `SEAL_BYTES` of free space in its buffer */
-export const sealInPlace = (key: Uint8Array, value: Uint8Array): Uint8Array =>
-  withSeal(new Uint8Array(value.buffer, value.byteOffset, value.length + SEAL_BYTES), key, value);
+/** @param value must be followed by `CHECKSUM_BYTES` of free space in its buffer */
+export const appendChecksumInPlace = (key: Uint8Array, value: Uint8Array): Uint8Array =>
+  withSeal(new Uint8Array(value.buffer, value.byteOffset, value.length + CHECKSUM_BYTES), key, value);
 
 function withSeal(sealed: Uint8Array, key: Uint8Array, value: Uint8Array): Uint8Array {
   writeU32(sealed, value.length, crc32c(value, crc32c(key)));
@@ -23,8 +23,8 @@ function withSeal(sealed: Uint8Array, key: Uint8Array, value: Uint8Array): Uint8
 }
 
 /** @returns a view of the value without its checksum, or undefined if the checksum does not match */
-export function unseal(key: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
-  const length = sealed.length - SEAL_BYTES;
+export function verifyChecksum(key: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
+  const length = sealed.length - CHECKSUM_BYTES;
   if (length < 0) return undefined;
   const value = sealed.subarray(0, length);
   return crc32c(value, crc32c(key)) === readU32(sealed, length) ? value : undefined;

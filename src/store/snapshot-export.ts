@@ -8,7 +8,7 @@ import { decodeGroupMeta, encodeConfiguration, encodeMembers, type GroupMeta } f
 import type { StoreLimits } from './limits.js';
 import { metaKey, ownedSpans, TABLE_DIGESTS, TABLE_ROWS, tableRange } from './physical-key.js';
 import { scanAll } from './scan-all.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 import { StateVerifier } from './state-verifier.js';
 import { StoreError } from './store-error.js';
 
@@ -46,7 +46,7 @@ export async function* verifiedRows(
   for (const table of [TABLE_DIGESTS, TABLE_ROWS]) {
     for (const span of spans) {
       for await (const pairs of scanAll(source, tableRange(table, span), chunkBytes)) {
-        const rows = pairs.map(({ key, value }) => ({ key, value: verifier.unseal(key, value) }));
+        const rows = pairs.map(({ key, value }) => ({ key, value: verifier.verifiedValue(key, value) }));
         for (const { key, value } of rows) {
           if (table === TABLE_DIGESTS) verifier.takeDigest(key, value);
           else verifier.takeRow(key, value);
@@ -62,7 +62,7 @@ export async function* verifiedRows(
 async function readMeta(snapshot: EngineSnapshot, group: GroupId): Promise<GroupMeta> {
   const key = metaKey(group);
   const [pair] = await snapshot.scan({ gte: key, lt: new Uint8Array([...key, 0]) }, 1, 1);
-  const bytes = pair === undefined ? undefined : unseal(key, pair.value);
+  const bytes = pair === undefined ? undefined : verifyChecksum(key, pair.value);
   if (bytes === undefined)
     throw new StoreError('DAMAGED', `the meta row of group ${group} is missing or corrupt`);
   return decodeGroupMeta(bytes);

@@ -41,7 +41,7 @@ export function decodeIntent(bytes: Uint8Array): SnapshotIntent {
 }
 
 /** Whether the staged snapshot is the one that the intent refers to. */
-export const isMeant = (intent: SnapshotIntent, staged: Staged | undefined): staged is Staged =>
+export const matchesIntent = (intent: SnapshotIntent, staged: Staged | undefined): staged is Staged =>
   staged?.meta.replica === intent.replica && staged.meta.applied.index === intent.index;
 
 const broken = (group: GroupId, what: string): StoreError =>
@@ -87,7 +87,7 @@ export interface InstallParts {
  * ranges. It is idempotent, so it can be repeated after a crash at any point. The staged rows are not deleted.
  * @throws StoreError DAMAGED if the staged rows are corrupt
  */
-export async function putInPlace({ log, state, staging }: InstallParts, staged: Staged): Promise<void> {
+export async function installRows({ log, state, staging }: InstallParts, staged: Staged): Promise<void> {
   const { meta } = staged;
   const { group, replica, applied, chain } = meta;
   await state.clear(group, state.claimed(group));

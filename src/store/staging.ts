@@ -26,7 +26,7 @@ import {
 } from './physical-key.js';
 import type { Holding } from './reclaimer.js';
 import { scanAll } from './scan-all.js';
-import { readU53, seal, unseal, writeU53 } from './sealed.js';
+import { readU53, verifyChecksum, withChecksum, writeU53 } from './sealed.js';
 import { StateVerifier } from './state-verifier.js';
 import { StoreError } from './store-error.js';
 
@@ -59,7 +59,7 @@ export async function readStaged(
 ): Promise<Staged | undefined> {
   const key = wholeKey(group);
   const [value] = await engine.getMany([key]);
-  const bytes = value === undefined ? undefined : unseal(key, value);
+  const bytes = value === undefined ? undefined : verifyChecksum(key, value);
   if (bytes === undefined) return undefined;
   return { meta: decodeGroupMeta(bytes.subarray(COUNT_BYTES)), rows: readU53(bytes, 0) };
 }
@@ -92,7 +92,7 @@ export async function* readRows(
   for await (const pairs of scanAll(engine, stagedRows(group), chunkBytes)) {
     const rows = pairs.map((pair) => ({
       key: unstagedKey(pair.key),
-      value: verifier.unseal(pair.key, pair.value),
+      value: verifier.verifiedValue(pair.key, pair.value),
     }));
     for (const row of rows) take(verifier, group, row);
     found += rows.length;
@@ -167,7 +167,7 @@ export class Staging {
         checksum = crc32c(value, crc32c(key, checksum));
         take(verifier, group, { key, value });
         const staged = stagedKey(group, key);
-        ops.push({ type: 'put', key: staged, value: seal(staged, value) });
+        ops.push({ type: 'put', key: staged, value: withChecksum(staged, value) });
       }
       const { footer } = chunk;
       const ends = footer !== null && footer !== undefined;
@@ -183,7 +183,7 @@ export class Staging {
       verifier.finish(meta.digest);
       const whole = { meta, rows };
       const key = wholeKey(group);
-      await this.#put(group, [{ type: 'put', key, value: seal(key, encodeStaged(whole)) }]);
+      await this.#put(group, [{ type: 'put', key, value: withChecksum(key, encodeStaged(whole)) }]);
       return whole;
     }
     throw broken(group, 'it is truncated');

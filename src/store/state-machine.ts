@@ -11,9 +11,9 @@ export interface ApplyContext {
   readonly index: LogIndex;
   readonly term: Term;
   /** Whether somebody here waits for the answers, else only their number counts; absent: yes. It changes no row. */
-  readonly tells?: boolean;
-  /** True if `meanwhile` will be called soon, so that `apply` may defer work that the answers do not depend on. */
-  readonly hurries?: boolean;
+  readonly needsAnswers?: boolean;
+  /** True if `doDeferredWork` will be called soon, so that `apply` may defer work that the answers do not depend on. */
+  readonly defersWork?: boolean;
 }
 
 /** The part of a group's range and epoch that commands are checked against again at apply. */
@@ -46,7 +46,7 @@ export interface StateMachine<Answer> {
    * neither the answers nor the rows after `flush`.
    * @param next the entry that will probably be applied next
    */
-  meanwhile?(next: Uint8Array | undefined): void;
+  doDeferredWork?(next: Uint8Array | undefined): void;
 
   /** Whether the last applied entry asks for a digest. The host must then take it before applying the next entry. */
   readonly digestNamed: boolean;

@@ -9,7 +9,7 @@ import type { Engine } from './engine.js';
 import { decodeGroupMeta, type GroupMeta } from './group-meta.js';
 import { decodeMetaKey, METAS, ownedSpans, TABLE_DIGESTS, tableRange } from './physical-key.js';
 import { scanAll } from './scan-all.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 
 export interface RecoveredMeta {
   readonly group: GroupId;
@@ -29,7 +29,7 @@ export async function recoverMetas(
     for (const { key, value } of pairs) {
       const group = decodeMetaKey(key);
       if (group === undefined) continue; // not a metadata key
-      const bytes = unseal(key, value);
+      const bytes = verifyChecksum(key, value);
       if (bytes === undefined) found.push({ group, meta: undefined, problem: 'its meta row is corrupt' });
       else found.push({ group, meta: decodeGroupMeta(bytes), problem: undefined });
     }
@@ -51,7 +51,7 @@ async function digestProblem(
   for (const span of ownedSpans(meta.group, meta.range)) {
     for await (const pairs of scanAll(engine, tableRange(TABLE_DIGESTS, span), bytesMax)) {
       for (const { key, value } of pairs) {
-        const bytes = unseal(key, value);
+        const bytes = verifyChecksum(key, value);
         const bucket = bytes === undefined ? undefined : decodeBucketDigest(bytes);
         if (bucket === undefined) return `the digest at ${Buffer.from(key).toString('hex')} is corrupt`;
         sum = addDigest(sum, bucket.digest);

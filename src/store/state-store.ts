@@ -13,10 +13,10 @@ import { encodeGroupMeta, type GroupMeta } from './group-meta.js';
 import { GroupState, type GroupStateParts } from './group-state.js';
 import {
   gapsBetween,
-  meet,
   metaKey,
   ownedSpans,
   type Span,
+  spansOverlap,
   subtract,
   TABLE_DIGESTS,
   TABLE_INDEXES,
@@ -25,7 +25,7 @@ import {
 } from './physical-key.js';
 import type { Holding } from './reclaimer.js';
 import { scanAll } from './scan-all.js';
-import { seal } from './sealed.js';
+import { withChecksum } from './sealed.js';
 
 export class StateStore {
   readonly #live = new Map<GroupId, GroupMeta>();
@@ -138,7 +138,7 @@ export class StateStore {
     const spans = ownedSpans(group, range);
     const found: GroupId[] = [];
     for (const [other, ranges] of this.#claims)
-      if (other !== group && meet(spans, this.#spansOf(other, ranges))) found.push(other);
+      if (other !== group && spansOverlap(spans, this.#spansOf(other, ranges))) found.push(other);
     return found.sort((a, b) => a - b);
   }
 
@@ -154,7 +154,7 @@ export class StateStore {
     for (const [other, theirs] of this.#claims) {
       if (other === group) continue;
       const spans = this.#spansOf(other, theirs);
-      if (meet(own, spans)) others.push(...spans);
+      if (spansOverlap(own, spans)) others.push(...spans);
     }
     const spans = subtract(own, others);
     try {
@@ -183,7 +183,7 @@ export class StateStore {
 
   /** Writes rows of a snapshot that is being installed. */
   async writeRows(group: GroupId, rows: readonly Pair[]): Promise<void> {
-    const ops = rows.map(({ key, value }): Op => ({ type: 'put', key, value: seal(key, value) }));
+    const ops = rows.map(({ key, value }): Op => ({ type: 'put', key, value: withChecksum(key, value) }));
     await this.write(ops, `the snapshot of group ${group}`);
   }
 
@@ -215,5 +215,5 @@ const NO_RANGE: KeyRange = { start: Uint8Array.of(0xff), end: Uint8Array.of(0xff
 
 export function metaOp(meta: GroupMeta): Op {
   const key = metaKey(meta.group);
-  return { type: 'put', key, value: seal(key, encodeGroupMeta(meta)) };
+  return { type: 'put', key, value: withChecksum(key, encodeGroupMeta(meta)) };
 }

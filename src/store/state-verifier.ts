@@ -12,7 +12,7 @@ import {
 } from './bucket-digest.js';
 import { addDigest, type Digest, formatDigest, rowHash, sameDigest, ZERO_DIGEST } from './digest.js';
 import { decodeDigestKey, decodeRowKey, isAppendOnly, owns, type Span } from './physical-key.js';
-import { unseal } from './sealed.js';
+import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -34,8 +34,8 @@ export class StateVerifier {
   }
 
   /** @returns the value without its checksum */
-  unseal(key: Uint8Array, sealed: Uint8Array): Uint8Array {
-    return unseal(key, sealed) ?? this.#fail(`the value at ${hex(key)} is corrupt`);
+  verifiedValue(key: Uint8Array, sealed: Uint8Array): Uint8Array {
+    return verifyChecksum(key, sealed) ?? this.#fail(`the value at ${hex(key)} is corrupt`);
   }
 
   takeDigest(key: Uint8Array, value: Uint8Array): void {

@@ -59,7 +59,7 @@ export function codePageOf(samples: Samples): string {
 }
 
 /** Checks the samples against the code page that the user specified. @throws EncodingError if they are not valid in it */
-export function checkNamed(samples: Samples, page: string): void {
+export function checkCodePage(samples: Samples, page: string): void {
   if (!WIDE.includes(page)) refuseMixture(samples, 0);
   for (const [piece, line] of samples)
     if (read(piece, page).includes('\ufffd'))

@@ -4,12 +4,12 @@
  */
 import { isAscii } from 'node:buffer';
 import iconv from 'iconv-lite';
-import { checkNamed, codePageOf } from './code-pages.js';
+import { checkCodePage, codePageOf } from './code-pages.js';
 
 export { EncodingError } from './code-pages.js';
 
 /** Detects the encoding of a file that is streamed through `write`. It keeps only a bounded number of samples in memory. */
-export class EncodingSearch {
+export class EncodingDetector {
   readonly #named: string | undefined;
   readonly #utf8 = new TextDecoder('utf-8', { fatal: true });
   readonly #samples = new Map<string, number>();
@@ -46,7 +46,7 @@ export class EncodingSearch {
     if (this.#isUtf8) return 'utf-8';
     this.#sample(this.#rest);
     if (this.#named === undefined) return codePageOf(this.#samples);
-    checkNamed(this.#samples, this.#named);
+    checkCodePage(this.#samples, this.#named);
     return this.#named;
   }
 
@@ -94,14 +94,14 @@ export interface Decoder {
   end(): string | undefined;
 }
 
-/** Returns a streaming decoder that strips the byte order mark. @param encoding The result of `EncodingSearch.end`. */
+/** Returns a streaming decoder that strips the byte order mark. @param encoding The result of `EncodingDetector.end`. */
 export function decoderOf(encoding: string): Decoder {
   return iconv.getDecoder(encoding);
 }
 
 /** Detects the encoding of a file that fits in memory and decodes it. @throws EncodingError if it is unknown or ambiguous */
 export function decodeText(bytes: Buffer, named?: string): string {
-  const search = new EncodingSearch(named);
+  const search = new EncodingDetector(named);
   search.write(bytes);
   return iconv.decode(bytes, search.end());
 }

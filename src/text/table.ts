@@ -4,7 +4,7 @@
  */
 import { pipeline } from 'node:stream';
 import { CsvError, parse } from 'csv-parse';
-import { decoderOf, EncodingError, EncodingSearch } from './encoding.js';
+import { decoderOf, EncodingDetector, EncodingError } from './encoding.js';
 import { columnName, findHeader } from './table-form.js';
 
 export class CsvRow {
@@ -163,7 +163,7 @@ export async function* readTable(
 }
 
 async function encodingOf(source: TableSource): Promise<string> {
-  const search = new EncodingSearch(source.encoding);
+  const search = new EncodingDetector(source.encoding);
   for await (const chunk of source.read()) search.write(chunk);
   try {
     return search.end();

@@ -1,6 +1,6 @@
 /** A node that has much to apply, as after its start, is needed all the same when another one ends just then. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { PUT_OFF_MAX } from '../../src/server/host/replica/apply-turn.js';
+import { DEFERRED_MAX } from '../../src/server/host/replica/apply-turn.js';
 import { BACKLOG_MS_MIN } from '../../src/server/host/replica/backlog-time.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
 import type { Place } from '../../src/server/host/replica/load-queue.js';
@@ -8,7 +8,7 @@ import type { SimNode } from '../sim/cluster.js';
 import { purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
-const SALES = 4 * PUT_OFF_MAX.entries;
+const SALES = 4 * DEFERRED_MAX.entries;
 const NEVER_LOADED: Place = { taken: new Promise(() => undefined), hurry() {}, leave() {} };
 
 /** @param which of the two followers has missed the sales, and is started again */
@@ -45,7 +45,7 @@ it('applies it in short turns, one behind the other', async () => {
   vi.spyOn(replica, 'tick').mockImplementation(() => {});
   await cluster.until(() => replica.applied.index === leader.replica(group)?.raft.commit, 'all is applied');
   expect(Math.max(...runs.slice(0, -1))).toBe(BACKLOG_MS_MIN);
-  expect(runs.at(-1)).toBeLessThanOrEqual(PUT_OFF_MAX.entries);
+  expect(runs.at(-1)).toBeLessThanOrEqual(DEFERRED_MAX.entries);
 });
 
 it.each([0, 1])('leaves the lead to one that can sell at once (follower %i)', async (which) => {

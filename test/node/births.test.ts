@@ -147,13 +147,13 @@ describe('a vote that is asked for', () => {
     cluster = made.cluster;
     const { core } = follower(made.group).running;
     const replica = core.host.get(made.group)!;
-    core.membership.told([{ group: 77, replicaId: 3 }]);
+    core.membership.onRemovalNotices([{ group: 77, replicaId: 3 }]);
     await cluster.run(1_000);
     await cluster.finish(core.roster.close(replica, new RailkvError('NO_LEADER', 'a test says so')));
     for (let turn = 0; turn < 3; turn += 1) {
       for (const type of ['preVote', 'vote', 'heartbeat'] as const) {
-        core.membership.spokenTo(77, asking(type, 3), 'n1');
-        core.membership.spokenTo(made.group, asking(type, replica.id), 'n1');
+        core.membership.onMessageForAbsentReplica(77, asking(type, 3), 'n1');
+        core.membership.onMessageForAbsentReplica(made.group, asking(type, replica.id), 'n1');
       }
       expect([core.installs.isInstalling(77), core.installs.isInstalling(made.group)]).toEqual([
         false,
@@ -169,7 +169,7 @@ describe('a vote that is asked for', () => {
     cluster = made.cluster;
     const { core } = follower(made.group).running;
     const { id } = core.host.get(made.group)!;
-    core.membership.spokenTo(made.group, asking('vote', id + 9), 'n1');
+    core.membership.onMessageForAbsentReplica(made.group, asking('vote', id + 9), 'n1');
     expect(core.membership.isRemoving(made.group)).toBe(false);
     await cluster.run(500);
     expect(core.host.get(made.group)?.id).toBe(id);

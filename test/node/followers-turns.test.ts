@@ -1,7 +1,7 @@
 /** In a sale a follower applies many entries in a row. Nobody who looks at it, or needs it, is to notice. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
-import { PUT_OFF_MAX, TURN_TICKS } from '../../src/server/host/replica/apply-turn.js';
+import { DEFERRED_MAX, TURN_TICKS } from '../../src/server/host/replica/apply-turn.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { ClusterOptions } from '../sim/cluster.js';
 import { publish, purchase, RUN } from '../sim/sample-commands.js';
@@ -56,11 +56,11 @@ describe('a follower that nobody asks', () => {
     const { follower, behind, sell } = await inSale();
     vi.spyOn(follower, 'tick').mockImplementation(() => {});
     let most = 0;
-    for (let sales = 0; sales < 3 * PUT_OFF_MAX.entries; sales += 1) {
+    for (let sales = 0; sales < 3 * DEFERRED_MAX.entries; sales += 1) {
       await sell();
       most = Math.max(most, behind());
     }
-    expect(most).toBe(PUT_OFF_MAX.entries - 1);
+    expect(most).toBe(DEFERRED_MAX.entries - 1);
   });
 
   it('does not sleep on what it has put off', async () => {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
 import { Contacts } from '../../src/services/contacts.js';
 import { Notifications } from '../../src/services/notifications/notifications.js';
-import type { Way } from '../../src/services/notifications/way.js';
+import type { Channel } from '../../src/services/notifications/way.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';
@@ -16,7 +16,7 @@ it('buyers are told once, or the repetition is counted, and an order of which no
   /** Ids by order, as often as they came. */
   const heard = new Map<string, string[]>();
   let poisonous = '';
-  const way: Way = {
+  const way: Channel = {
     name: 'webhook',
     receiver: (contact) => contact?.webhook,
     send: async ({ id, order: { reference } }) => {

@@ -227,10 +227,10 @@ describe('a node', () => {
     cluster = await Cluster.start({ seed: 1 });
     const [node] = cluster.live();
     const { membership, store } = node!.running.core;
-    membership.told([{ group: 77, replicaId: 3 }]);
+    membership.onRemovalNotices([{ group: 77, replicaId: 3 }]);
     await cluster.run(1_000);
     expect(store.leastReplica(77)).toBe(4);
-    membership.told([{ group: 77, replicaId: 2 }]);
+    membership.onRemovalNotices([{ group: 77, replicaId: 2 }]);
     await cluster.run(1_000);
     node!.kill();
     await cluster.finish(node!.start());

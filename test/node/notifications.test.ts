@@ -7,7 +7,7 @@ import { Contacts } from '../../src/services/contacts.js';
 import { MESSAGE_KINDS } from '../../src/services/notifications/message.js';
 import { Notifications } from '../../src/services/notifications/notifications.js';
 import { shortId } from '../../src/services/notifications/testing/fake-ledger.js';
-import type { Way } from '../../src/services/notifications/way.js';
+import type { Channel } from '../../src/services/notifications/way.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
 import { CHANGES } from '../../src/store/tickets/order-news.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -36,7 +36,7 @@ async function service(name: string, heard: () => Promise<void> = async () => {}
   const railkv = await connect(cluster, name);
   const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
   const contacts = new Contacts(railkv.kv, env.random, new WebhookAddresses());
-  const way: Way = {
+  const way: Channel = {
     name: 'webhook',
     receiver: (contact) => contact?.webhook,
     send: async ({ id }) => {
@@ -57,7 +57,7 @@ async function buy(): Promise<string> {
 }
 
 it('each change that its buyer is to be told of has a message', () => {
-  const told = Object.values(CHANGES).filter(({ tells }) => tells);
+  const told = Object.values(CHANGES).filter(({ notifies: tells }) => tells);
   expect(told.map(({ word }) => word)).toEqual([...MESSAGE_KINDS]);
 });
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
 import { DEFAULT_RULES } from '../../src/services/orders/rules.js';
-import { Mortality } from '../../src/services/payments/testing/mortal-service.js';
+import { CrashInjector } from '../../src/services/payments/testing/mortal-service.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, flatFares, OrderServices } from '../sim/order-services.js';
 import { publish } from '../sim/sample-commands.js';
@@ -104,7 +104,7 @@ describe('an order', () => {
     for (let at = 1; ; at += 1) {
       const caller = { id: `buyer-${at}`, role: 'buyer' } as const;
       const wish = { caller, passengers: [{ passengerId: caller.id }] };
-      const mortality = new Mortality();
+      const mortality = new CrashInjector();
       mortality.diesAt = at;
       const dying = await OrderServices.start(cluster, shop, (railkv) => ({
         ...railkv,

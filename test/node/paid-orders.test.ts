@@ -8,7 +8,7 @@ import { Reconciliation } from '../../src/services/payments/reconciliation.js';
 import { BankInMemory } from '../../src/services/payments/testing/bank-in-memory.js';
 import { disagreements } from '../../src/services/payments/testing/books-agree.js';
 import { CRASH_TABLE, type CrashName } from '../../src/services/payments/testing/crash-table.js';
-import { MortalService } from '../../src/services/payments/testing/mortal-service.js';
+import { CrashingService } from '../../src/services/payments/testing/mortal-service.js';
 import type { Cluster } from '../sim/cluster.js';
 import { apply, planned } from '../sim/recover.js';
 import { connect, onSale, runOf, TRAINS } from '../sim/split-world.js';
@@ -53,14 +53,14 @@ class Passage {
   reference = '';
   /** No payment service runs for it. */
   isAlone = false;
-  readonly service: MortalService;
+  readonly service: CrashingService;
 
   constructor(
     private readonly id: string,
     private readonly train: string,
     diesAt: number,
   ) {
-    this.service = new MortalService(store, bank.provider);
+    this.service = new CrashingService(store, bank.provider);
     this.service.diesAt = diesAt;
   }
 

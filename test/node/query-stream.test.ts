@@ -109,7 +109,7 @@ it('that take long hold up no others, end with their own deadline, and are forgo
     }),
   });
   const first = node.runs(1);
-  await until(() => node.server.admission.figures().inFlight === 1);
+  await until(() => node.server.admission.stats().inFlight === 1);
   await node.runs(1);
   const [slow, quick] = [node.client.tickets.run(RUN, { timeoutMs: 200 }), node.runs(1)];
   expect((await quick)[0]?.planVersion).toBe(4);
@@ -166,5 +166,5 @@ it('that are answered at once are not refused, though a burst has more than a no
       node.client.kv.get(`${i}`, { read: 'stale', timeoutMs: 120_000 }),
     ),
   );
-  expect(node.server.admission.figures().refused.query).toBe(0);
+  expect(node.server.admission.stats().refused.query).toBe(0);
 });

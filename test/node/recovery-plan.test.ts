@@ -116,10 +116,10 @@ describe('a plan', () => {
       replicas,
     });
     await cluster.run(100);
-    const message = { type: 'app', to: 9 } as Parameters<typeof membership.spokenTo>[1];
-    membership.spokenTo(group, message, survivor!.id);
+    const message = { type: 'app', to: 9 } as Parameters<typeof membership.onMessageForAbsentReplica>[1];
+    membership.onMessageForAbsentReplica(group, message, survivor!.id);
     await cluster.run(2_000);
-    membership.spokenTo(group, message, survivor!.id);
+    membership.onMessageForAbsentReplica(group, message, survivor!.id);
     expect(installs.isInstalling(group)).toBe(false);
     await cluster.finish(given);
     expect(store.leastReplica(group)).toBe(successor);

@@ -305,8 +305,8 @@ describe('a split', () => {
       await changeGroup(cluster, of, { moveReplica: { fromNodeId: stale.id, toNodeId: free.id } });
     await cluster.finish(stale.start());
     const { membership } = stale.running.core;
-    const told = membership.told.bind(membership);
-    membership.told = () => undefined;
+    const told = membership.onRemovalNotices.bind(membership);
+    membership.onRemovalNotices = () => undefined;
     await cluster.run(1_000);
     expect(carried(group)).toContain(stale.id);
     // Back to where the parent's old replica, with all its keys, still is.
@@ -314,7 +314,7 @@ describe('a split', () => {
     await askChange(cluster, child, moved);
     await cluster.run(5_000);
     expect(carried(child)).not.toContain(stale.id);
-    membership.told = told;
+    membership.onRemovalNotices = told;
     await changeGroup(cluster, child, moved);
     await cluster.until(
       () => carried(child).includes(stale.id) && !carried(group).includes(stale.id),

@@ -40,7 +40,7 @@ describe('a graceful stop', () => {
 
   it('waits for a replica that is being removed', async () => {
     const removed = { group: 1, replicaId: 1 };
-    const tell = (node: SimNode): void => node.running.core.membership.told([removed]);
+    const tell = (node: SimNode): void => node.running.core.membership.onRemovalNotices([removed]);
     expect(await startAndStop(4_000, tell)).toEqual(['stop: asked to']);
   });
 });

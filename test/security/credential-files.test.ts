@@ -63,15 +63,15 @@ describe('the credentials of a node', () => {
     files.peer.onChange(() => {
       told += 1;
     });
-    files.lookAgain();
+    files.reload();
     expect(told).toBe(0);
     main.node('n1', 5);
-    files.lookAgain();
+    files.reload();
     expect(told).toBe(1);
     expect(files.peer.current.cert).not.toBe(before);
     expect(files.tokenKeys()).toBe(keys);
     writeFileSync(main.path('token.pub'), `${main.read('token.pub')}${authority().read('token.pub')}`);
-    files.lookAgain();
+    files.reload();
     expect(files.tokenKeys()).toHaveLength(2);
     expect(says).toContain('credentials reloaded; new connections use them');
   });
@@ -82,12 +82,12 @@ describe('the credentials of a node', () => {
     const files = open(main, 'n1', says);
     const before = files.peer.current.cert;
     writeFileSync(main.path('n1.peer.crt'), 'half a certificate');
-    files.lookAgain();
-    files.lookAgain();
+    files.reload();
+    files.reload();
     expect(files.peer.current.cert).toBe(before);
     expect(says).toEqual(['new credentials are invalid; keeping the old ones']);
     main.node('n1');
-    files.lookAgain();
+    files.reload();
     expect(files.peer.current.cert).toBe(main.read('n1.peer.crt'));
   });
 
@@ -97,7 +97,7 @@ describe('the credentials of a node', () => {
     const files = open(main, 'n1', says);
     files.start();
     files.stop();
-    expect(files.ends().map(({ use }) => use)).toEqual(['peer', 'client']);
+    expect(files.expiries().map(({ use }) => use)).toEqual(['peer', 'client']);
     expect(says).toHaveLength(2);
     expect(says[0]).toMatch(/expires soon/);
   });

@@ -71,7 +71,7 @@ it('goes on with the certificate and the keys of tokens that the node has taken 
   expect(await call(token(old))).toBe('it was served');
   for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
     copyFileSync(next.path(name), main.path(name));
-  credentials.lookAgain();
+  credentials.reload();
   await thread.report(); // comes after the letters before it
   const tls = { ca: ca(next) };
   expect(await call({ tls, token: old })).toMatch(/^UNAUTHENTICATED/);

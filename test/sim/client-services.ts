@@ -7,12 +7,12 @@ import { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import {
   ADMIN,
-  answeredInBytes,
   KV,
   type Method,
   OWED,
   PLACEMENT,
   TICKETS,
+  withEncodedResponse,
 } from '../../src/proto/services.js';
 import { errorFromFailure, failureFromError } from '../../src/proto/status-details.js';
 import type { Services } from '../../src/server/node-api.js';
@@ -41,10 +41,10 @@ function handler<Q, DQ extends Q, R, DR extends R>(
 
 const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   handler(TICKETS.execute, ({ tickets }, request, caller, by) => tickets.execute(caller, request, by)),
-  handler(answeredInBytes(TICKETS.queryLine), ({ tickets }, request, _, by) =>
+  handler(withEncodedResponse(TICKETS.queryLine), ({ tickets }, request, _, by) =>
     tickets.queryLine(request, by),
   ),
-  handler(answeredInBytes(TICKETS.getRun), ({ tickets }, request, _, by) => tickets.getRun(request, by)),
+  handler(withEncodedResponse(TICKETS.getRun), ({ tickets }, request, _, by) => tickets.getRun(request, by)),
   handler(TICKETS.listRuns, ({ tickets }, request, _, by) => tickets.listRuns(request, by)),
   handler(TICKETS.getOrder, ({ tickets }, request, caller, by) => tickets.getOrder(caller, request, by)),
   handler(KV.get, ({ kv }, request, _, by) => kv.get(request, by)),
@@ -54,7 +54,7 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   handler(PLACEMENT.registerLines, ({ placement }, request, caller, by) =>
     placement.registerLines(caller, request, by),
   ),
-  handler(answeredInBytes(PLACEMENT.findStations), ({ placement }, request, _, by) =>
+  handler(withEncodedResponse(PLACEMENT.findStations), ({ placement }, request, _, by) =>
     placement.findStations(request, by),
   ),
   handler(PLACEMENT.listLines, ({ placement }, request) => placement.listLines(request)),

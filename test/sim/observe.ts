@@ -83,7 +83,7 @@ function observeMachine(node: string, replica: HostedReplica, observer: Observer
   const apply = machine.apply.bind(machine);
   machine.apply = (context, data) => {
     observer.applying();
-    const answers = apply({ ...context, tells: true }, data);
+    const answers = apply({ ...context, needsAnswers: true }, data);
     if (observer.alive()) {
       const { index, term } = context;
       const hash = entryHash({ term, type: 'normal', data });

@@ -4,7 +4,7 @@ import type { Disk, Engine, Op } from '../../src/store/engine.js';
 import { decodeEntryKey, decodeGroupRecord, decodeRecordKey } from '../../src/store/log-layout.js';
 import { DiskError, type DiskOperation } from '../../src/store/memory/faults.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
-import { readU53, unseal } from '../../src/store/sealed.js';
+import { readU53, verifyChecksum } from '../../src/store/sealed.js';
 import { StoreError } from '../../src/store/store-error.js';
 import { entryHashOfRow } from './entry-hash.js';
 import type { SeededRandom } from './seeded-random.js';
@@ -263,7 +263,7 @@ function groupsOf(ops: readonly Op[]): DurableGroup[] {
     if (op.type !== 'put' || op.key[0] !== RECORD_TABLE) continue;
     const place = decodeRecordKey(op.key);
     if (place?.kind !== 'group') continue;
-    const bytes = unseal(op.key, op.value);
+    const bytes = verifyChecksum(op.key, op.value);
     const record = bytes === undefined ? undefined : decodeGroupRecord(bytes);
     if (record === undefined) continue;
     groups.push({

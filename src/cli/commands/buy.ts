@@ -9,7 +9,7 @@ import {
   RailkvError,
 } from '../../client/index.js';
 import { type Cli, examples } from '../cli.js';
-import { checkDate, parseSpan, parseTime } from '../dates.js';
+import { checkDate, parseDurationFlag, parseTime } from '../dates.js';
 import type { Invocation } from '../invocation.js';
 import {
   buyerOf,
@@ -19,7 +19,7 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
-import { isPaidFor } from '../orders/order-service.js';
+import { hasOrderService } from '../orders/order-service.js';
 import { parsePassengers } from '../passengers.js';
 import { findOffer, orderResult, settled } from '../purchase.js';
 import { UsageError } from '../usage-error.js';
@@ -121,7 +121,7 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
     checkCard(values.card);
     checkDate(values.date);
     const departs = values.departs === undefined ? undefined : parseTime(values.departs);
-    const holdMs = hold === undefined ? undefined : parseSpan(hold);
+    const holdMs = hold === undefined ? undefined : parseDurationFlag(hold);
     if (holdMs === 0)
       throw new UsageError('the hold duration must be greater than 0', 'give a duration such as 10m');
     if (holdMs !== undefined && holdMs > HOLD_MAX_MS)
@@ -168,7 +168,7 @@ async function placeOrder(
   holdMs: number | undefined,
   { call }: Invocation,
 ): Promise<Order | undefined> {
-  if (!(await isPaidFor(client, call))) return undefined;
+  if (!(await hasOrderService(client, call))) return undefined;
   const asked = {
     ...(requestId !== undefined && { key: requestId }),
     ...(holdMs !== undefined && { holdMs }),

@@ -8,7 +8,7 @@ import { clusterOptions, parseCount, readOption, requestIdOf, requestIdOption } 
 import { CommandFailed } from '../output/errors.js';
 import { jsonBytes } from '../output/json.js';
 import { sameCommand } from '../output/same-command.js';
-import { shown, shownLines } from '../output/shown.js';
+import { escapeControls, escapeControlsInLines } from '../output/shown.js';
 import { renderTable } from '../output/table.js';
 import { settled } from '../purchase.js';
 import { UsageError } from '../usage-error.js';
@@ -53,7 +53,9 @@ function addGet(kv: Command, cli: Cli): void {
         const client = await invocation.client();
         const found = await client.kv.get(key, { ...invocation.call, ...levelOf(values) });
         if (found === undefined) throw new CommandFailed('KEY_NOT_FOUND', `key '${key}' has no value`);
-        const text = invocation.terminal.outIsTty ? shownLines(textOf(found.value)) : textOf(found.value);
+        const text = invocation.terminal.outIsTty
+          ? escapeControlsInLines(textOf(found.value))
+          : textOf(found.value);
         const human = values.raw === true ? found.value : `${text}\n`;
         return { human, json: { key, value: jsonBytes(found.value), asOf: { ...found.asOf } } };
       }),
@@ -76,7 +78,7 @@ function addPut(kv: Command, cli: Cli): void {
         const { position } = await settled(
           client.kv.put(key, bytes, { ...invocation.call, ...requestIdOf(values) }),
         );
-        return { human: `put ${shown(key)}\n`, json: { key, position: { ...position } } };
+        return { human: `put ${escapeControls(key)}\n`, json: { key, position: { ...position } } };
       }),
     );
 }
@@ -104,7 +106,7 @@ function addDel(kv: Command, cli: Cli): void {
           client.kv.delete(key, { ...invocation.call, ...requestIdOf(values) }),
         );
         return {
-          human: found ? `deleted ${shown(key)}\n` : `${shown(key)} had no value\n`,
+          human: found ? `deleted ${escapeControls(key)}\n` : `${escapeControls(key)} had no value\n`,
           json: { key, found, position: { ...position } },
         };
       }),
@@ -185,10 +187,10 @@ async function scan(
   const onlyKeys = command.opts<ScanValues>().keys === true;
   const { outIsTty } = invocation.terminal;
   const human = onlyKeys
-    ? list.map(({ key }) => `${outIsTty ? shown(key) : key}\n`).join('')
+    ? list.map(({ key }) => `${outIsTty ? escapeControls(key) : key}\n`).join('')
     : renderTable(
         ['KEY', 'VALUE'],
-        list.map((pair) => [shown(pair.key), oneLine(textOf(pair.value))]),
+        list.map((pair) => [escapeControls(pair.key), oneLine(textOf(pair.value))]),
         invocation.colours,
       );
   const last = found.at(-1)?.key ?? '';
@@ -238,7 +240,7 @@ function addCas(kv: Command, cli: Cli): void {
             throw new CommandFailed('CAS_MISMATCH', `key '${key}' holds ${now}, so nothing was written`);
           }
           return {
-            human: `set ${shown(key)}\n`,
+            human: `set ${escapeControls(key)}\n`,
             json: { key, swapped: true, position: { ...answer.position } },
           };
         }),
@@ -324,6 +326,6 @@ function textOf(bytes: Uint8Array): string {
 const SHOWN_MAX = 80;
 
 function oneLine(text: string): string {
-  const flat = shown(text.replaceAll(/[\n\r\t]/g, ' '));
+  const flat = escapeControls(text.replaceAll(/[\n\r\t]/g, ' '));
   return flat.length <= SHOWN_MAX ? flat : `${flat.slice(0, SHOWN_MAX - 3)}...`;
 }

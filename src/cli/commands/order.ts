@@ -21,12 +21,12 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
-import { isPaidFor } from '../orders/order-service.js';
+import { hasOrderService } from '../orders/order-service.js';
 import { CommandFailed } from '../output/errors.js';
 import { orderJson } from '../output/order.js';
-import { renderStory } from '../output/order-story.js';
+import { renderHistory } from '../output/order-story.js';
 import { shellWord } from '../output/shell-word.js';
-import { orderResult, settled, whoIsInIt } from '../purchase.js';
+import { explainMissingPassenger, orderResult, settled } from '../purchase.js';
 import { checkReference } from '../references.js';
 import { payOrder } from './payments/pay.js';
 
@@ -86,7 +86,7 @@ async function showWithHistory(
   let order = await look(reference);
   const { money, changes = [] } = order;
   const isOpen = money?.state === 'open' || money?.state === 'closing';
-  if (isOpen && call.read === undefined && (await isPaidFor(client, invocation.call)))
+  if (isOpen && call.read === undefined && (await hasOrderService(client, invocation.call)))
     ({ order } = await client.orders.get(reference, call));
   const shown = showOrder(order, invocation, call.buyer);
   if (changes.length === 0) return shown;
@@ -96,7 +96,7 @@ async function showWithHistory(
       if (error instanceof RailkvError) return []; // still show the order if its notifications cannot be read
       throw error;
     });
-  const story = renderStory(order, invocation.timezone, messages, invocation.colours);
+  const story = renderHistory(order, invocation.timezone, messages, invocation.colours);
   return { ...shown, human: `${String(shown.human)}${story}` };
 }
 
@@ -187,7 +187,7 @@ function addStep(
           // An order that has a price is confirmed by paying for it.
           if (error instanceof RailkvError && error.reason === 'PAYMENT_REQUIRED')
             return await payOrder(client, reference, values, invocation);
-          return await whoIsInIt(error, () => client.tickets.order(reference, call));
+          return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
         }
       }),
     );

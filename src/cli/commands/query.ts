@@ -12,12 +12,12 @@ import { type Cli, examples } from '../cli.js';
 import { checkDate, dateIn, isoIn, timeIn } from '../dates.js';
 import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
-import { onMeantDate, zoneOfOffers } from '../meant-date.js';
+import { onLocalDate, zoneOfOffers } from '../meant-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
 import { onRequest, timeOfDay } from '../output/order.js';
-import { formatJourney, formatSpan, plural } from '../output/quantities.js';
+import { formatElapsed, formatJourney, plural } from '../output/quantities.js';
 import { renderTable, right } from '../output/table.js';
 
 interface QueryValues {
@@ -66,7 +66,7 @@ export function addQuery(parent: Command, cli: Cli): void {
             ...invocation.call,
             ...(train === undefined ? {} : { train }),
           });
-        const { date, answer: found } = await onMeantDate(values.date, invocation, ask, zoneOfOffers);
+        const { date, answer: found } = await onLocalDate(values.date, invocation, ask, zoneOfOffers);
         const shown = onlyClass(found, values.class);
         const fares = await faresOf(client, shown.offers);
         return present({ found: shown, from, to, date, read, only: onlyOf(values), fares }, invocation);
@@ -243,7 +243,7 @@ function seatsLeft(offer: Offer, name: string, colours: Colours): string {
 
 function freshness({ found, date }: Answer, read: ReadLevel, colours: Colours): string {
   const nodes = [...new Set(found.offers.map((offer) => offer.asOf.nodeId))].sort();
-  const age = read === 'linearizable' ? 'up to date' : `as of ${formatSpan(found.ageMs)} ago`;
+  const age = read === 'linearizable' ? 'up to date' : `as of ${formatElapsed(found.ageMs)} ago`;
   return colours.dim(
     `${plural(found.offers.length, 'train')} on ${date}, ${age} (${read} read, answered by ${nodes.join(', ')})\n`,
   );

@@ -19,7 +19,7 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
-import { orderResult, settled, whoIsInIt } from '../purchase.js';
+import { explainMissingPassenger, orderResult, settled } from '../purchase.js';
 import { checkReference } from '../references.js';
 
 interface RefundValues {
@@ -53,7 +53,7 @@ export function addRefund(parent: Command, cli: Cli): void {
           // Paid tickets are refunded through the order service, which quotes the amount.
           if (error instanceof RailkvError && error.reason === 'QUOTE_REQUIRED')
             return await refundPaid(client, reference, which, values, invocation);
-          return await whoIsInIt(error, () => client.tickets.order(reference, call));
+          return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
         }
       }),
     );

@@ -7,7 +7,7 @@ import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
 import { readKnownCluster, writeKnownCluster } from '../../server/main/known-cluster.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { nodeConfig, type RunOptions, runNode } from '../../server/main/run-node.js';
-import { endWhenToldTo, serveUntilStopped } from '../../server/main/serve-node.js';
+import { exitOnSignalDuring, serveUntilStopped } from '../../server/main/serve-node.js';
 import { listenForStop } from '../../server/main/stop-signals.js';
 import { runAgainWithThreadPool, threadPoolProblem } from '../../server/main/thread-pool.js';
 import { RailNode } from '../../server/node.js';
@@ -33,7 +33,7 @@ import {
 import { configOf, type JoinedNode, storeOf } from './join/joined-node.js';
 import { type ClusterFile, nodeOf, readClusterFile } from './start/cluster-file.js';
 import { restoreUnfinished } from './start/create-nodes.js';
-import { joinsByFile, noDirectory, readFileJoin } from './start/file-node.js';
+import { joinsByFile, missingDirectoryError, readFileJoin } from './start/file-node.js';
 import { unfinishedIn } from './start/half-made.js';
 import { addressesOf, checkPortsFree } from './start/ports.js';
 
@@ -191,7 +191,7 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
   tuneGarbageCollector();
   const signals = listenForStop();
   const started = runNode({ ...options, environment: process.env }, (parts) => new RailNode(parts));
-  const node = await endWhenToldTo(started, signals);
+  const node = await exitOnSignalDuring(started, signals);
   const serving = serveUntilStopped(node, signals);
   onParentGone(() => serving.stop('the process that started this node is gone'));
   let removed = false;
@@ -232,7 +232,7 @@ async function clusterOf(file: ClusterFile, nodeId: string): Promise<string> {
     return cluster;
   } catch (error) {
     if (error instanceof StoreError && error.code === 'NOT_FOUND') {
-      throw noDirectory(file, nodeId, error);
+      throw missingDirectoryError(file, nodeId, error);
     }
     throw error;
   }

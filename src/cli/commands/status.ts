@@ -6,26 +6,26 @@ import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Colours } from '../output/colour.js';
-import { formatSpan, plural } from '../output/quantities.js';
+import { formatElapsed, plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { type AheadGroup, aheadGroups } from '../status/ahead-groups.js';
 import {
-  type AskedNode,
   type ClusterView,
   clusterLevel,
   type GroupView,
+  type NodeView,
   replicaJson,
   viewCluster,
 } from '../status/cluster-view.js';
 import { nodeJson, renderNodes } from '../status/node-table.js';
 import { stateOf } from '../status/node-words.js';
-import { owedOf, sayOwed } from '../status/owed.js';
-import { askPlacement, type PlacementSays, type PlacementSilence } from '../status/placement.js';
+import { describeOutbox, outboxStatsOf } from '../status/owed.js';
+import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../status/placement.js';
 import { needsAttention, type Problem, problemsOf } from '../status/problems.js';
 import { askUnseen } from '../status/unseen-groups.js';
 import { type WeakerGroup, weakerGroups } from '../status/weaker-groups.js';
-import { sayUnderWay } from './operator/words.js';
+import { describeRunningOperators } from './operator/words.js';
 
 export function addStatus(parent: Command, cli: Cli): void {
   const command = parent
@@ -50,7 +50,7 @@ export function addStatus(parent: Command, cli: Cli): void {
 
 function present(
   view: ClusterView,
-  placement: PlacementSays | PlacementSilence,
+  placement: PlacementStatus | PlacementUnavailable,
   withGroups: boolean,
   { colours, terminal, pasteable }: Invocation,
 ): Result {
@@ -62,7 +62,7 @@ function present(
   }));
   const weaker = weakerGroups(view);
   const ahead = aheadGroups(view);
-  const owed = owedOf(view);
+  const owed = outboxStatsOf(view);
   const migrating = groups
     .filter(({ replicas }) => replicas.some(({ status }) => status.migratingKeys))
     .map(({ group }) => group);
@@ -72,7 +72,7 @@ function present(
       `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(cluster)}\n`,
       renderNodes(nodes, said, colours, terminal.columns),
       `\n${summary(groups)}\n`,
-      hanging(pasteable(sayOwed(owed)), 0, terminal.columns),
+      hanging(pasteable(describeOutbox(owed)), 0, terminal.columns),
       renderWeaker(weaker, colours, pasteable, terminal.columns),
       renderAhead(ahead, colours, terminal.columns),
       renderMigrating(migrating, colours, terminal.columns),
@@ -104,7 +104,10 @@ function present(
 }
 
 /** Replaces the advice to start an unreachable node if that node is being decommissioned. */
-function nextOfLeaving({ kind, subject }: Problem, placement: PlacementSays | undefined): string | undefined {
+function nextOfLeaving(
+  { kind, subject }: Problem,
+  placement: PlacementStatus | undefined,
+): string | undefined {
   const state = stateOf(placement?.nodes.get(subject)?.node);
   if (kind !== 'node-silent' || state !== 'decommissioning') return undefined;
   return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
@@ -136,7 +139,7 @@ function renderProblems(problems: readonly Problem[], colours: Colours, width: n
 }
 
 /** Names the version only if all nodes run the same one. Otherwise the node table has a column for it. */
-function versionsOf(nodes: readonly AskedNode[]): string {
+function versionsOf(nodes: readonly NodeView[]): string {
   const [version, ...others] = new Set(nodes.flatMap(({ status }) => status?.version ?? []));
   const one = version !== undefined && others.length === 0 ? `, version ${version}` : '';
   return `level ${clusterLevel(nodes) ?? 'unknown'}${one}`;
@@ -144,7 +147,7 @@ function versionsOf(nodes: readonly AskedNode[]): string {
 
 /** Mentions an unreachable placement driver, maintenance, and operators in progress. */
 function renderPlacement(
-  placement: PlacementSays | PlacementSilence,
+  placement: PlacementStatus | PlacementUnavailable,
   colours: Colours,
   pasteable: Invocation['pasteable'],
   width: number | undefined,
@@ -158,7 +161,7 @@ function renderPlacement(
     on
       ? `${hanging(`${colours.yellow('maintenance is on')}${why === '' ? '' : ` (${why})`}: nothing is moved${repairs ? ' except to replace lost replicas' : ''}; when the work is over: ${pasteable('railkv maintenance off')}`, 0, width)}\n`
       : '',
-    pasteable(sayUnderWay(operators, more)),
+    pasteable(describeRunningOperators(operators, more)),
   ].join('');
 }
 
@@ -189,7 +192,7 @@ function renderAhead(ahead: readonly AheadGroup[], colours: Colours, width: numb
     .slice(0, SHOWN_PER_KIND)
     .map(
       ({ group, holds, aheadMs }) =>
-        `${hanging(`the time of ${colours.yellow(`group ${group} (${holds})`)} is ${formatSpan(aheadMs)} ahead of the clocks, which were wrong when it last applied a command: the next command corrects it`, 0, width)}\n`,
+        `${hanging(`the time of ${colours.yellow(`group ${group} (${holds})`)} is ${formatElapsed(aheadMs)} ahead of the clocks, which were wrong when it last applied a command: the next command corrects it`, 0, width)}\n`,
     );
   const more = ahead.length - shown.length;
   return `${shown.join('')}${more > 0 ? `and ${more} more that are ahead\n` : ''}`;

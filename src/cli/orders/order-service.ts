@@ -5,7 +5,7 @@ import { RailkvError } from '../../proto/errors.js';
 /** The timeout is short, because prices are only an addition to the search result. */
 const FARES_MS = 2_000;
 
-export const isPaidFor = (client: RailkvClient, call: CallOptions): Promise<boolean> =>
+export const hasOrderService = (client: RailkvClient, call: CallOptions): Promise<boolean> =>
   client.orders.available(call);
 
 /** Returns the fares of each offer, an error message if the order service fails, or undefined if there is no order service. */

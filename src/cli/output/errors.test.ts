@@ -3,26 +3,26 @@ import { ERRORS, RailkvError, type Reason } from '../../proto/errors.js';
 import { EXIT } from '../exit-codes.js';
 import { UsageError } from '../usage-error.js';
 import { coloursFor } from './colour.js';
-import { CommandFailed, complaintOf, renderComplaint, renderComplaintJson } from './errors.js';
+import { CommandFailed, errorReportOf, renderError, renderErrorJson } from './errors.js';
 
 const plain = coloursFor(false, {});
 
 describe('a printed error', () => {
   it('says what is wrong, why, and what to do next', () => {
-    const complaint = complaintOf(new RailkvError('SOLD_OUT', 'no second class seat is left'), true);
+    const complaint = errorReportOf(new RailkvError('SOLD_OUT', 'no second class seat is left'), true);
     expect(complaint.exitCode).toBe(EXIT.refused);
-    expect(renderComplaint(complaint, plain)).toBe(
+    expect(renderError(complaint, plain)).toBe(
       'error: no second class seat is left (SOLD_OUT)\n next: search for other seats: railkv query --from A --to B --date DATE\n',
     );
   });
 
   it('tells how long to wait when the node said so', () => {
     const error = new RailkvError('SERVER_BUSY', 'the queue is full', { retryAfterMs: 250 });
-    expect(renderComplaint(complaintOf(error, true), plain)).toContain('retry in 250 ms');
+    expect(renderError(errorReportOf(error, true), plain)).toContain('retry in 250 ms');
   });
 
   it('prefers the next step of the command to the one of the reason', () => {
-    const complaint = complaintOf(
+    const complaint = errorReportOf(
       new CommandFailed('RUN_NOT_FOUND', 'no such train', { next: 'look there' }),
       false,
     );
@@ -31,37 +31,37 @@ describe('a printed error', () => {
   });
 
   it('is a usage error when the command line is wrong', () => {
-    expect(complaintOf(new UsageError("'x' is no date", 'write a date'), true).exitCode).toBe(EXIT.usage);
+    expect(errorReportOf(new UsageError("'x' is no date", 'write a date'), true).exitCode).toBe(EXIT.usage);
   });
 
   it('has a next step for every reason and for system errors', () => {
     for (const reason of Object.keys(ERRORS) as Reason[])
-      expect(complaintOf(new RailkvError(reason, 'no'), false).next, reason).toMatch(/\w{3}/);
+      expect(errorReportOf(new RailkvError(reason, 'no'), false).next, reason).toMatch(/\w{3}/);
     const missing = Object.assign(new Error("ENOENT: no such file or directory, open 'x'"), {
       code: 'ENOENT',
     });
-    expect(complaintOf(missing, false).next).toContain('check the path');
+    expect(errorReportOf(missing, false).next).toContain('check the path');
   });
 
   it('takes codes of the system and of the store as they are', () => {
     const error = Object.assign(new Error('another process has it open'), { code: 'LOCKED' });
-    expect(complaintOf(error, false)).toMatchObject({ exitCode: EXIT.unavailable, reason: 'LOCKED' });
+    expect(errorReportOf(error, false)).toMatchObject({ exitCode: EXIT.unavailable, reason: 'LOCKED' });
   });
 
   it('treats a certificate that does not match its key as temporary, because it may be mid-renewal', () => {
     const error = Object.assign(new Error('n1.key is not the key of n1.crt'), { code: 'CREDENTIALS' });
-    expect(complaintOf(error, false)).toMatchObject({ exitCode: EXIT.unavailable, reason: 'CREDENTIALS' });
+    expect(errorReportOf(error, false)).toMatchObject({ exitCode: EXIT.unavailable, reason: 'CREDENTIALS' });
   });
 
   it('shows the stack trace of a bug, and never reports it as a refusal', () => {
-    const complaint = complaintOf(new TypeError('undefined is not a function'), true);
+    const complaint = errorReportOf(new TypeError('undefined is not a function'), true);
     expect(complaint.exitCode).toBe(EXIT.internal);
-    expect(renderComplaint(complaint, plain)).toContain('errors.test.ts');
+    expect(renderError(complaint, plain)).toContain('errors.test.ts');
   });
 
   it('is one JSON document for programs', () => {
     const error = new RailkvError('UNKNOWN', 'no answer', { metadata: { requestId: 'r1' } });
-    expect(JSON.parse(renderComplaintJson(complaintOf(error, true)))).toEqual({
+    expect(JSON.parse(renderErrorJson(errorReportOf(error, true)))).toEqual({
       error: {
         reason: 'UNKNOWN',
         message: 'no answer',

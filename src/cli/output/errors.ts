@@ -10,10 +10,10 @@ import { UsageError } from '../usage-error.js';
 import type { Colours } from './colour.js';
 import { type Json, renderJson } from './json.js';
 import { NEXT_STEPS, nextStepOf, SYSTEM_NEXT_STEPS } from './next-steps.js';
-import { shownLines } from './shown.js';
+import { escapeControlsInLines } from './shown.js';
 
 /** An error in the form in which it is printed. */
-export interface Complaint {
+export interface ErrorReport {
   readonly exitCode: ExitCode;
   readonly reason: string;
   readonly message: string;
@@ -41,7 +41,7 @@ export class CommandFailed extends Error {
 }
 
 /** @param changes whether the command that failed may have changed something. */
-export function complaintOf(error: unknown, changes: boolean): Complaint {
+export function errorReportOf(error: unknown, changes: boolean): ErrorReport {
   if (error instanceof RailkvError) {
     return {
       exitCode: exitCodeOfReason(error.reason, changes),
@@ -120,12 +120,13 @@ function isSystemError(error: unknown): error is Error & { readonly code: string
   );
 }
 
-export function renderComplaint(complaint: Complaint, colours: Colours): string {
+export function renderError(complaint: ErrorReport, colours: Colours): string {
   const lines = [
-    `${colours.red('error:')} ${shownLines(complaint.message)} ${colours.dim(`(${complaint.reason})`)}`,
+    `${colours.red('error:')} ${escapeControlsInLines(complaint.message)} ${colours.dim(`(${complaint.reason})`)}`,
   ];
   if (complaint.retryAfterMs > 0) lines.push(`  retry in ${complaint.retryAfterMs} ms`);
-  if (complaint.next !== undefined) lines.push(`${colours.cyan(' next:')} ${shownLines(complaint.next)}`);
+  if (complaint.next !== undefined)
+    lines.push(`${colours.cyan(' next:')} ${escapeControlsInLines(complaint.next)}`);
   if (complaint.stack !== undefined) lines.push(colours.dim(complaint.stack));
   return `${lines.join('\n')}\n`;
 }
@@ -134,7 +135,7 @@ export function renderComplaint(complaint: Complaint, colours: Colours): string 
 export const renderNext = (next: string, colours: Colours): string =>
   `${colours.cyan(' next:')} ${next.replaceAll('\n', '\n       ')}\n`;
 
-export function renderComplaintJson(complaint: Complaint): string {
+export function renderErrorJson(complaint: ErrorReport): string {
   const error: Json = {
     reason: complaint.reason,
     message: complaint.message,

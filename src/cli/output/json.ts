@@ -2,7 +2,7 @@
  * Formats `-o json` output: one document, followed by a line break. docs/cli.md lists the fields. They may be added to, but never
  * removed.
  */
-import { shownLines } from './shown.js';
+import { escapeControlsInLines } from './shown.js';
 
 export type Json =
   | string
@@ -13,7 +13,7 @@ export type Json =
   | { readonly [name: string]: Json | undefined };
 
 export function renderJson(value: Json): string {
-  return `${shownLines(JSON.stringify(value, undefined, 2))}\n`; // JSON leaves some control characters as they are
+  return `${escapeControlsInLines(JSON.stringify(value, undefined, 2))}\n`; // JSON leaves some control characters as they are
 }
 
 /** Represents a plain key's value in JSON: as text if it is valid UTF-8, otherwise as base64. */

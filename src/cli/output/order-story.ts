@@ -9,7 +9,7 @@ import type { Json } from './json.js';
  * @param standard The time zone to use if the order has none.
  * @param messages The delivery state of the order's notifications. It is empty if the notification service is unavailable.
  */
-export function renderStory(
+export function renderHistory(
   order: Order,
   standard: string,
   messages: readonly OrderMessage[],
@@ -44,7 +44,7 @@ function deliveryText({ state, failure }: OrderMessage): string {
 }
 
 /** Returns the JSON fields `money` and `changes`, for orders that have a price or a change history. */
-export function storyJson({ money, changes }: Order, timezone: string): { readonly [name: string]: Json } {
+export function historyJson({ money, changes }: Order, timezone: string): { readonly [name: string]: Json } {
   return {
     ...(money && {
       money: {

@@ -4,8 +4,8 @@ import { daysBetween } from '../../proto/dates.js';
 import { dateIn, isoIn, timeIn } from '../dates.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
-import { storyJson } from './order-story.js';
-import { formatSpan } from './quantities.js';
+import { historyJson } from './order-story.js';
+import { formatElapsed } from './quantities.js';
 import { shellWord } from './shell-word.js';
 import { renderTable, right } from './table.js';
 
@@ -35,7 +35,7 @@ export function orderJson(order: Order, standard: string): Json {
       seat: ticket.seat,
       state: ticket.state,
     })),
-    ...storyJson(order, timezone),
+    ...historyJson(order, timezone),
   };
 }
 
@@ -150,7 +150,7 @@ export function nextOfOrder(
       const until =
         order.holdUntilMs === undefined
           ? ''
-          : `until ${timeIn(timezone, order.holdUntilMs)} (${formatSpan(Math.max(0, order.holdUntilMs - nowMs))} left)\n`;
+          : `until ${timeIn(timezone, order.holdUntilMs)} (${formatElapsed(Math.max(0, order.holdUntilMs - nowMs))} left)\n`;
       return `${until}railkv ${order.money === undefined ? 'confirm' : 'pay'} ${which}\nrailkv cancel ${which}`;
     }
     case 'expired':

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatBytes, formatJourney, formatSpan, plural } from './quantities.js';
+import { formatBytes, formatElapsed, formatJourney, plural } from './quantities.js';
 
 describe('quantities', () => {
   it('of bytes have a unit that keeps them short', () => {
@@ -13,7 +13,7 @@ describe('quantities', () => {
   });
 
   it('of time have the units that matter', () => {
-    expect([85, 12_340, 300_000, 17_280_000, 200_000_000].map(formatSpan)).toEqual([
+    expect([85, 12_340, 300_000, 17_280_000, 200_000_000].map(formatElapsed)).toEqual([
       '85 ms',
       '12.3 s',
       '5m',

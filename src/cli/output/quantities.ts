@@ -12,7 +12,7 @@ export function formatBytes(bytes: number): string {
 }
 
 /** Formats a duration in at most two units: `4h 48m`, `12.3 s`, `85 ms`. */
-export function formatSpan(ms: number): string {
+export function formatElapsed(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${(ms / 1_000).toFixed(1)} s`;
   const minutes = Math.round(ms / 60_000);

@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { renderJson } from './json.js';
 import { shellWord } from './shell-word.js';
-import { harmless, shown, shownLines } from './shown.js';
+import { escapeControls, escapeControlsInLines, escapeForTerminal } from './shown.js';
 
 const ESC = '\u001b';
 
 describe('untrusted text', () => {
   it('has its control characters shown, and everything else as it is', () => {
-    expect(shown(`a${ESC}[31mb\u0007\n\t\u009bc\u202e\u007f`)).toBe(
+    expect(escapeControls(`a${ESC}[31mb\u0007\n\t\u009bc\u202e\u007f`)).toBe(
       'a\\u001b[31mb\\u0007\\n\\t\\u009bc\\u202e\\u007f',
     );
-    expect(shown('北京南 → Köln, عمان \u{1F684}')).toBe('北京南 → Köln, عمان \u{1F684}');
-    expect(shownLines(`a\n\tb\r${ESC}`)).toBe('a\n\tb\\r\\u001b');
+    expect(escapeControls('北京南 → Köln, عمان \u{1F684}')).toBe('北京南 → Köln, عمان \u{1F684}');
+    expect(escapeControlsInLines(`a\n\tb\r${ESC}`)).toBe('a\n\tb\\r\\u001b');
   });
 
   it('is escaped in the output of a command, whose own colours are kept', () => {
-    expect(harmless(`${ESC}[32mdone${ESC}[39m ${ESC}]0;title\u0007\n`)).toBe(
+    expect(escapeForTerminal(`${ESC}[32mdone${ESC}[39m ${ESC}]0;title\u0007\n`)).toBe(
       `${ESC}[32mdone${ESC}[39m \\u001b]0;title\\u0007\n`,
     );
   });
 
   it('cannot hide text with other colour codes', () => {
-    expect(harmless(`by ${ESC}[8mnobody${ESC}[30;40m`)).toBe('by \\u001b[8mnobody\\u001b[30;40m');
+    expect(escapeForTerminal(`by ${ESC}[8mnobody${ESC}[30;40m`)).toBe('by \\u001b[8mnobody\\u001b[30;40m');
   });
 
   it('is escaped in JSON, and the same text to a program', () => {

@@ -11,17 +11,17 @@ const escaped = (character: string): string => {
 };
 
 /** Escapes all control characters, including line breaks. */
-export const shown = (text: string): string => text.replace(CONTROL, escaped);
+export const escapeControls = (text: string): string => text.replace(CONTROL, escaped);
 
 /** Escapes control characters except line breaks and tabs. */
-export const shownLines = (text: string): string =>
+export const escapeControlsInLines = (text: string): string =>
   text.replace(CONTROL, (character) => (/[\n\t]/.test(character) ? character : escaped(character)));
 
 /** Escapes a command's whole output, but keeps the colour codes that railkv itself uses. */
-export const harmless = (text: string): string =>
+export const escapeForTerminal = (text: string): string =>
   text
     .split(COLOUR)
-    .map((part, at) => (at % 2 === 1 ? part : shownLines(part)))
+    .map((part, at) => (at % 2 === 1 ? part : escapeControlsInLines(part)))
     .join('');
 
 /** Matches the codes that picocolors writes for bold, dim, red, green, yellow, cyan and their resets. Other codes could hide text. */

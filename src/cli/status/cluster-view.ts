@@ -11,7 +11,7 @@ import {
 import { contentOf } from '../group-content.js';
 import { throwWhereAllRefuse } from './caller-refused.js';
 
-export interface AskedNode {
+export interface NodeView {
   readonly node: ClusterNode;
   /** Absent when it did not answer. */
   readonly status: NodeStatus | undefined;
@@ -37,7 +37,7 @@ export interface GroupView {
 
 export interface ClusterView {
   readonly cluster: Cluster;
-  readonly nodes: readonly AskedNode[];
+  readonly nodes: readonly NodeView[];
   readonly groups: readonly GroupView[];
 }
 
@@ -56,7 +56,7 @@ export async function viewCluster(
   return { cluster, nodes, groups: groupsOf(nodes) };
 }
 
-async function askNode(client: RailkvClient, node: ClusterNode, timeoutMs: number): Promise<AskedNode> {
+async function askNode(client: RailkvClient, node: ClusterNode, timeoutMs: number): Promise<NodeView> {
   try {
     const status = await client.cluster.nodeStatus(node.nodeId, { groups: true, timeoutMs });
     return { node, status, silence: undefined };
@@ -66,7 +66,7 @@ async function askNode(client: RailkvClient, node: ClusterNode, timeoutMs: numbe
   }
 }
 
-function groupsOf(nodes: readonly AskedNode[]): GroupView[] {
+function groupsOf(nodes: readonly NodeView[]): GroupView[] {
   const replicasOf = new Map<number, ReplicaView[]>();
   for (const { node, status } of nodes) {
     for (const group of status?.groups ?? []) {
@@ -95,7 +95,7 @@ function newestContentOf(group: number, replicas: readonly ReplicaView[]): strin
 }
 
 /** Returns the cluster level, which decides the enabled features, or undefined if no node responded. */
-export function clusterLevel(nodes: readonly AskedNode[]): number | undefined {
+export function clusterLevel(nodes: readonly NodeView[]): number | undefined {
   const known = nodes.flatMap(({ status }) => (status === undefined ? [] : [status.clusterLevel]));
   return known.length === 0 ? undefined : Math.max(...known);
 }

@@ -16,7 +16,7 @@ export function declaredLost({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap
  * Returns the next step for unreachable members.
  * @param start Builds the advice for the nodes that may be started again.
  */
-export function nextForAway(
+export function nextForUnreachable(
   away: readonly string[],
   lost: ReadonlyMap<string, number>,
   start: (nodes: readonly string[]) => string,

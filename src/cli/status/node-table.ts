@@ -2,14 +2,14 @@
 import type { NodePicture } from '../../client/index.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
-import { formatBytes, formatSpan } from '../output/quantities.js';
+import { formatBytes, formatElapsed } from '../output/quantities.js';
 import { type Column, renderTable } from '../output/table.js';
-import { type AskedNode, certificateDaysLeft } from './cluster-view.js';
-import { describeState, healthOf, movingOf, sayCertificate, stateOf } from './node-words.js';
-import type { PlacementSays } from './placement.js';
+import { certificateDaysLeft, type NodeView } from './cluster-view.js';
+import { describeState, formatCertificateDays, healthOf, movingOf, stateOf } from './node-words.js';
+import type { PlacementStatus } from './placement.js';
 
 interface Row {
-  readonly view: AskedNode;
+  readonly view: NodeView;
   /** The placement driver's view of the node, if the driver responded. */
   readonly driver: NodePicture | undefined;
 }
@@ -23,7 +23,7 @@ interface NodeColumn extends Column {
 const right = 'right' as const;
 const NOTHING = '-';
 
-type Status = NonNullable<AskedNode['status']>;
+type Status = NonNullable<NodeView['status']>;
 
 const fromStatus =
   (say: (status: Status) => string) =>
@@ -67,7 +67,7 @@ const COLUMNS: readonly NodeColumn[] = [
     align: right,
     cell: fromStatus((status) => formatBytes(status.diskFreeBytes)),
   },
-  { title: 'UP', spare: 4, align: right, cell: fromStatus((status) => formatSpan(status.uptimeMs)) },
+  { title: 'UP', spare: 4, align: right, cell: fromStatus((status) => formatElapsed(status.uptimeMs)) },
   {
     title: 'VERSION',
     spare: 1,
@@ -87,8 +87,8 @@ const COLUMNS: readonly NodeColumn[] = [
 ];
 
 export function renderNodes(
-  nodes: readonly AskedNode[],
-  placement: PlacementSays | undefined,
+  nodes: readonly NodeView[],
+  placement: PlacementStatus | undefined,
   colours: Colours,
   width: number | undefined,
 ): string {
@@ -120,12 +120,12 @@ function stateCell({ view: { status }, driver }: Row, colours: Colours): string 
 
 function certificateCell({ view: { status } }: Row, colours: Colours): string {
   const days = status && certificateDaysLeft(status);
-  return days === undefined ? NOTHING : sayCertificate(days, colours);
+  return days === undefined ? NOTHING : formatCertificateDays(days, colours);
 }
 
 export function nodeJson(
-  { node, status, silence }: AskedNode,
-  placement: PlacementSays | undefined,
+  { node, status, silence }: NodeView,
+  placement: PlacementStatus | undefined,
 ): { readonly [name: string]: Json } {
   const driver = placement?.nodes.get(node.nodeId);
   const known = {

@@ -16,7 +16,7 @@ export const healthOf = (node: Descriptor | null | undefined): string =>
 export const labelsOf = (node: Descriptor | null | undefined): [string, string][] =>
   Object.entries(node?.labels ?? {}).sort(([a], [b]) => compareText(a, b));
 
-export const sayLabels = (labels: readonly (readonly [string, string])[]): string =>
+export const formatLabels = (labels: readonly (readonly [string, string])[]): string =>
   labels.map(([key, value]) => `${key}=${value}`).join(' ') || '-';
 
 /** A node counts as drained once nothing is left to move. */
@@ -38,7 +38,7 @@ export function movingOf({ copiesArriving, copiesLeaving }: NodePicture): string
 /** A certificate with fewer days left is shown in colour. */
 const CERTIFICATE_DAYS = 30;
 
-export function sayCertificate(daysLeft: number, colours: Colours): string {
+export function formatCertificateDays(daysLeft: number, colours: Colours): string {
   if (daysLeft < 0) return colours.red('expired');
   return daysLeft < CERTIFICATE_DAYS ? colours.yellow(plural(daysLeft, 'day')) : plural(daysLeft, 'day');
 }
@@ -50,9 +50,9 @@ export function paintHealth(health: string, colours: Colours): string {
 
 type Change = Awaited<ReturnType<RailkvClient['operations']['drain']>>;
 /** The effect on one group's quorum of losing a node. */
-export type GroupSum = NonNullable<NonNullable<NonNullable<Change['arithmetic']>['groups']>[number]>;
+export type GroupImpact = NonNullable<NonNullable<NonNullable<Change['arithmetic']>['groups']>[number]>;
 
-export const sumJson = (sum: GroupSum): { readonly [name: string]: Json } => ({
+export const impactJson = (sum: GroupImpact): { readonly [name: string]: Json } => ({
   group: sum.group ?? 0,
   voters: sum.voters ?? 0,
   votersAlive: sum.votersAlive ?? 0,

@@ -4,7 +4,7 @@
  */
 import type { OwedFigures } from '../../client/index.js';
 import { tryServices } from '../output/next-steps.js';
-import { formatSpan, plural } from '../output/quantities.js';
+import { formatElapsed, plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 import type { Problem } from './problems.js';
@@ -15,7 +15,7 @@ const UNATTENDED_MS = 60_000;
 const MONEY_LATE_MS = 15 * 60_000;
 
 /** Adds up the outbox statistics. Each node reports those of the groups that it leads. */
-export function owedOf({ nodes }: ClusterView): OwedFigures {
+export function outboxStatsOf({ nodes }: ClusterView): OwedFigures {
   const reports = nodes.flatMap(({ status }) => status?.owed ?? []);
   const sum = (count: (owed: OwedFigures) => number): number =>
     reports.reduce((total, owed) => total + count(owed), 0);
@@ -32,21 +32,27 @@ export function owedOf({ nodes }: ClusterView): OwedFigures {
 }
 
 /** Describes the pending tasks, or returns an empty string if there are none. */
-export function sayOwed({ money, messages, untold, moneyWaitsMs, messagesWaitMs }: OwedFigures): string {
+export function describeOutbox({
+  money,
+  messages,
+  untold,
+  moneyWaitsMs,
+  messagesWaitMs,
+}: OwedFigures): string {
   const waiting = [
     messages === 0
       ? ''
-      : `${plural(messages, 'order')} with pending notifications (the oldest for ${formatSpan(messagesWaitMs)}: railkv messages)`,
+      : `${plural(messages, 'order')} with pending notifications (the oldest for ${formatElapsed(messagesWaitMs)}: railkv messages)`,
     money === 0
       ? ''
-      : `${plural(money, 'order')} with a pending payment or refund (the oldest for ${formatSpan(moneyWaitsMs)}: railkv payments)`,
+      : `${plural(money, 'order')} with a pending payment or refund (the oldest for ${formatElapsed(moneyWaitsMs)}: railkv payments)`,
     untold === 0 ? '' : `${plural(untold, 'order')} with an undeliverable notification: railkv messages`,
   ];
   return waiting.map((each) => (each === '' ? '' : `${each}\n`)).join('');
 }
 
 export function orderProblems(view: ClusterView): Problem[] {
-  const owed = owedOf(view);
+  const owed = outboxStatsOf(view);
   const { sales, services, clusterId } = view.cluster;
   const orders = `start the services with a test bank: ${tryServices(clusterId)}; for production, see docs/operations.md#services`;
   const problem = (kind: Problem['kind'], message: string, next: string): Problem => ({
@@ -70,7 +76,7 @@ export function orderProblems(view: ClusterView): Problem[] {
     found.push(
       problem(
         'orders-unattended',
-        `${plural(owing, 'order')} ${owing === 1 ? 'has' : 'have'} pending payments, refunds or notifications, the oldest for ${formatSpan(waitsMs)}, and no service is processing them`,
+        `${plural(owing, 'order')} ${owing === 1 ? 'has' : 'have'} pending payments, refunds or notifications, the oldest for ${formatElapsed(waitsMs)}, and no service is processing them`,
         owed.money > 0
           ? orders
           : `start the notification service: railkv services --cluster-id ${shellWord(clusterId)} --only notifications${sales === 'told' ? '; to turn notifications off for future orders: railkv sales open' : ''}`,
@@ -80,7 +86,7 @@ export function orderProblems(view: ClusterView): Problem[] {
     found.push(
       problem(
         'money-late',
-        `payments or refunds of ${plural(owed.money, 'order')} are still pending, the oldest for ${formatSpan(owed.moneyWaitsMs)}`,
+        `payments or refunds of ${plural(owed.money, 'order')} are still pending, the oldest for ${formatElapsed(owed.moneyWaitsMs)}`,
         "check the provider's responses: railkv payments, and the log of railkv services",
       ),
     );

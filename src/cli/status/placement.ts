@@ -5,7 +5,7 @@
 import { type NodePicture, type RailkvClient, RailkvError } from '../../client/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
 
-export interface PlacementSays {
+export interface PlacementStatus {
   /** By node id. */
   readonly nodes: ReadonlyMap<string, NodePicture>;
   readonly maintenance: {
@@ -20,7 +20,7 @@ export interface PlacementSays {
   readonly more: boolean;
 }
 
-export interface PlacementSilence {
+export interface PlacementUnavailable {
   readonly silence: string;
 }
 
@@ -29,7 +29,7 @@ export const OPERATORS_COUNTED = 1_000;
 export async function askPlacement(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
-): Promise<PlacementSays | PlacementSilence> {
+): Promise<PlacementStatus | PlacementUnavailable> {
   const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
   try {
     const [listed, running] = await Promise.all([

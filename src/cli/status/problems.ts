@@ -4,14 +4,14 @@ import { formatBytes, plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { isCallerRefused } from './caller-refused.js';
 import {
-  type AskedNode,
   type ClusterView,
   certificateDaysLeft,
   clusterLevel,
   type GroupView,
+  type NodeView,
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
-import { declaredLost, nextForAway } from './lost-nodes.js';
+import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { orderProblems } from './owed.js';
 
 export interface Problem {
@@ -87,7 +87,7 @@ function leaderless(group: GroupView, unreachable: ReadonlySet<string>, lost: Lo
     next:
       away.length === 0
         ? 'an election may be in progress: check again in a few seconds'
-        : nextForAway(
+        : nextForUnreachable(
             away,
             lost,
             (nodes) =>
@@ -147,7 +147,7 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
   ];
 }
 
-function unreachableNode({ node, status, silence }: AskedNode, lost: Lost): Problem[] {
+function unreachableNode({ node, status, silence }: NodeView, lost: Lost): Problem[] {
   if (status !== undefined) return [];
   const epoch = lost.get(node.nodeId);
   if (epoch !== undefined)
@@ -171,7 +171,7 @@ function unreachableNode({ node, status, silence }: AskedNode, lost: Lost): Prob
   ];
 }
 
-function lowDisk({ node, status }: AskedNode): Problem[] {
+function lowDisk({ node, status }: NodeView): Problem[] {
   if (status?.lowOnDisk !== true) return [];
   return [
     {
@@ -183,7 +183,7 @@ function lowDisk({ node, status }: AskedNode): Problem[] {
   ];
 }
 
-function smallCache({ node: { nodeId }, status }: AskedNode): Problem[] {
+function smallCache({ node: { nodeId }, status }: NodeView): Problem[] {
   const cache = status?.cache;
   if (cache === undefined || cache.reloadShare < RELOAD_SHARE_MAX) return [];
   return [
@@ -196,7 +196,7 @@ function smallCache({ node: { nodeId }, status }: AskedNode): Problem[] {
   ];
 }
 
-function clocks({ node, status }: AskedNode): Problem[] {
+function clocks({ node, status }: NodeView): Problem[] {
   const offsets = (status?.peers ?? []).filter(
     (peer) => peer.heard && Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS,
   );
@@ -212,7 +212,7 @@ function clocks({ node, status }: AskedNode): Problem[] {
   ];
 }
 
-function certificates({ node, status }: AskedNode): Problem[] {
+function certificates({ node, status }: NodeView): Problem[] {
   const days = status && certificateDaysLeft(status);
   if (days === undefined || days >= CERTIFICATE_DAYS) return [];
   const { nodeId } = node;
@@ -229,7 +229,7 @@ function certificates({ node, status }: AskedNode): Problem[] {
   ];
 }
 
-function versions(nodes: readonly AskedNode[]): Problem[] {
+function versions(nodes: readonly NodeView[]): Problem[] {
   const up = nodes.flatMap(({ node, status }) => (status === undefined ? [] : [{ node, status }]));
   const found = [...new Set(up.map(({ status }) => status.version))].sort();
   const newest = Math.max(...up.map(({ status }) => status.level));

@@ -5,7 +5,7 @@
  * separately, so that its code does not change when a stop without a stop_code is added.
  */
 
-import { ALSO_MAX, isAlike } from '../../proto/station-names.js';
+import { ALTERNATIVE_NAMES_MAX, isAlike } from '../../proto/station-names.js';
 import type { CsvRow } from '../../text/table.js';
 import { checkTimezone } from '../dates.js';
 import { readTable } from './csv-table.js';
@@ -100,7 +100,7 @@ export async function readStations(
       code,
       name,
       timezone: timezone ?? '',
-      also: also.filter((text) => text !== code && text !== name).slice(0, ALSO_MAX),
+      also: also.filter((text) => text !== code && text !== name).slice(0, ALTERNATIVE_NAMES_MAX),
       unclear:
         timezone === undefined ? `stop_timezone "${stop.timezone}" of ${name} is not a valid time zone` : '',
     };

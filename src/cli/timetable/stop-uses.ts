@@ -45,7 +45,9 @@ export function usesOfEither(one: StopUses, other: StopUses): StopUses {
  * because they have no effect.
  * @returns undefined if the rules allow no journey at all
  */
-export function usesOnTheWay(calls: readonly { readonly uses: StopUses }[]): readonly StopUses[] | undefined {
+export function effectiveStopUses(
+  calls: readonly { readonly uses: StopUses }[],
+): readonly StopUses[] | undefined {
   const last = calls.length - 1;
   const uses = calls.map(({ uses: { boarding, alighting } }, at) =>
     usesOf(at === last ? undefined : boarding, at === 0 ? undefined : alighting),

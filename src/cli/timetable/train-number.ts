@@ -35,4 +35,4 @@ const REWRITTEN = new RegExp(
 );
 
 /** Detects a train number that a spreadsheet has mangled. For example, it saves 1E05 as 1.00E+05, and DEC3 as 03-Dec. */
-export const isRewritten = (train: string): boolean => REWRITTEN.test(train);
+export const isMangledBySpreadsheet = (train: string): boolean => REWRITTEN.test(train);

@@ -11,9 +11,9 @@ import { departuresOf } from './frequencies.js';
 import type { FeedRoute } from './routes.js';
 import { gtfsTime } from './service-day.js';
 import type { FeedStation } from './stations.js';
-import { readStopUses, type StopUses, usesOnTheWay } from './stop-uses.js';
+import { effectiveStopUses, readStopUses, type StopUses } from './stop-uses.js';
 import type { RefusalReason } from './timetable-plan.js';
-import { isRewritten, numberOfRoute, numberOfTrip } from './train-number.js';
+import { isMangledBySpreadsheet, numberOfRoute, numberOfTrip } from './train-number.js';
 import type { Mode } from './transport-mode.js';
 
 export interface FeedTrip {
@@ -228,7 +228,7 @@ class TripReader {
       if ('reason' in calls) return [{ ...trip, problem: calls }];
       const stations = calls.map((call) => call.station);
       const times = Int32Array.from(calls.flatMap((call) => [call.arrival, call.departure]));
-      const uses = usesOnTheWay(calls);
+      const uses = effectiveStopUses(calls);
       if (uses === undefined) return [{ ...trip, problem: noJourneyProblem(trip) }];
       const timed = { ...trip, stations, times, uses };
       const repeats = this.#repeats.get(trip.id);
@@ -261,7 +261,7 @@ function nameProblem(trip: FeedTrip): TripProblem | undefined {
   for (const name of [trip.route.line, trip.train])
     if (!NAME.test(name))
       return problem('BAD_NAME', `"${name}" cannot be a name: 1 to 64 printable characters`);
-  if (isRewritten(trip.train))
+  if (isMangledBySpreadsheet(trip.train))
     return problem(
       'BAD_NAME',
       `"${trip.train}" looks like a train number that a spreadsheet converted: save its column as text`,

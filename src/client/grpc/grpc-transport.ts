@@ -4,7 +4,7 @@
  * connection closes.
  */
 import { type ChannelOptions, Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
-import { Places } from '../../env/places.js';
+import { Slab } from '../../env/places.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { NOTHING_READ_METADATA } from '../../proto/nothing-read.js';
 import {
@@ -28,7 +28,7 @@ import type { SecurityOptions, TlsOptions } from '../options.js';
 import { BidiCall } from './bidi-call.js';
 import { callFailure } from './call-failure.js';
 import { SecureChannels } from './channel-credentials.js';
-import { goesDirect } from './proxy.js';
+import { bypassesProxy } from './proxy.js';
 
 const CHANNEL: ChannelOptions = {
   'grpc.enable_retries': 0, // Channel retries cannot switch nodes, and would multiply the SDK's own.
@@ -56,7 +56,7 @@ export class GrpcTransport implements ClientTransport {
   #secure: SecureChannels | undefined;
   readonly #token: () => string | undefined;
   readonly #channels = new Map<string, Client>();
-  readonly #calls = new Places<Cancellable>();
+  readonly #calls = new Slab<Cancellable>();
   #closed = false;
 
   /** @throws RailkvError INVALID_REQUEST */
@@ -88,7 +88,7 @@ export class GrpcTransport implements ClientTransport {
         this.#headers(metadata),
         { deadline: Date.now() + timeoutMs },
         (error, response) => {
-          this.#calls.leave(place, call);
+          this.#calls.remove(place, call);
           stopListening();
           if (error === null && response !== undefined) resolve(response);
           else
@@ -123,7 +123,7 @@ export class GrpcTransport implements ClientTransport {
       throw signal?.aborted === true ? abortReason(signal) : this.#error(error, address, timeoutMs);
     } finally {
       stopListening();
-      this.#calls.leave(place, call);
+      this.#calls.remove(place, call);
       call.on('error', () => {}); // Ignores the error that cancelling causes.
       call.cancel();
     }
@@ -149,7 +149,7 @@ export class GrpcTransport implements ClientTransport {
       ...events,
       opened: () => events.opened(),
       closed: (error) => {
-        this.#calls.leave(place, call);
+        this.#calls.remove(place, call);
         events.closed(error === undefined ? undefined : this.#error(error, address));
       },
     });
@@ -213,7 +213,7 @@ export class GrpcTransport implements ClientTransport {
     const channel = new Client(address, secure?.credentials ?? credentials.createInsecure(), {
       ...CHANNEL,
       ...secure?.options,
-      'grpc.enable_http_proxy': goesDirect(address, process.env) ? 0 : 1,
+      'grpc.enable_http_proxy': bypassesProxy(address, process.env) ? 0 : 1,
     });
     this.#channels.set(address, channel);
     return channel;

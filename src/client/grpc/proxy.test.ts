@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { goesDirect } from './proxy.js';
+import { bypassesProxy } from './proxy.js';
 
 describe('a proxy set in the environment', () => {
   it.each(['127.0.0.1:7201', '127.0.0.5:7201', '[::1]:7201', 'localhost:7201', 'n1.localhost:7201'])(
     'is not asked for %s, which is this machine',
-    (address) => expect(goesDirect(address, {})).toBe(true),
+    (address) => expect(bypassesProxy(address, {})).toBe(true),
   );
 
   it.each(['10.0.0.1:7201', 'n1.example:7201', '[2001:db8::7]:7201'])('is used for %s', (address) =>
-    expect(goesDirect(address, { NO_PROXY: 'other.example,10.0.0.2,2001:db8::8' })).toBe(false),
+    expect(bypassesProxy(address, { NO_PROXY: 'other.example,10.0.0.2,2001:db8::8' })).toBe(false),
   );
 
   it.each([
@@ -23,8 +23,8 @@ describe('a proxy set in the environment', () => {
     ['[2001:db8::7]:7201', '2001:db8::/32'],
     ['[2001:db8::7]:7201', '[2001:db8::7]:7201'],
   ])('is bypassed for %s if NO_PROXY is %s', (address, named) => {
-    expect(goesDirect(address, { NO_PROXY: named })).toBe(true);
-    expect(goesDirect(address, { no_proxy: named })).toBe(true);
+    expect(bypassesProxy(address, { NO_PROXY: named })).toBe(true);
+    expect(bypassesProxy(address, { no_proxy: named })).toBe(true);
   });
 
   it.each([
@@ -33,6 +33,6 @@ describe('a proxy set in the environment', () => {
     ['110.0.0.1:7201', '10.0.0.1'],
     ['10.0.0.1:7201', '10.0.0.1/99'],
   ])('is used for %s although NO_PROXY is %s', (address, named) =>
-    expect(goesDirect(address, { NO_PROXY: named })).toBe(false),
+    expect(bypassesProxy(address, { NO_PROXY: named })).toBe(false),
   );
 });

@@ -8,7 +8,7 @@ import { BlockList, isIP } from 'node:net';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** @param address `host:port`, with an IPv6 host in brackets. */
-export function goesDirect(address: string, env: Environment): boolean {
+export function bypassesProxy(address: string, env: Environment): boolean {
   const at = address.lastIndexOf(':');
   const host = address.slice(0, at).replaceAll(/[[\]]/g, '').toLowerCase();
   const port = address.slice(at + 1);

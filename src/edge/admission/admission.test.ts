@@ -91,7 +91,7 @@ describe('the limit of a node', () => {
       const names = Object.keys(asks);
       for (const [i] of names.entries()) {
         const caller = names[(i + step) % names.length] ?? '';
-        const count = Math.min(asks[caller] ?? 0, limit.room('sale', caller));
+        const count = Math.min(asks[caller] ?? 0, limit.capacity('sale', caller));
         if (count < (asks[caller] ?? 0)) limit.refused();
         limit.began(caller, count);
         running.push(...Array.from({ length: count }, () => ({ caller, at: now })));
@@ -114,7 +114,7 @@ describe('the limit of a node', () => {
   it('allows one caller a burst of thousands while nothing is rejected, even after low load', () => {
     const { limit } = run(100, { a: 1 });
     expect(limit.current).toBe(12_500);
-    expect(limit.room('sale', 'b')).toBe(6_250);
+    expect(limit.capacity('sale', 'b')).toBe(6_250);
   });
 
   it('has a minimum, however slow the node is', () => {
@@ -123,7 +123,7 @@ describe('the limit of a node', () => {
 
   it('admits a request even at the smallest limit', () => {
     const limit = new NodeLimit(1, 1, 50, () => 0);
-    for (const work of ['query', 'sale'] as const) expect(limit.room(work, 'a')).toBe(1);
+    for (const work of ['query', 'sale'] as const) expect(limit.capacity(work, 'a')).toBe(1);
   });
 
   it('reserves capacity for light callers, and gives the rest to a heavy one', () => {
@@ -136,9 +136,10 @@ describe('the limit of a node', () => {
   it('gives other callers the same capacity during a pause as without a heavy caller', () => {
     const takenInPause = (greedy: number): number => {
       const limit = new NodeLimit(1_000, 2_000, 150, () => 0);
-      limit.began('greedy', Math.min(greedy, limit.room('sale', 'greedy')));
+      limit.began('greedy', Math.min(greedy, limit.capacity('sale', 'greedy')));
       let taken = 0;
-      for (; limit.room('sale', `modest-${taken % 19}`) > 0; taken += 1) limit.began(`modest-${taken % 19}`);
+      for (; limit.capacity('sale', `modest-${taken % 19}`) > 0; taken += 1)
+        limit.began(`modest-${taken % 19}`);
       expect(limit.inFlight).toBeLessThan(1_500);
       return taken;
     };
@@ -148,7 +149,7 @@ describe('the limit of a node', () => {
   it('reserves its last fifth for sales, whichever caller has the most in flight', () => {
     const limit = new NodeLimit(1_000, 2_000, 150, () => 0);
     limit.began('gateway', 100);
-    for (let i = 0; limit.room('query', `${i}`) > 0; i += 1) limit.began(`${i}`);
+    for (let i = 0; limit.capacity('query', `${i}`) > 0; i += 1) limit.began(`${i}`);
     expect(limit.inFlight).toBe(800);
   });
 
@@ -160,11 +161,11 @@ describe('the limit of a node', () => {
 
   it('rejects queries before sales, and never rejects settle requests', () => {
     const limit = new NodeLimit(10, 10, 50, () => 0);
-    expect(limit.room('query', 'a')).toBe(4);
+    expect(limit.capacity('query', 'a')).toBe(4);
     limit.began('a', 8);
-    expect(limit.room('query', 'b')).toBe(0);
-    expect(limit.room('sale', 'b')).toBe(1);
-    expect(limit.room('settle', 'a')).toBe(Number.POSITIVE_INFINITY);
+    expect(limit.capacity('query', 'b')).toBe(0);
+    expect(limit.capacity('sale', 'b')).toBe(1);
+    expect(limit.capacity('settle', 'a')).toBe(Number.POSITIVE_INFINITY);
   });
 
   it('throws when a caller releases a request that it never began', () => {
@@ -185,13 +186,13 @@ describe('admission', () => {
     made.admit('sale', 'scraper');
     clock.now = 100;
     made.admit('query', 'scraper');
-    expect(made.figures().refused).toEqual({ rate: 1, query: 0, sale: 0 });
+    expect(made.stats().refused).toEqual({ rate: 1, query: 0, sale: 0 });
   });
 
   it('rejects sales with a retry delay, but admits a cancel', () => {
     const { made } = admission({ inFlightMin: 2, inFlightMax: 2, eventLoopDelay: 100 });
     made.admit('sale', 'a');
-    expect(made.salesRoom('a')).toBe(0);
+    expect(made.salesCapacity('a')).toBe(0);
     made.admit('sale', 'b');
     expect(refusal(() => made.admit('sale', 'c'))).toMatchObject({
       reason: 'SERVER_BUSY',
@@ -200,7 +201,7 @@ describe('admission', () => {
     made.admit('settle', 'a');
     made.release('a', 2);
     made.release('b');
-    expect(made.figures()).toMatchObject({ inFlight: 0, refused: { sale: 1 } });
+    expect(made.stats()).toMatchObject({ inFlight: 0, refused: { sale: 1 } });
   });
 });
 

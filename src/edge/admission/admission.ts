@@ -29,7 +29,7 @@ export interface AdmissionParts {
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
 
-export interface AdmissionFigures {
+export interface AdmissionStats {
   readonly inFlight: number;
   readonly limit: number;
   readonly refused: { readonly rate: number; readonly query: number; readonly sale: number };
@@ -55,17 +55,17 @@ export class Admission {
    */
   admit(work: Work, caller: string, role?: CallerRole): void {
     if (work === 'query' && role !== 'service') this.#admitRate(caller);
-    if (this.#node.room(work, caller) === 0) throw this.refuse(work === 'query' ? 'query' : 'sale', 1);
+    if (this.#node.capacity(work, caller) === 0) throw this.refuse(work === 'query' ? 'query' : 'sale', 1);
     this.#node.began(caller);
   }
 
   /** Returns how many more sales the caller may start now. */
-  salesRoom(caller: string): number {
-    return this.#node.room('sale', caller);
+  salesCapacity(caller: string): number {
+    return this.#node.capacity('sale', caller);
   }
 
   /**
-   * Counts commands as in flight without checking the limit. They must fit into `salesRoom`, or be of a kind that is never
+   * Counts commands as in flight without checking the limit. They must fit into `salesCapacity`, or be of a kind that is never
    * rejected. Call `release` for each of them.
    */
   begin(caller: string, count: number): void {
@@ -87,7 +87,7 @@ export class Admission {
     );
   }
 
-  figures(): AdmissionFigures {
+  stats(): AdmissionStats {
     return { inFlight: this.#node.inFlight, limit: this.#node.current, refused: { ...this.#refused } };
   }
 

@@ -55,7 +55,7 @@ export class NodeLimit {
   }
 
   /** Returns how many more requests of this class the caller may start now. */
-  room(work: Work, caller: string): number {
+  capacity(work: Work, caller: string): number {
     if (work === 'settle') return Number.POSITIVE_INFINITY;
     this.#updateLimit();
     const own = this.#inFlightByCaller.get(caller) ?? 0;

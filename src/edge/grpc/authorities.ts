@@ -20,7 +20,7 @@ export function certificatesOf(pem: string): X509Certificate[] {
  * Whether the certificate, or one of its issuers, was signed by one of the given CAs.
  * @param certificate The peer's certificate, with the chain that was verified during the handshake.
  */
-export function isOf(authorities: readonly X509Certificate[], certificate: X509Certificate): boolean {
+export function chainsToCa(authorities: readonly X509Certificate[], certificate: X509Certificate): boolean {
   let link: X509Certificate | undefined = certificate;
   for (let at = 0; link !== undefined && at < CHAIN_MAX; at += 1) {
     const held: X509Certificate = link;
@@ -32,7 +32,7 @@ export function isOf(authorities: readonly X509Certificate[], certificate: X509C
 }
 
 /** Whether a CA in the PEM bundle `before` is missing from the PEM bundle `after`. */
-export function someTakenOut(before: string, after: string): boolean {
+export function someCaRemoved(before: string, after: string): boolean {
   const kept = new Set(certificatesOf(after).map(({ fingerprint256 }) => fingerprint256));
   return certificatesOf(before).some(({ fingerprint256 }) => !kept.has(fingerprint256));
 }

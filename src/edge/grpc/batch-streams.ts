@@ -12,9 +12,9 @@ import type { Caller } from '../../proto/principal.js';
 import { failureFromError } from '../../proto/status-details.js';
 import { failureOf } from '../failure.js';
 import { grpcStatus } from './call-status.js';
-import { cutStream, widenWindow } from './http2-stream.js';
+import { resetStream, widenWindow } from './http2-stream.js';
 import type { HandlerParts } from './method-handlers.js';
-import { Outbox } from './outbox.js';
+import { SendBuffer } from './outbox.js';
 
 export interface StreamLimits {
   /** The maximum number of commands or queries in one message. */
@@ -94,7 +94,7 @@ export class BatchStream {
   readonly from: string;
   /** Called exactly once when the stream ends, for any reason. */
   ended: () => void = () => {};
-  readonly #outbox: Outbox;
+  readonly #outbox: SendBuffer;
   readonly #take: TakeBatch;
   #unanswered = 0;
   #paused = false;
@@ -114,7 +114,7 @@ export class BatchStream {
   ) {
     this.from = call.getPeer();
     this.#take = taker(this);
-    this.#outbox = new Outbox(
+    this.#outbox = new SendBuffer(
       (message, done) => call.write(message, done),
       REPLY_BYTES,
       parts.clock.monotonicMs,
@@ -179,7 +179,7 @@ export class BatchStream {
     );
     const { call } = this;
     this.#finish('SERVER_BUSY');
-    cutStream(call, grpcStatus(failureFromError(error)));
+    resetStream(call, grpcStatus(failureFromError(error)));
   }
 
   /** Ends the stream if its credentials have expired or were revoked. Checking on each message alone would miss idle streams. */

@@ -11,7 +11,7 @@ import { CallContexts, type ContextLimits, callerFromMetadata } from './call-con
 import { Health } from './health.js';
 import { GrpcListener } from './listener.js';
 import { asBytes, type CallEnded, type HandlerParts } from './method-handlers.js';
-import { ReadingLimit } from './reading-limit.js';
+import { RequestTimeout } from './reading-limit.js';
 import { addReflection } from './reflection.js';
 import type { SecureIdentity } from './secure-identity.js';
 import type { GatePolicy } from './tls-gate.js';
@@ -54,7 +54,7 @@ export class CallListener {
   /** The dependencies that method handlers need. */
   readonly handlers: HandlerParts;
   readonly #listener: GrpcListener;
-  readonly #reading: ReadingLimit;
+  readonly #reading: RequestTimeout;
   readonly #health: Health;
   #stopping = false;
   #stopped = false;
@@ -69,7 +69,7 @@ export class CallListener {
     private readonly sweep: () => void = () => {},
   ) {
     const { env, limits, clusterId, admission } = parts;
-    this.#reading = new ReadingLimit(limits.requestRead, env.clock.monotonicMs);
+    this.#reading = new RequestTimeout(limits.requestRead, env.clock.monotonicMs);
     this.#listener = new GrpcListener(
       {
         connections: limits.clientConnections,
@@ -87,7 +87,7 @@ export class CallListener {
       parts.security?.policy,
     );
     const identity =
-      parts.security?.identity.of((peer) => this.#listener.shownBy(peer)) ?? callerFromMetadata;
+      parts.security?.identity.of((peer) => this.#listener.certificateOf(peer)) ?? callerFromMetadata;
     this.handlers = {
       contexts: new CallContexts(clusterId, identity, limits, env.clock.wallMs, parts.audit),
       admission,

@@ -3,7 +3,7 @@ import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from '@grpc/g
 import { expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../test/until.js';
 import { PEER } from '../../proto/services.js';
-import { letGoWhenClosed, widenWindow } from './http2-stream.js';
+import { releaseWhenClosed, widenWindow } from './http2-stream.js';
 import { GrpcListener } from './listener.js';
 import { asBytes } from './method-handlers.js';
 
@@ -36,7 +36,7 @@ it('a closed stream keeps no reference to its completed call', async () => {
   onTestFinished(() => listener.close(0));
   let stream: Http2Stream | undefined;
   const pullPlacement = (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>): void => {
-    letGoWhenClosed(call);
+    releaseWhenClosed(call);
     ({ stream } = (call as unknown as { call: { stream: Http2Stream } }).call);
     respond(null, Buffer.of(7));
   };

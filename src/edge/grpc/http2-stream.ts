@@ -16,7 +16,7 @@ function streamOf(call: Call): Http2Stream | undefined {
 }
 
 /** Resets a stream whose client has stopped reading. A normal gRPC status would wait forever behind the unread messages. */
-export function cutStream(call: Call, status: unknown): void {
+export function resetStream(call: Call, status: unknown): void {
   const stream = streamOf(call);
   if (stream === undefined) call.emit('error', status);
   else stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
@@ -27,7 +27,7 @@ export function cutStream(call: Call, status: unknown): void {
  * next full collection. Their listeners would keep all grpc-js objects of the call alive, and each young-generation collection
  * would copy them.
  */
-export function letGoWhenClosed(call: Call): void {
+export function releaseWhenClosed(call: Call): void {
   streamOf(call)?.on('close', letGo);
 }
 

@@ -13,7 +13,7 @@ import {
 } from '@grpc/grpc-js';
 import { formatAddress, parseAddress } from '../address.js';
 import { RefusingServer } from './refusing-server.js';
-import { formatPeer, type GatePolicy, type Shown, TlsGate } from './tls-gate.js';
+import { formatPeer, type GatePolicy, type PresentedCertificate, TlsGate } from './tls-gate.js';
 
 export interface ListenerLimits {
   readonly connections: number;
@@ -56,7 +56,7 @@ export class GrpcListener {
   readonly #sockets = new Set<Socket>();
   readonly #tls: Tls | undefined;
   /** The peer certificate of each TLS connection, keyed by remote address and port. */
-  readonly #shown = new Map<string, { readonly socket: Socket; readonly shown: Shown }>();
+  readonly #shown = new Map<string, { readonly socket: Socket; readonly shown: PresentedCertificate }>();
   #onEmpty: (() => void) | undefined;
   /** The number of connections that were closed immediately because the connection limit was reached. */
   turnedAway = 0;
@@ -89,7 +89,7 @@ export class GrpcListener {
    * Returns the certificate that was presented on a call's connection.
    * @param peer The result of the call's `getPeer()`.
    */
-  shownBy(peer: string): Shown | undefined {
+  certificateOf(peer: string): PresentedCertificate | undefined {
     return this.#shown.get(peer)?.shown;
   }
 

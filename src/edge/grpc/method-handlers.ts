@@ -22,8 +22,8 @@ import { type Audit, type AuditedAct, auditedCall, auditedCommand } from '../ide
 import { rpcRow } from '../identity/permissions.js';
 import type { CallContext, CallContexts } from './call-context.js';
 import { grpcStatus } from './call-status.js';
-import { letGoWhenClosed } from './http2-stream.js';
-import type { ReadingLimit } from './reading-limit.js';
+import { releaseWhenClosed } from './http2-stream.js';
+import type { RequestTimeout } from './reading-limit.js';
 
 /** Records a finished call in the metrics. `reason` is OK or the reason of the failure. */
 export type CallEnded = (path: string, reason: string, elapsedMs: number) => void;
@@ -31,7 +31,7 @@ export type CallEnded = (path: string, reason: string, elapsedMs: number) => voi
 export interface HandlerParts {
   readonly contexts: CallContexts;
   readonly admission: Admission;
-  readonly reading: ReadingLimit;
+  readonly reading: RequestTimeout;
   readonly clock: Clock;
   readonly log: Logger;
   readonly ended: CallEnded;
@@ -82,7 +82,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
   const { clock, admission } = parts;
   return (call, respond) => {
     parts.reading.complete(call);
-    letGoWhenClosed(call);
+    releaseWhenClosed(call);
     const startedMs = clock.monotonicMs();
     let admitted: string | undefined;
     let audited: AuditedAct | undefined;

@@ -5,7 +5,7 @@
  * because protobuf decodes concatenated messages as one message with their repeated fields joined.
  */
 
-export class Outbox {
+export class SendBuffer {
   readonly #waiting: Buffer[] = [];
   #head = 0;
   #bytes = 0;

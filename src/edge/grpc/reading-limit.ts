@@ -10,7 +10,7 @@ import {
   ServerListenerBuilder,
   status,
 } from '@grpc/grpc-js';
-import { Places } from '../../env/places.js';
+import { Slab } from '../../env/places.js';
 import { CLIENT_SERVICES, ORDER_SERVICES } from '../../proto/services.js';
 
 /** The paths of railkv's own methods, whose handlers call `complete`. */
@@ -33,8 +33,8 @@ interface TrackedCall {
   [PENDING]?: Pending;
 }
 
-export class ReadingLimit {
-  readonly #pending = new Places<Pending>();
+export class RequestTimeout {
+  readonly #pending = new Slab<Pending>();
 
   /** @param nowMs A monotonic clock. */
   constructor(
@@ -58,7 +58,7 @@ export class ReadingLimit {
 
   #untrack(call: object): void {
     const { [PENDING]: pending } = call as TrackedCall;
-    if (pending !== undefined) this.#pending.leave(pending.place, pending);
+    if (pending !== undefined) this.#pending.remove(pending.place, pending);
   }
 
   /**
@@ -93,7 +93,7 @@ export class ReadingLimit {
     const oldestMs = this.nowMs() - this.limitMs;
     for (const pending of this.#pending) {
       if (pending.sinceMs > oldestMs) continue;
-      this.#pending.leave(pending.place, pending);
+      this.#pending.remove(pending.place, pending);
       pending.call.sendStatus({
         code: status.DEADLINE_EXCEEDED,
         details: 'timed out waiting for the request message of this call',

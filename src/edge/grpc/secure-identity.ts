@@ -9,7 +9,7 @@ import { TOKEN_METADATA } from '../../proto/services.js';
 import type { TlsSource } from '../identity/tls-source.js';
 import { expired, readToken, type TokenClaims } from '../identity/token.js';
 import type { CallerIdentity, IncomingCall } from './call-context.js';
-import type { GatePolicy, Shown } from './tls-gate.js';
+import type { GatePolicy, PresentedCertificate } from './tls-gate.js';
 
 export interface SecureIdentityParts {
   /** The name of this cluster. */
@@ -32,7 +32,7 @@ export class SecureIdentity {
   constructor(private readonly parts: SecureIdentityParts) {}
 
   /** @param shownBy Returns the certificate that was presented on the connection from a given address. */
-  of(shownBy: (peer: string) => Shown | undefined): CallerIdentity {
+  of(shownBy: (peer: string) => PresentedCertificate | undefined): CallerIdentity {
     return { identify: (call) => this.#fromToken(call) ?? this.#fromCertificate(shownBy(call.getPeer())) };
   }
 
@@ -70,7 +70,7 @@ export class SecureIdentity {
     return claims;
   }
 
-  #fromCertificate(shown: Shown | undefined): Caller {
+  #fromCertificate(shown: PresentedCertificate | undefined): Caller {
     const principal = shown?.principal;
     if (shown === undefined || principal?.kind !== 'caller')
       throw new RailkvError(

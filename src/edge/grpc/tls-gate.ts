@@ -9,10 +9,10 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { RailkvError } from '../../proto/errors.js';
 import { type Principal, principalOfNames } from '../../proto/principal.js';
 import type { TlsSource } from '../identity/tls-source.js';
-import { certificatesOf, isOf } from './authorities.js';
+import { certificatesOf, chainsToCa } from './authorities.js';
 
 /** The verified certificate that the peer presented. */
-export interface Shown {
+export interface PresentedCertificate {
   /** Undefined if the certificate has no railkv URI among its subject alternative names. */
   readonly principal: Principal | undefined;
   /** The expiry time in milliseconds since the epoch. */
@@ -28,7 +28,7 @@ export interface GatePolicy {
    * Returns the error with which to reject a connection, or undefined to accept it. `shown` is undefined if no certificate was
    * sent.
    */
-  check(shown: Shown | undefined): RailkvError | undefined;
+  check(shown: PresentedCertificate | undefined): RailkvError | undefined;
   /**
    * Builds the error for a certificate that failed verification. `why` completes the sentence "the certificate ...", as in "has
    * expired".
@@ -39,7 +39,7 @@ export interface GatePolicy {
 }
 
 export interface GateEvents {
-  welcome(socket: TLSSocket, shown: Shown | undefined): void;
+  welcome(socket: TLSSocket, shown: PresentedCertificate | undefined): void;
   /** The connection is rejected. Its first call should fail with the given error. */
   refuse(socket: Socket, error: RailkvError): void;
   /** The connection was accepted earlier, but the CA of its certificate has since been removed. */
@@ -123,7 +123,7 @@ export class TlsGate {
 
   #isTrusted(socket: TLSSocket, authorities = certificatesOf(this.policy.source.current.ca)): boolean {
     const certificate = socket.getPeerX509Certificate();
-    return certificate !== undefined && isOf(authorities, certificate);
+    return certificate !== undefined && chainsToCa(authorities, certificate);
   }
 
   /** Checks all open connections against the current CAs, because TLS verifies a certificate only during the handshake. */

@@ -2,7 +2,7 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
-import { HttpServer, POSTS_MAX, type Said } from './http-server.js';
+import { HttpServer, POSTS_MAX, type PostResponse } from './http-server.js';
 
 let server: HttpServer;
 let address: string;
@@ -19,7 +19,8 @@ beforeEach(async () => {
     {
       metrics: async () => ({ contentType: 'text/plain', text: '' }),
       notReady: () => undefined,
-      posted: () => new Promise<Said>((resolve) => inProgress.push(() => resolve({ status: 200, text: '' }))),
+      posted: () =>
+        new Promise<PostResponse>((resolve) => inProgress.push(() => resolve({ status: 200, text: '' }))),
     },
     60_000,
   );

@@ -18,7 +18,7 @@ export interface HttpParts {
   /** @returns why the process is not ready, or undefined when it is */
   notReady(): string | undefined;
   /** Handles a POST, or returns undefined for an unknown path. If this member is absent, the server rejects all POSTs. */
-  posted?(post: Post): Promise<Said> | undefined;
+  posted?(post: Post): Promise<PostResponse> | undefined;
 }
 
 export interface Post {
@@ -28,7 +28,7 @@ export interface Post {
   readonly body: Uint8Array;
 }
 
-export interface Said {
+export interface PostResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -154,7 +154,7 @@ export class HttpServer {
     }
   }
 
-  async #post(path: string, request: IncomingMessage, response: ServerResponse): Promise<Said> {
+  async #post(path: string, request: IncomingMessage, response: ServerResponse): Promise<PostResponse> {
     if (this.#posts.size >= POSTS_MAX) {
       this.postsRefused += 1;
       response.setHeader('retry-after', RETRY_AFTER_S);

@@ -191,7 +191,7 @@ class Run {
         break;
       case 6:
         this.#onLive(replica, () => {
-          if (this.#random.chance(0.5)) node.succeed(1 + this.#random.below(6));
+          if (this.#random.chance(0.5)) node.startFastFailover(1 + this.#random.below(6));
           else node.reportUnreachable(1 + this.#random.below(LAST_ID));
           node.reportSnapshot(1 + this.#random.below(LAST_ID), this.#random.chance(0.5));
         });

@@ -8,9 +8,9 @@ import { mergeRecoveries, recoveriesToWire } from '../../shard/recoveries.js';
 import { formatDigest } from '../../store/digest.js';
 import { encodeConfiguration, encodeMembers } from '../../store/group-meta.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
-import { owedFigures } from '../host/node/node-figures.js';
+import { outboxStats } from '../host/node/node-figures.js';
 import type { Vitals } from '../host/node-config.js';
-import { reach } from '../host/peers/reach.js';
+import { waitForApplied } from '../host/peers/reach.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import type { AdminService } from '../node-api.js';
 import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../recovery/lost-nodes.js';
@@ -21,7 +21,7 @@ import { confirm } from './reads.js';
 import { scrub } from './scrub.js';
 
 function owedStatus(core: NodeCore): pb.OwedFigures.$Properties {
-  const figures = owedFigures(core);
+  const figures = outboxStats(core);
   return {
     money: figures.owedMoney,
     messages: figures.owedMessages,
@@ -106,7 +106,7 @@ export class NodeAdminService implements AdminService {
     const replica = host.get(group);
     if (replica === undefined) throw gates.absent(group);
     if (request.confirmed === true) await confirm(replica, clock.monotonicMs() + CATCH_UP_MS);
-    await reach(replica, Math.max(minIndex, replica.catchUp()), CATCH_UP_MS, clock);
+    await waitForApplied(replica, Math.max(minIndex, replica.catchUp()), CATCH_UP_MS, clock);
     yield* exports.serve({
       group,
       replicaId: 0,

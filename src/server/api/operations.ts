@@ -11,9 +11,9 @@ import { NODE_STATES, type NodeState, OPERATOR_RESULTS } from '../../proto/place
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
-import { leavingArithmetic, quorumArithmetic } from '../../shard/driver/arithmetic.js';
+import { groupImpacts, quorumImpact } from '../../shard/driver/arithmetic.js';
 import { explainGroup, readinessToWire } from '../../shard/driver/explain-group.js';
-import { nodePicture, nodePictures } from '../../shard/driver/node-pictures.js';
+import { placedNodeStatus, placedNodeStatuses } from '../../shard/driver/node-pictures.js';
 import { nodesOf, operatorToWire, type PlacedOperator } from '../../shard/operator.js';
 import type { PlacementMachine } from '../../shard/placement-machine.js';
 import { settingsToWire } from '../../shard/placement-settings.js';
@@ -51,7 +51,7 @@ export class NodeOperationsService implements OperationsService {
     const live = this.#live();
     return {
       revision: live.facts.revision,
-      nodes: nodePictures(live, request.removed === true),
+      nodes: placedNodeStatuses(live, request.removed === true),
       settings: settingsToWire(live.facts.settings),
       hearing: readinessToWire(live.readiness),
     };
@@ -66,9 +66,9 @@ export class NodeOperationsService implements OperationsService {
         `the cluster has no node ${request.nodeId ?? ''}: railkv node list shows them`,
       );
     const { picture, facts } = live;
-    const leaving = leavingArithmetic(picture, facts.settings, node.node, 'decommissioned');
+    const leaving = groupImpacts(picture, facts.settings, node.node, 'decommissioned');
     return {
-      node: nodePicture(live, node),
+      node: placedNodeStatus(live, node),
       operators: facts.operators
         .running()
         .filter((operator) => touches(operator, node.node))
@@ -207,7 +207,7 @@ export class NodeOperationsService implements OperationsService {
       changed: false,
       arithmetic:
         state === 'draining' || state === 'decommissioning'
-          ? quorumArithmetic(
+          ? quorumImpact(
               picture,
               facts.settings,
               held.node,

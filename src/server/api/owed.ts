@@ -5,12 +5,12 @@
 import type { pb } from '../../proto/index.js';
 import type { BucketId } from '../../store/bucket.js';
 import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/owed-orders.js';
-import { type OwedTask, owedOfRun, runsThatOwe } from '../../store/tickets/owed-reads.js';
+import { type OwedTask, owedOfRun, runsWithTasks } from '../../store/tickets/owed-reads.js';
 import { limitOf } from '../../store/tickets/reads.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import { haltIfUnreadable } from '../host/replica/unreadable.js';
-import type { OwedService, OwedStream } from '../node-api.js';
+import type { OutboxService, OutboxStream } from '../node-api.js';
 
 /** For each task kind on the wire: the kind for tasks that wait for a service, and the kind for tasks that were given up. */
 const KINDS: readonly { readonly wire: number; readonly waits: OwedKind; readonly givenUp: OwedKind }[] = [
@@ -30,10 +30,10 @@ interface Part {
   readonly sinceMs: number;
 }
 
-export class NodeOwedService implements OwedService {
+export class NodeOutboxService implements OutboxService {
   constructor(private readonly node: NodeRef) {}
 
-  follow(send: (batch: pb.OwedBatch.$Properties) => void): OwedStream {
+  follow(send: (batch: pb.OwedBatch.$Properties) => void): OutboxStream {
     return this.node.core.handingOut.follow(send);
   }
 
@@ -46,7 +46,7 @@ export class NodeOwedService implements OwedService {
     const tallies: Tally[] = [];
     const parts: Part[] = [];
     for (const replica of this.node.core.roster.led())
-      for (const [run, tally] of runsThatOwe(replica.machine)) {
+      for (const [run, tally] of runsWithTasks(replica.machine)) {
         tallies.push(tally);
         for (const { wire, waits, givenUp } of asked) {
           const kind = request.givenUp ? givenUp : waits;

@@ -10,17 +10,17 @@ import { PLACEMENT } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
 import { checkRegisterLines } from '../../shard/placement-check.js';
-import { withoutFurtherNames } from '../../shard/placement-entry.js';
+import { withoutStationAliases } from '../../shard/placement-entry.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
 import { readAt } from './reads.js';
-import type { SharedAnswers } from './shared-answers.js';
+import type { ResponseCache } from './shared-answers.js';
 
 export class NodePlacementService implements PlacementService {
   constructor(
     private readonly node: NodeRef,
-    private readonly answers: SharedAnswers,
+    private readonly answers: ResponseCache,
   ) {}
 
   async getCluster(): Promise<pb.GetClusterResponse.$Properties> {
@@ -60,7 +60,7 @@ export class NodePlacementService implements PlacementService {
     const { view } = placementLeader(core).machine;
     const refusal = checkRegisterLines(request);
     if (refusal !== undefined) throw new RailkvError(refusal.reason, refusal.message);
-    const registerLines = view.level >= LEVEL_OF.furtherNames ? request : withoutFurtherNames(request);
+    const registerLines = view.level >= LEVEL_OF.furtherNames ? request : withoutStationAliases(request);
     const answer = await changePlacement(core, 'registered', caller, { registerLines }, deadlineMs);
     return answer.response;
   }

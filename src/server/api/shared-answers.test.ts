@@ -6,7 +6,7 @@ import type { Question } from '../../store/tickets/question.js';
 import { runQuestion } from '../../store/tickets/reads.js';
 import { publish, purchase, RUN, T0 } from '../../store/tickets/testing/commands.js';
 import { Replica } from '../../store/tickets/testing/replica.js';
-import { SharedAnswers } from './shared-answers.js';
+import { ResponseCache } from './shared-answers.js';
 
 const SEARCH = { line: RUN.line, fromStation: 'JNK', toStation: 'AOH', date: RUN.date };
 const KEPT = 2 ** 20;
@@ -18,7 +18,7 @@ function onSale(): Replica {
 }
 
 /** Returns the response, and the number of lookups that it needed. */
-function ask(answers: SharedAnswers, replica: Replica, question: Question) {
+function ask(answers: ResponseCache, replica: Replica, question: Question) {
   let prepared = 0;
   const counted: Question = {
     ...question,
@@ -27,7 +27,7 @@ function ask(answers: SharedAnswers, replica: Replica, question: Question) {
       return question.prepare(index);
     },
   };
-  const look = answers.look(replica.machine, replica.index, counted);
+  const look = answers.prepareRead(replica.machine, replica.index, counted);
   replica.load(() => look.missing());
   const answer = look.read();
   if (answer instanceof Promise) throw new Error('answered later');
@@ -35,14 +35,14 @@ function ask(answers: SharedAnswers, replica: Replica, question: Question) {
 }
 
 const tell = (answer: ReturnType<typeof ask>['answer'], ageMs: number): Buffer =>
-  answer.told({ ageMs, position: { group: 7, index: answer.index }, nodeId: 'n1' }, pb.QueryLineResponse);
+  answer.withAsOf({ ageMs, position: { group: 7, index: answer.index }, nodeId: 'n1' }, pb.QueryLineResponse);
 
 const leftIn = (bytes: Buffer): number | undefined =>
   pb.QueryLineResponse.decode(bytes).offers[0]?.classes?.[0]?.seatsLeft ?? undefined;
 
 it('reuses a response until an entry is applied, and then reflects that entry immediately', () => {
   const replica = onSale();
-  const answers = new SharedAnswers(KEPT);
+  const answers = new ResponseCache(KEPT);
   const first = ask(answers, replica, searchQuestion(SEARCH));
   expect(first.prepared).toBe(1);
   expect(leftIn(tell(first.answer, 0))).toBe(5);
@@ -56,7 +56,7 @@ it('reuses a response until an entry is applied, and then reflects that entry im
 
 it('gives each request the current age of a cached response', () => {
   const replica = onSale();
-  const { answer } = ask(new SharedAnswers(KEPT), replica, searchQuestion(SEARCH));
+  const { answer } = ask(new ResponseCache(KEPT), replica, searchQuestion(SEARCH));
   expect(tell(answer, 3)).toBe(tell(answer, 3));
   for (const ageMs of [3, 0, 250])
     expect(pb.QueryLineResponse.decode(tell(answer, ageMs)).asOf).toMatchObject({
@@ -68,7 +68,7 @@ it('gives each request the current age of a cached response', () => {
 
 it('reflects a newly published train and a closed one', () => {
   const replica = onSale();
-  const answers = new SharedAnswers(KEPT);
+  const answers = new ResponseCache(KEPT);
   ask(answers, replica, searchQuestion(SEARCH));
   replica.one(T0, publish({ run: { ...RUN, train: 'G3' } }));
   const two = ask(answers, replica, searchQuestion(SEARCH));
@@ -83,7 +83,7 @@ it('reflects a newly published train and a closed one', () => {
 });
 
 it('does not share responses between state machines at the same index', () => {
-  const answers = new SharedAnswers(KEPT);
+  const answers = new ResponseCache(KEPT);
   const [one, other] = [onSale(), onSale()];
   other.one(T0, purchase());
   one.index = other.index;
@@ -93,7 +93,7 @@ it('does not share responses between state machines at the same index', () => {
 
 it('evicts rarely requested responses', () => {
   const replica = onSale();
-  const answers = new SharedAnswers(64 * 1_024);
+  const answers = new ResponseCache(64 * 1_024);
   const rare = (which: number): Question => searchQuestion({ ...SEARCH, train: `X${which}` });
   ask(answers, replica, rare(0));
   for (let which = 1; which < 200; which += 1) {
@@ -106,7 +106,7 @@ it('evicts rarely requested responses', () => {
 it('fails for an unpublished run until the run is published', () => {
   const replica = new Replica();
   replica.one(T0, publish({ run: { ...RUN, train: 'G3' } }));
-  const answers = new SharedAnswers(KEPT);
+  const answers = new ResponseCache(KEPT);
   expect(() => ask(answers, replica, runQuestion({ run: RUN }))).toThrow('no such run');
   replica.one(T0, publish());
   const { answer } = ask(answers, replica, runQuestion({ run: RUN }));
@@ -115,7 +115,7 @@ it('fails for an unpublished run until the run is published', () => {
 });
 
 it('encodes a response of an in-memory state machine once per log position', () => {
-  const answers = new SharedAnswers(KEPT);
+  const answers = new ResponseCache(KEPT);
   const machine = {};
   let times = 0;
   const encode = (): Buffer => {
@@ -128,7 +128,7 @@ it('encodes a response of an in-memory state machine once per log position', () 
 });
 
 it('sizes an entry by its current response and its name', () => {
-  const answers = new SharedAnswers(64 * 1_024);
+  const answers = new ResponseCache(64 * 1_024);
   const machine = {};
   let encoded = 0;
   const ask = (name: string, index: number, bytes: number): number => {

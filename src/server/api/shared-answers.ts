@@ -10,7 +10,7 @@ import type { LogIndex } from '../../raft/ids.js';
 import type { PreparedAnswer, Question } from '../../store/tickets/question.js';
 import type { TicketMachine } from '../../store/tickets/ticket-machine.js';
 import type { NodeCore } from '../host/node/node-core.js';
-import { type Look, type RoutedRead, readTickets } from './reads.js';
+import { type PreparedRead, type RoutedRead, readTickets } from './reads.js';
 
 interface Kept {
   readonly answer: EncodedAnswer;
@@ -26,7 +26,7 @@ const WEIGHT = 4;
 const WEIGHT_MIN = 1_024;
 const CHARACTER_BYTES = 2;
 
-export class SharedAnswers {
+export class ResponseCache {
   /**
    * The cache approximates LRU with two generations of half the budget each. A hit moves the entry to the young generation. When
    * the young generation is full, it replaces the old one, which is dropped.
@@ -42,7 +42,7 @@ export class SharedAnswers {
    * @param response The codec of the response message.
    * @throws RailkvError Any error of `readTickets`.
    */
-  async tell(
+  async respond(
     core: NodeCore,
     request: RoutedRead,
     deadlineMs: number,
@@ -50,13 +50,13 @@ export class SharedAnswers {
     response: DatedResponse,
   ): Promise<Buffer> {
     const { value, asOf } = await readTickets(core, request, deadlineMs, ({ machine }, index) =>
-      this.look(machine, index, question),
+      this.prepareRead(machine, index, question),
     );
-    return value.told(asOf, response);
+    return value.withAsOf(asOf, response);
   }
 
   /** @param index The last log index that the state machine has applied. */
-  look(machine: TicketMachine, index: LogIndex, question: Question): Look<EncodedAnswer> {
+  prepareRead(machine: TicketMachine, index: LogIndex, question: Question): PreparedRead<EncodedAnswer> {
     const { state } = machine;
     const kept = this.#find(machine, question.name);
     if (kept?.answer.index === index) return { missing: () => NONE, read: () => kept.answer };
@@ -141,7 +141,7 @@ export class EncodedAnswer {
     readonly encoded: Buffer,
   ) {}
 
-  told(asOf: pb.AsOf.$Properties, response: DatedResponse): Buffer {
+  withAsOf(asOf: pb.AsOf.$Properties, response: DatedResponse): Buffer {
     const ageMs = asOf.ageMs ?? 0;
     if (this.#told?.ageMs !== ageMs)
       this.#told = { ageMs, bytes: Buffer.concat([this.encoded, response.encode({ asOf }).finish()]) };

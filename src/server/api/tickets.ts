@@ -10,12 +10,12 @@ import type { NodeRef } from '../host/node/node-core.js';
 import type { Reply, TicketsService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
-import type { SharedAnswers } from './shared-answers.js';
+import type { ResponseCache } from './shared-answers.js';
 
 export class NodeTicketsService implements TicketsService {
   constructor(
     private readonly node: NodeRef,
-    private readonly answers: SharedAnswers,
+    private readonly answers: ResponseCache,
   ) {}
 
   execute(
@@ -51,12 +51,12 @@ export class NodeTicketsService implements TicketsService {
 
   async queryLine(request: pb.QueryLineRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const question = searchQuestion(request);
-    return this.answers.tell(this.node.core, request, deadlineMs, question, pb.QueryLineResponse);
+    return this.answers.respond(this.node.core, request, deadlineMs, question, pb.QueryLineResponse);
   }
 
   async getRun(request: pb.GetRunRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const question = runQuestion(request);
-    return this.answers.tell(this.node.core, request, deadlineMs, question, pb.GetRunResponse);
+    return this.answers.respond(this.node.core, request, deadlineMs, question, pb.GetRunResponse);
   }
 
   async listRuns(

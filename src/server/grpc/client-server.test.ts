@@ -56,7 +56,7 @@ describe('a unary call', () => {
     expect(outcome.answer?.requestId).toBe('r-1');
     expect(seen).toEqual(['test', [1, 2]]);
     expect(server.ended).toEqual(['Execute OK']);
-    expect(server.admission.figures().inFlight).toBe(0);
+    expect(server.admission.stats().inFlight).toBe(0);
   });
 
   it('that is cancelled early is released, and ends when its response arrives', async () => {
@@ -84,7 +84,7 @@ describe('a unary call', () => {
       letGo.mock.contexts.find((each) => (each as object).constructor.name === 'ServerHttp2Stream');
     await until(() => served() !== undefined);
     answer?.();
-    await until(() => server?.admission.figures().inFlight === 0);
+    await until(() => server?.admission.stats().inFlight === 0);
     expect(server.ended).toEqual(['Get OK']);
   });
 
@@ -133,7 +133,7 @@ describe('a unary call', () => {
     const error = await failure(call(server.client(), KV.get, { key: 'a' }));
     expect(error.reason).toBe('INTERNAL');
     expect(error.message).not.toContain('secret');
-    expect(server.admission.figures().inFlight).toBe(0);
+    expect(server.admission.stats().inFlight).toBe(0);
   });
 
   it('is rejected with no caller, two callers or an invalid caller name', async () => {
@@ -223,7 +223,7 @@ describe('a unary call', () => {
       command: pb.Command.encode({ requestId: 'r', ...body }).finish(),
     });
     const first = call(client, TICKETS.execute, encoded({ purchase: {} }));
-    await until(() => server?.admission.figures().inFlight !== 0);
+    await until(() => server?.admission.stats().inFlight !== 0);
     const refused = await failure(call(client, TICKETS.execute, encoded({ purchase: {} })));
     expect(refused.reason).toBe('SERVER_BUSY');
     expect(refused.retryAfterMs).toBeGreaterThan(0);
@@ -410,7 +410,7 @@ describe('a node that stops', () => {
   it('waits no longer than the drain limit', async () => {
     server = await TestServer.start({ kv: { get: () => new Promise(() => {}) } }, { drain: 50 });
     const running = failure(call(server.client(), KV.get, {}));
-    await until(() => server?.admission.figures().inFlight !== 0);
+    await until(() => server?.admission.stats().inFlight !== 0);
     await server.server.stop();
     expect((await running).reason).toMatch(/UNREACHABLE|INTERNAL/);
   });

@@ -10,7 +10,6 @@ import { CallListener, type CallListenerParts } from '../../edge/grpc/call-liste
 import { type HandlerParts, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
 import type { pb } from '../../proto/index.js';
 import {
-  answeredInBytes,
   CLIENT_SERVICES,
   KV,
   type Method,
@@ -18,11 +17,12 @@ import {
   PLACEMENT,
   QUERIES,
   TICKETS,
+  withEncodedResponse,
 } from '../../proto/services.js';
 import type { Limits } from '../config/limits.js';
 import type { Relay } from '../relay/relay.js';
 import { type CommandParts, takeCommands } from './execute-stream.js';
-import { takeFollowers } from './follow-stream.js';
+import { takeConsumers } from './follow-stream.js';
 import { takeQueries } from './query-stream.js';
 
 export interface ClientServerParts extends CallListenerParts {
@@ -58,7 +58,7 @@ export class ClientServer {
     };
     this.#commands = streams(TICKETS.executeStream, takeCommands({ ...handlers, refused }, relay));
     this.#queries = streams(TICKETS.queryStream, takeQueries(handlers, relay));
-    this.#followed = streams(OWED.follow, takeFollowers(relay));
+    this.#followed = streams(OWED.follow, takeConsumers(relay));
     for (const methods of Object.values(CLIENT_SERVICES)) {
       const named = Object.entries<AnyMethod>(methods).map(([name, method]) => [
         name,
@@ -107,7 +107,7 @@ function workOfMethod(path: string): Work {
 const commandWork = (request: unknown): Work => workOf((request as pb.ExecuteRequest).command);
 
 function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHandleCall {
-  const method = answeredInBytes(given);
+  const method = withEncodedResponse(given);
   const work = workOfMethod(method.path);
   if (method.responseStream)
     return serverStreamHandler(parts, method, work, (context, _, request) =>

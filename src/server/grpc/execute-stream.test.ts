@@ -53,7 +53,7 @@ describe('a stream of commands', () => {
     const stream = openStream(server.client());
     stream.send(1, 2);
     expect(await stream.status).toMatchObject({ reason: 'INTERNAL' });
-    expect(server.admission.figures().inFlight).toBe(0);
+    expect(server.admission.stats().inFlight).toBe(0);
   });
 
   it('rejects audited commands whose outcomes could not be matched by sequence number', async () => {
@@ -61,7 +61,7 @@ describe('a stream of commands', () => {
     const stream = openStream(server.client(), pb.Command.encode({ setSale: {} }).finish());
     stream.send({ low: -1, high: -1 } as unknown as number); // 2^64 - 1
     expect(await stream.status).toMatchObject({ reason: 'INVALID_REQUEST' });
-    expect(server.admission.figures().inFlight).toBe(0);
+    expect(server.admission.stats().inFlight).toBe(0);
   });
 
   it('answers in any order and in parts, and ends well once everything is answered', async () => {
@@ -76,7 +76,7 @@ describe('a stream of commands', () => {
     batches[0]?.reply(answers([1, 2]));
     expect(await stream.status).toBe('OK');
     expect(stream.outcomes.map((outcome) => outcome.sequence)).toEqual([4, 3, 1, 2]);
-    expect(server.admission.figures().inFlight).toBe(0);
+    expect(server.admission.stats().inFlight).toBe(0);
     expect(server.ended).toEqual(['ExecuteStream OK']);
   });
 
@@ -110,16 +110,16 @@ describe('a stream of commands', () => {
           batches[answered]?.reply(answers([answered], 16_384));
         return server.ended.length > 0;
       },
-      () => ({ sent, answered, batches: batches.length, inFlight: server.admission.figures().inFlight }),
+      () => ({ sent, answered, batches: batches.length, inFlight: server.admission.stats().inFlight }),
     );
     expect(server.ended).toEqual(['ExecuteStream SERVER_BUSY']);
-    expect(server.admission.figures().inFlight).toBeGreaterThan(0);
+    expect(server.admission.stats().inFlight).toBeGreaterThan(0);
     stream.resume();
     expect(await stream.status).toMatchObject({ reason: 'SERVER_BUSY' });
     batches[0]?.reply(answers([0]));
     await until(() => {
       for (; answered < batches.length; answered += 1) batches[answered]?.reply(answers([answered]));
-      return server.admission.figures().inFlight === 0;
+      return server.admission.stats().inFlight === 0;
     });
   });
 
@@ -139,8 +139,8 @@ describe('a stream of commands', () => {
     await until(() => batches.length === 2);
     expect(batches[1]?.sequences).toEqual([5, 6]);
     for (const batch of batches) batch.reply(answers(batch.sequences));
-    await until(() => server.admission.figures().inFlight === 0);
-    expect(server.admission.figures().refused.sale).toBe(2);
+    await until(() => server.admission.stats().inFlight === 0);
+    expect(server.admission.stats().refused.sale).toBe(2);
   });
 
   it('counts settling commands of a mixed batch apart from the sales granted', async () => {
@@ -149,9 +149,9 @@ describe('a stream of commands', () => {
     stream.send(1, 2, 3);
     await until(() => batches.length === 1);
     expect(batches[0]?.sequences).toEqual([1, 2, 3]);
-    expect(server.admission.figures().inFlight).toBe(3);
+    expect(server.admission.stats().inFlight).toBe(3);
     batches[0]?.reply(answers([1, 2, 3]));
-    await until(() => server.admission.figures().inFlight === 0);
+    await until(() => server.admission.stats().inFlight === 0);
   });
 
   it('ends with INVALID_REQUEST at a batch that is too long', async () => {
@@ -182,7 +182,7 @@ describe('a stream of commands', () => {
     await stream.status;
     await until(() => server.ended.length === 1);
     batches[0]?.reply(answers([1, 2]));
-    await until(() => server.admission.figures().inFlight === 0);
+    await until(() => server.admission.stats().inFlight === 0);
     expect(server.server.figures().streams).toBe(0);
   });
 });

@@ -46,7 +46,7 @@ class CommandsOfStream {
     const { caller } = this.stream;
     const count = countCommands(bytes);
     this.stream.expect(count);
-    const room = admission.salesRoom(caller.id);
+    const room = admission.salesCapacity(caller.id);
     const taken = count <= room ? bytes : this.#refuseBeyond(room, bytes);
     const { commands } = decodeRequest(requestDeserialize, taken);
     if (commands.length === 0) return;

@@ -3,7 +3,7 @@ import { until } from '../../../test/until.js';
 import { callerMetadata } from '../../edge/grpc/testing.js';
 import type { pb } from '../../proto/index.js';
 import { OWED } from '../../proto/services.js';
-import type { OwedService } from '../node-api.js';
+import type { OutboxService } from '../node-api.js';
 import { TestServer } from './testing.js';
 
 let server: TestServer | undefined;
@@ -13,12 +13,12 @@ afterEach(async () => {
 });
 
 /** A node that dispatches the tasks that the test supplies. */
-class OwingNode implements Pick<OwedService, 'follow'> {
+class OwingNode implements Pick<OutboxService, 'follow'> {
   readonly said: pb.FollowRequest[] = [];
   ended = 0;
   give: (batch: pb.OwedBatch.$Properties) => void = () => {};
 
-  follow: OwedService['follow'] = (send) => {
+  follow: OutboxService['follow'] = (send) => {
     this.give = send;
     return { take: (request) => this.said.push(request), end: () => (this.ended += 1) };
   };

@@ -5,7 +5,7 @@ import { OWED } from '../../proto/services.js';
 import { NO_MESSAGE } from '../relay/call-letters.js';
 import type { Relay } from '../relay/relay.js';
 
-export const takeFollowers =
+export const takeConsumers =
   (relay: Relay) =>
   (stream: BatchStream): TakeBatch => {
     const context = { path: OWED.follow.path, caller: stream.caller, deadlineMs: Number.POSITIVE_INFINITY };

@@ -54,7 +54,7 @@ export function refuseBeyond(room: number, message: Buffer): Refusing {
     if (last?.to === start) last.to = fields.to;
     else taken.push({ from: start, to: fields.to });
   }
-  if (fields.isBroken) return { taken: message, refused: [], unusual: [] };
+  if (fields.isMalformed) return { taken: message, refused: [], unusual: [] };
   return { taken: Buffer.concat(taken.map(({ from, to }) => message.subarray(from, to))), refused, unusual };
 }
 

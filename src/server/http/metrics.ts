@@ -4,10 +4,10 @@
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { pb } from '../../proto/index.js';
-import type { NodeFigures } from '../host/node/node-figures.js';
+import type { NodeStats } from '../host/node/node-figures.js';
 
 /** The values that are read during a scrape. An absent field is not exported. */
-export interface ScrapedFigures extends Partial<NodeFigures> {
+export interface ScrapedFigures extends Partial<NodeStats> {
   readonly diskFreeBytes?: number;
   readonly lowOnDisk?: number;
   readonly inFlight?: number;

@@ -15,7 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
-import { sparingRefusals } from '../../edge/identity/refusals.js';
+import { rateLimitRefusals } from '../../edge/identity/refusals.js';
 import { AuditLog } from './audit-log.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'railkv-audit-'));
@@ -127,7 +127,7 @@ describe('the audit log', () => {
     let nowMs = 0;
     const clock = { ...testEnv.clock, monotonicMs: () => nowMs };
     const log = new AuditLog(testEnv, directory, 'n1');
-    const record = sparingRefusals({ ...testEnv, clock }, (line) => log.record(line));
+    const record = rateLimitRefusals({ ...testEnv, clock }, (line) => log.record(line));
     record({ ...LINE, on: 'what counts' });
     const refused = { ...LINE, caller: 'mallory', role: 'buyer', result: 'PERMISSION_DENIED' };
     for (let i = 0; i < 5_000; i += 1) record(refused);

@@ -24,7 +24,7 @@ const DAY_MS = 86_400_000;
 const WARN_DAYS = 30;
 
 /** The expiry time of a certificate. */
-export interface CertificateEnd {
+export interface CertificateExpiry {
   /** The listener that uses the certificate. */
   readonly use: 'peer' | 'client';
   readonly notAfterMs: number;
@@ -167,7 +167,7 @@ export class CredentialFiles {
     this.#tokenFile?.listeners.push(listener);
   }
 
-  ends(): CertificateEnd[] {
+  expiries(): CertificateExpiry[] {
     const client = { use: 'client', notAfterMs: this.#clientFiles.value.notAfterMs } as const;
     if (this.#peerFiles === undefined) return [client];
     return [{ use: 'peer', notAfterMs: this.#peerFiles.value.notAfterMs }, client];
@@ -177,7 +177,7 @@ export class CredentialFiles {
   start(): void {
     this.#warnOfExpiry();
     this.#timer = this.env.clock.after(POLL_MS, () => {
-      this.lookAgain();
+      this.reload();
       this.start();
     });
   }
@@ -187,7 +187,7 @@ export class CredentialFiles {
   }
 
   /** Checks the files for changes now, without waiting for the next poll. */
-  lookAgain(): void {
+  reload(): void {
     const sets = { peer: this.#peerFiles, client: this.#clientFiles, tokens: this.#tokenFile };
     for (const [use, files] of Object.entries(sets)) {
       const result = files?.reload();
@@ -198,7 +198,7 @@ export class CredentialFiles {
   }
 
   #warnOfExpiry(): void {
-    for (const { use, notAfterMs } of this.ends()) {
+    for (const { use, notAfterMs } of this.expiries()) {
       const daysLeft = Math.floor((notAfterMs - this.env.clock.wallMs()) / DAY_MS);
       if (daysLeft >= WARN_DAYS || this.#warned.get(use) === daysLeft) continue;
       this.#warned.set(use, daysLeft);

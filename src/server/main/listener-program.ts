@@ -7,7 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { Admission } from '../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { ListenError } from '../../edge/grpc/listener.js';
-import { sparingRefusals } from '../../edge/identity/refusals.js';
+import { rateLimitRefusals } from '../../edge/identity/refusals.js';
 import type { Env, Logger } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { ClientServer } from '../grpc/client-server.js';
@@ -71,12 +71,12 @@ const server = new ClientServer({
   refused: (commands) => {
     refusedCommands += commands;
   },
-  audit: sparingRefusals(env, (line) => write('audit', line)),
+  audit: rateLimitRefusals(env, (line) => write('audit', line)),
   security: credentials && securityOf(credentials),
 });
 
 async function report(): Promise<ListenerReport> {
-  const { inFlight, limit } = admission.figures();
+  const { inFlight, limit } = admission.stats();
   const { connections, turnedAway, streams } = server.figures();
   const figures = {
     inFlight,

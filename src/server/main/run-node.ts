@@ -280,7 +280,7 @@ class NodeRun {
 
 /** Returns the days until each certificate expires. The value is negative after the expiry. */
 function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedFigures {
-  const ends = credentials?.ends() ?? [];
+  const ends = credentials?.expiries() ?? [];
   return Object.fromEntries(
     ends.map(({ use, notAfterMs }) => [
       `${use}CertificateDays`,
@@ -290,7 +290,7 @@ function certificateDays(credentials: CredentialFiles | undefined, nowMs: number
 }
 
 function certificateEnd(credentials: CredentialFiles | undefined): Pick<Vitals, 'certificateUntilMs'> {
-  const ends = credentials?.ends() ?? [];
+  const ends = credentials?.expiries() ?? [];
   return ends.length === 0 ? {} : { certificateUntilMs: Math.min(...ends.map((end) => end.notAfterMs)) };
 }
 

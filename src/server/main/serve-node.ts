@@ -13,7 +13,7 @@ export interface Serving {
 }
 
 /** Exits immediately if a stop signal arrives during `start`. This is safe, because everything acknowledged is already on disk. */
-export async function endWhenToldTo<T>(start: Promise<T>, { asked }: StopSignals): Promise<T> {
+export async function exitOnSignalDuring<T>(start: Promise<T>, { asked }: StopSignals): Promise<T> {
   let isStarting = true;
   void asked.then((signal) => isStarting && process.exit(exitCodeOfSignal(signal)));
   try {

@@ -5,7 +5,13 @@
  * obsolete. A node is also rejected if it took part in a different recovery with the same epoch, which happens when two halves of
  * a cluster are recovered separately.
  */
-import { apartSince, lostIn, lostNodes, mergeRecoveries, type Recovery } from '../../shard/recoveries.js';
+import {
+  lostIn,
+  lostNodes,
+  mergeRecoveries,
+  type Recovery,
+  splitBrainEpoch,
+} from '../../shard/recoveries.js';
 import type { RecoveryRecord } from '../../store/replica-records.js';
 import type { HelloRefusal } from '../peer-transport.js';
 
@@ -42,7 +48,7 @@ export function refuseApart(
   theirs: readonly Recovery[],
   node: string,
 ): HelloRefusal | undefined {
-  const epoch = apartSince(own, theirs);
+  const epoch = splitBrainEpoch(own, theirs);
   if (epoch === undefined) return undefined;
   return {
     reason: 'RECOVERED_APART',

@@ -10,7 +10,7 @@ import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { type GroupId, type ReplicaId, replicaId } from '../../raft/ids.js';
 import { canElect, keepsLeader, type Loss, lossOf } from './loss.js';
 import {
-  type PlacedCopy,
+  type PlacedGroupRecord,
   runs,
   type Survey,
   type SurveyedMember,
@@ -176,7 +176,7 @@ function contradictions({ nodes, placed }: Survey, lostNodes: readonly string[])
 function planGroup(
   best: Survivor,
   list: readonly Survivor[],
-  placed: PlacedCopy | undefined,
+  placed: PlacedGroupRecord | undefined,
   recoveryEpoch: number,
 ): PlannedGroup {
   const { replica } = best;

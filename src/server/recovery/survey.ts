@@ -40,7 +40,7 @@ export interface SurveyedNode {
 }
 
 /** A group as placement last knew it. */
-export interface PlacedCopy {
+export interface PlacedGroupRecord {
   readonly group: GroupId;
   readonly epoch: { readonly confVersion: number };
   readonly replicas: readonly SurveyedMember[];
@@ -49,7 +49,7 @@ export interface PlacedCopy {
 export interface Survey {
   readonly nodes: readonly SurveyedNode[];
   /** Empty if no node could report the placement data. */
-  readonly placed: readonly PlacedCopy[];
+  readonly placed: readonly PlacedGroupRecord[];
 }
 
 /** A running replica and its node. */

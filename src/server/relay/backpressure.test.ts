@@ -1,19 +1,19 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { nothingTaken, takenInTurns, withBackpressure } from './backpressure.js';
-import type { Parcel, Port } from './mailbox.js';
+import type { MessageBatch, Port } from './mailbox.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 const MIB = 2 ** 20;
-const parcel = (byteLength: number): Parcel => ({ letters: [], bytes: { byteLength } as ArrayBuffer });
+const parcel = (byteLength: number): MessageBatch => ({ letters: [], bytes: { byteLength } as ArrayBuffer });
 
 /** Runs both sides in one thread. The node receives posted batches when the test asks, and while the listener waits. */
 function threads() {
   const [events, taken] = [new EventEmitter(), nothingTaken()];
-  const posted: Parcel[] = [];
-  const opened: Parcel[] = [];
+  const posted: MessageBatch[] = [];
+  const opened: MessageBatch[] = [];
   const port: Port = {
     postMessage: (each) => posted.push(each),
     on: (event, take) => events.on(event, take),

@@ -3,7 +3,7 @@
  * message batches. This bounds the queue between them. It also makes a hung node unresponsive to callers and health checks, so
  * that they fail over. If the listener kept sending rejections, they would keep retrying this node.
  */
-import type { Parcel, Port } from './mailbox.js';
+import type { MessageBatch, Port } from './mailbox.js';
 
 /** The total weight of all consumed batches, modulo 2^32, in memory that both threads share. */
 export type Taken = Int32Array;
@@ -14,9 +14,9 @@ const UNTAKEN_MAX = 32 * 2 ** 20;
 const UNTAKEN_MS_MAX = 1_000;
 /** The weight consumed in one turn of the event loop: about 2,000 purchases or 1,000 queries. */
 const TURN_WEIGHT = 256 * 1_024;
-const EMPTY: Parcel = { letters: [], bytes: new ArrayBuffer(0) };
+const EMPTY: MessageBatch = { letters: [], bytes: new ArrayBuffer(0) };
 
-const weightOf = ({ letters, bytes }: Parcel): number => 16 * (letters.length + 1) + bytes.byteLength;
+const weightOf = ({ letters, bytes }: MessageBatch): number => 16 * (letters.length + 1) + bytes.byteLength;
 
 export const nothingTaken = (): Taken => new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
@@ -25,9 +25,9 @@ export const nothingTaken = (): Taken => new Int32Array(new SharedArrayBuffer(In
  * would delay heartbeats. Each turn of the event loop therefore consumes at most TURN_WEIGHT, and the rest stays queued.
  */
 export function takenInTurns(port: Port, taken: Taken): Port {
-  const queued: Parcel[] = [];
+  const queued: MessageBatch[] = [];
   let left = TURN_WEIGHT;
-  const takeShare = (take: (parcel: Parcel) => void): void => {
+  const takeShare = (take: (parcel: MessageBatch) => void): void => {
     while (left > 0) {
       const parcel = queued.shift();
       if (parcel === undefined) return;
@@ -59,7 +59,7 @@ export function withBackpressure(port: Port, taken: Taken): Port {
     for (let seen = Atomics.load(taken, 0); ((weight - seen) | 0) > 0; seen = Atomics.load(taken, 0))
       Atomics.wait(taken, 0, seen);
   };
-  const postMessage = (parcel: Parcel): void => {
+  const postMessage = (parcel: MessageBatch): void => {
     port.postMessage(parcel);
     posted = (posted + weightOf(parcel)) | 0;
     waitUntilTaken(posted - UNTAKEN_MAX);

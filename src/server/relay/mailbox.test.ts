@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Mailbox, type Parcel } from './mailbox.js';
+import { Mailbox, type MessageBatch } from './mailbox.js';
 import { mailboxes } from './testing.js';
 
 interface Letters {
@@ -30,7 +30,7 @@ it('delivers all messages in order, with their arguments', async () => {
 });
 
 it('sends a shared Buffer once, and bounds the size of a batch', async () => {
-  const parcels: Parcel[] = [];
+  const parcels: MessageBatch[] = [];
   const write = new Mailbox({ postMessage: (parcel) => parcels.push(parcel), on() {} }).writer<Letters>();
   const same = Buffer.alloc(1_000);
   for (let i = 0; i < 50; i += 1) write('say', same);

@@ -3,7 +3,7 @@
  * loop are sent as one batch, because waking a thread costs as much as dozens of messages.
  */
 
-export interface Parcel {
+export interface MessageBatch {
   /** The messages, flattened. Each is a handler name, an argument count and the arguments. */
   readonly letters: readonly unknown[];
   /**
@@ -15,12 +15,12 @@ export interface Parcel {
 
 /** The methods that a Worker and a MessagePort have in common. */
 export interface Port {
-  postMessage(parcel: Parcel): void;
-  on(event: 'message', take: (parcel: Parcel) => void): unknown;
+  postMessage(parcel: MessageBatch): void;
+  on(event: 'message', take: (parcel: MessageBatch) => void): unknown;
 }
 
 /** Handlers by name. An argument is a Buffer, or any value except null that `structuredClone` can copy. */
-type Letters<T> = { readonly [Name in keyof T]: (...args: never[]) => void };
+type Handlers<T> = { readonly [Name in keyof T]: (...args: never[]) => void };
 
 const BYTES = null;
 
@@ -38,7 +38,7 @@ export class Mailbox {
   }
 
   /** Registers handlers for the messages that name them. */
-  read<T extends Letters<T>>(readers: T): void {
+  read<T extends Handlers<T>>(readers: T): void {
     for (const [name, reader] of Object.entries(readers))
       this.#readers.set(name, reader as (...args: unknown[]) => void);
   }
@@ -47,7 +47,7 @@ export class Mailbox {
    * Returns a function that sends messages to the handlers `T`. Arguments are copied at the end of the turn, and must not change
    * until then.
    */
-  writer<T extends Letters<T>>(): Write<T> {
+  writer<T extends Handlers<T>>(): Write<T> {
     return (name, ...args) => {
       if (this.#letters.length === 0) setImmediate(() => this.#post());
       this.#letters.push(name, args.length);
@@ -86,7 +86,7 @@ export class Mailbox {
     this.#bytes = 0;
   }
 
-  #open({ letters, bytes }: Parcel): void {
+  #open({ letters, bytes }: MessageBatch): void {
     let at = 0;
     const next = (): unknown => letters[at++];
     const enclosed = (from: number, to: number): Buffer => Buffer.from(bytes, from, to - from);
@@ -104,7 +104,7 @@ export class Mailbox {
   }
 }
 
-export type Write<T extends Letters<T>> = <Name extends keyof T>(
+export type Write<T extends Handlers<T>> = <Name extends keyof T>(
   name: Name,
   ...args: Parameters<T[Name]>
 ) => void;

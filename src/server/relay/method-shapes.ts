@@ -5,7 +5,7 @@
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, OWED, TICKETS } from '../../proto/services.js';
-import type { OwedService, TicketsService } from '../node-api.js';
+import type { OutboxService, TicketsService } from '../node-api.js';
 import type { RelayedCall, RelayedMethod } from './relayed-calls.js';
 
 export type MethodRow = readonly [path: string, serve: RelayedMethod];
@@ -67,7 +67,7 @@ export function commandBatch(tickets: TicketsService, answered: Answered): Metho
   return [path, serve];
 }
 
-export function follow(owed: OwedService): MethodRow {
+export function follow(owed: OutboxService): MethodRow {
   const { path, requestDeserialize, responseSerialize } = OWED.follow;
   const serve: RelayedMethod = (call) => {
     const followed = owed.follow((batch) => call.part(responseSerialize(batch)));

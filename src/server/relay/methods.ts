@@ -1,6 +1,6 @@
 /** Maps each gRPC method that clients can call to the function of the node's API that serves it. */
 import { authoriseKey, mayUseServiceKeys } from '../../edge/identity/permissions.js';
-import { ADMIN, answeredInBytes, KV, OWED, PLACEMENT, TICKETS } from '../../proto/services.js';
+import { ADMIN, KV, OWED, PLACEMENT, TICKETS, withEncodedResponse } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
 import type { Services } from '../node-api.js';
 import { type Answered, commandBatch, follow, type MethodRow, serverStream, unary } from './method-shapes.js';
@@ -22,10 +22,12 @@ const ofTickets = ({ tickets }: Services, answered: Answered): MethodRow[] => [
     return outcome;
   }),
   commandBatch(tickets, answered),
-  unary(answeredInBytes(TICKETS.queryLine), (request, { deadlineMs }) =>
+  unary(withEncodedResponse(TICKETS.queryLine), (request, { deadlineMs }) =>
     tickets.queryLine(request, deadlineMs),
   ),
-  unary(answeredInBytes(TICKETS.getRun), (request, { deadlineMs }) => tickets.getRun(request, deadlineMs)),
+  unary(withEncodedResponse(TICKETS.getRun), (request, { deadlineMs }) =>
+    tickets.getRun(request, deadlineMs),
+  ),
   unary(TICKETS.listRuns, (request, { deadlineMs }) => tickets.listRuns(request, deadlineMs)),
   unary(TICKETS.getOrder, (request, { caller, deadlineMs }) => tickets.getOrder(caller, request, deadlineMs)),
 ];
@@ -46,7 +48,7 @@ const ofPlacement = ({ placement }: Services): MethodRow[] => [
   unary(PLACEMENT.registerLines, (request, { caller, deadlineMs }) =>
     placement.registerLines(caller, request, deadlineMs),
   ),
-  unary(answeredInBytes(PLACEMENT.findStations), (request, { deadlineMs }) =>
+  unary(withEncodedResponse(PLACEMENT.findStations), (request, { deadlineMs }) =>
     placement.findStations(request, deadlineMs),
   ),
   unary(PLACEMENT.listLines, (request) => placement.listLines(request)),

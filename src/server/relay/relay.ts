@@ -1,7 +1,7 @@
 /** The listener thread's side of the relay, which forwards calls to the node's thread. The other side is relayed-calls.ts. */
 import type { CallContext } from '../../edge/grpc/call-context.js';
 import { fail } from '../../env/invariant.js';
-import { Places } from '../../env/places.js';
+import { Slab } from '../../env/places.js';
 import type { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { errorFromFailure } from '../../proto/status-details.js';
@@ -22,7 +22,7 @@ export interface OpenStream {
 }
 
 export class Relay {
-  readonly #open = new Places<Answers>();
+  readonly #open = new Slab<Answers>();
   readonly #write: Write<CallToNode>;
 
   constructor(mailbox: Mailbox) {
@@ -94,7 +94,7 @@ export class Relay {
 
   #end(id: number): Answers {
     const answers = this.#of(id);
-    this.#open.leave(id, answers);
+    this.#open.remove(id, answers);
     return answers;
   }
 }

@@ -3,7 +3,7 @@
  * placement data are pulled over a second connection.
  */
 import type { Client } from '@grpc/grpc-js';
-import { someTakenOut } from '../../edge/grpc/authorities.js';
+import { someCaRemoved } from '../../edge/grpc/authorities.js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -23,7 +23,7 @@ export interface GrpcPeerTransportParts {
   readonly tls?: PeerTls | undefined;
 }
 
-export interface PeerFigures {
+export interface PeerStats {
   readonly peer: string;
   readonly connected: boolean;
   readonly queuedBytes: number;
@@ -49,7 +49,7 @@ export class GrpcPeerTransport implements PeerTransport {
     if (source === undefined) return;
     let { ca } = source.current;
     source.onChange(() => {
-      const distrust = someTakenOut(ca, source.current.ca);
+      const distrust = someCaRemoved(ca, source.current.ca);
       ca = source.current.ca;
       this.#takeNewCredentials(distrust);
     });
@@ -98,7 +98,7 @@ export class GrpcPeerTransport implements PeerTransport {
         peer.nodeId,
         new OutgoingStream(peer, handlers, this.parts.env, this.parts.limits, this.parts.tls, () => {
           // A peer that still has a stream open to this node is alive, even if a firewall refuses connections to it.
-          if (!server.hears(peer.nodeId)) handlers.ended(peer.nodeId);
+          if (!server.hasStreamFrom(peer.nodeId)) handlers.ended(peer.nodeId);
         }),
       );
     }
@@ -128,7 +128,7 @@ export class GrpcPeerTransport implements PeerTransport {
     return await pullPlacement(client, hello, request, this.parts.env.clock);
   }
 
-  figures(): PeerFigures[] {
+  figures(): PeerStats[] {
     return [...this.#streams].map(([peer, stream]) => ({
       peer,
       connected: stream.isOpen,

@@ -3,7 +3,7 @@
  * sides have exchanged a Hello. Frames that cannot be sent are dropped, because Raft retransmits.
  */
 import type { Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
-import { Outbox } from '../../edge/grpc/outbox.js';
+import { SendBuffer } from '../../edge/grpc/outbox.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
@@ -39,7 +39,7 @@ type Stream = ClientDuplexStream<Buffer, pb.PeerFrame.$Properties>;
 type State =
   | { readonly kind: 'waiting'; readonly timer: Timer | undefined }
   | { readonly kind: 'greeting'; readonly stream: Stream; readonly timer: Timer }
-  | { readonly kind: 'open'; readonly stream: Stream; readonly outbox: Outbox }
+  | { readonly kind: 'open'; readonly stream: Stream; readonly outbox: SendBuffer }
   | { readonly kind: 'stopped' };
 
 export class OutgoingStream {
@@ -194,7 +194,7 @@ export class OutgoingStream {
       this.#redial(REDIAL_REFUSED_MS);
       return;
     }
-    const outbox = new Outbox(
+    const outbox = new SendBuffer(
       (message, done) => stream.write(message, done),
       MERGE_BYTES,
       this.env.clock.monotonicMs,

@@ -11,7 +11,7 @@ import { asBytes, decodeRequest, writeAll } from '../../edge/grpc/method-handler
 import type { Env } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
-import { partsOf } from '../../shard/placement-parts.js';
+import { splitDelta } from '../../shard/placement-parts.js';
 import type { HelloRefusal, PeerHandlers } from '../peer-transport.js';
 import { errorFromRefusal, helloOf, protocolError } from './greeting.js';
 import { PEER_KEEPALIVE, WINDOW_BYTES } from './peer-channel.js';
@@ -89,7 +89,7 @@ export class PeerServer {
   }
 
   /** Whether a node has a stream open to this one. */
-  hears(nodeId: string): boolean {
+  hasStreamFrom(nodeId: string): boolean {
     return this.#streams.has(nodeId);
   }
 
@@ -170,7 +170,7 @@ export class PeerServer {
     try {
       this.#checkHello(call, helloOf(call.metadata));
       const request = decodeRequest(method.requestDeserialize, call.request);
-      const parts = partsOf(await this.handlers.pullPlacement(request));
+      const parts = splitDelta(await this.handlers.pullPlacement(request));
       await writeAll(call, parts, method.responseSerialize);
       call.end();
     } catch (error) {
@@ -180,7 +180,7 @@ export class PeerServer {
 
   /** @throws RailkvError PEER_REFUSED */
   #checkHello(call: { getPeer(): string }, hello: pb.Hello.$Properties): void {
-    const foreign = this.tls && checkShown(this.#listener.shownBy(call.getPeer()), hello.nodeId ?? '');
+    const foreign = this.tls && checkShown(this.#listener.certificateOf(call.getPeer()), hello.nodeId ?? '');
     const refusal = foreign ?? this.handlers.checkHello(hello);
     if (refusal) throw errorFromRefusal(refusal);
   }

@@ -5,7 +5,7 @@
 
 import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import type { GatePolicy, Shown } from '../../edge/grpc/tls-gate.js';
+import type { GatePolicy, PresentedCertificate } from '../../edge/grpc/tls-gate.js';
 import type { TlsSource } from '../../edge/identity/tls-source.js';
 import type { RailkvError } from '../../proto/errors.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
@@ -68,7 +68,10 @@ export function peerCredentials({ source, cluster }: PeerTls, node: string): Cha
 export const peerServerName = (node: string): string => `${node}.node.railkv`;
 
 /** @returns A rejection if the certificate does not name the node that the Hello claims to be, and otherwise undefined. */
-export function checkShown(shown: Shown | undefined, helloNode: string): HelloRefusal | undefined {
+export function checkShown(
+  shown: PresentedCertificate | undefined,
+  helloNode: string,
+): HelloRefusal | undefined {
   const principal = shown?.principal;
   if (principal?.kind === 'node' && principal.node === helloNode) return undefined;
   return {

@@ -13,7 +13,7 @@ import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, PEER } from '../../proto/services.js';
-import { wholeOf } from '../../shard/placement-parts.js';
+import { joinDelta } from '../../shard/placement-parts.js';
 import { helloMetadata } from './greeting.js';
 import { peerError } from './peer-channel.js';
 
@@ -99,7 +99,7 @@ export async function pullPlacement(
     if (error.code === status.UNIMPLEMENTED) return await pullWhole(client, hello, request, clock);
     throw peerError(error);
   }
-  const whole = wholeOf(parts);
+  const whole = joinDelta(parts);
   if (whole === undefined)
     throw new RailkvError('UNREACHABLE', 'a peer returned an empty response to a placement pull');
   return whole;

@@ -102,7 +102,7 @@ it('concurrent orders share one stream, and each is answered and counted as its 
   expect(await refused).toMatchObject({ reason: 'SOLD_OUT', metadata: { caller: 'shop' } });
   expect(sent).toEqual([CALLS.stream.path]);
   expect(service.ended.filter((each) => each === `${ORDERS.place.path} OK`)).toHaveLength(100);
-  expect(service.admission.figures().inFlight).toBe(0);
+  expect(service.admission.stats().inFlight).toBe(0);
 });
 
 it('a client whose token may change makes unary calls', async () => {

@@ -3,7 +3,7 @@
  * are read at each scrape. docs/metrics.md lists the names.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
-import type { Figure } from '../services.js';
+import type { MetricSample } from '../services.js';
 
 const SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
@@ -12,7 +12,7 @@ export class ServicesMetrics {
   readonly #calls: Histogram<'method' | 'reason'>;
 
   /** @param figures Returns the current values of the services' metrics. */
-  constructor(private readonly figures: () => readonly Figure[]) {
+  constructor(private readonly figures: () => readonly MetricSample[]) {
     collectDefaultMetrics({ register: this.#registry });
     this.#calls = new Histogram({
       name: 'railkv_services_call_seconds',

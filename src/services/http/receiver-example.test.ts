@@ -6,7 +6,7 @@ import { nodeEnv } from '../../client/grpc/node-env.js';
 import type { Contact } from '../contacts.js';
 import { messagesOf } from '../notifications/message.js';
 import { orderOf } from '../notifications/testing/fake-ledger.js';
-import { WebhookWay } from '../notifications/webhook-way.js';
+import { WebhookChannel } from '../notifications/webhook-way.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { webhookSend } from './webhook-client.js';
 
@@ -23,7 +23,7 @@ it('the receiver in the manual accepts only correctly signed webhooks', async ()
     const lines = createInterface(receiver.stdout)[Symbol.asyncIterator]();
     const port = (await lines.next()).value;
     const send = webhookSend(new WebhookAddresses(['127.0.0.0/8']));
-    const way = new WebhookWay(send, { webhookGone: async () => {} }, nodeEnv().clock, 'main');
+    const way = new WebhookChannel(send, { webhookGone: async () => {} }, nodeEnv().clock, 'main');
     const contact: Contact = { webhook: `http://127.0.0.1:${port}/`, secret, language: 'en' };
     const [message] = messagesOf(orderOf('o1', [{ kind: 'sold', atMs: 0 }]), 'alice');
     if (message === undefined) throw new Error('the order has no message');

@@ -7,7 +7,7 @@ import { nodeEnv } from '../../client/grpc/node-env.js';
 import type { Contact } from '../contacts.js';
 import { messagesOf } from '../notifications/message.js';
 import { orderOf } from '../notifications/testing/fake-ledger.js';
-import { WebhookWay } from '../notifications/webhook-way.js';
+import { WebhookChannel } from '../notifications/webhook-way.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { webhookSend } from './webhook-client.js';
 
@@ -62,7 +62,7 @@ async function send(
   if (message === undefined) throw new Error('the order has no message');
   const gone: unknown[] = [];
   const contacts = { webhookGone: async (...args: unknown[]) => void gone.push(args) };
-  const way = new WebhookWay(webhookSend(addresses, timeoutMs, names), contacts, nodeEnv().clock, 'main');
+  const way = new WebhookChannel(webhookSend(addresses, timeoutMs, names), contacts, nodeEnv().clock, 'main');
   const contact: Contact = { webhook, secret: SECRET, language: 'en' };
   return { failure: await way.send(message, contact), gone };
 }

@@ -3,14 +3,18 @@
  * webhook until it receives a 2xx status.
  */
 import { failureOf } from '../../edge/failure.js';
-import type { Post, Said } from '../../edge/http/http-server.js';
+import type { Post, PostResponse } from '../../edge/http/http-server.js';
 import type { Logger } from '../../env/env.js';
 import type { TakesWebhooks } from '../services.js';
 
 const PATH = /^\/webhooks\/([a-z0-9-]{1,64})$/;
 
 /** Handles a POST, or returns undefined if its path is not a webhook path. */
-export function postedWebhook(payments: TakesWebhooks, post: Post, log: Logger): Promise<Said> | undefined {
+export function postedWebhook(
+  payments: TakesWebhooks,
+  post: Post,
+  log: Logger,
+): Promise<PostResponse> | undefined {
   const provider = PATH.exec(post.path)?.[1];
   if (provider === undefined) return undefined;
   return payments.takeWebhook({ provider, headers: post.headers, body: post.body }).then(

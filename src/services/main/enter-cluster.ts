@@ -21,7 +21,7 @@ export class ServicesStartError extends Error {
   }
 }
 
-export interface EnterOptions {
+export interface ConnectClusterOptions {
   /** Resolves once a node has answered. */
   readonly connect: () => Promise<RailkvClient>;
   /** The expected cluster id, or undefined if none is configured. */
@@ -30,7 +30,7 @@ export interface EnterOptions {
   readonly waiting: (why: string) => void;
 }
 
-export interface Entered {
+export interface ConnectedCluster {
   readonly railkv: RailkvClient;
   readonly clusterId: string;
   readonly nodes: Cluster['nodes'];
@@ -42,10 +42,10 @@ const RETRY_MS = 500;
  * Retries until the cluster responds.
  * @throws ServicesStartError if the cluster id does not match, or a RailkvError that retrying cannot fix.
  */
-export async function enterCluster(
-  { connect, clusterId, waiting }: EnterOptions,
+export async function connectCluster(
+  { connect, clusterId, waiting }: ConnectClusterOptions,
   env: Pick<Env, 'clock'>,
-): Promise<Entered> {
+): Promise<ConnectedCluster> {
   let reported = '';
   for (;;) {
     try {

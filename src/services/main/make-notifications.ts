@@ -3,12 +3,12 @@ import type { RailkvClient } from '../../client/index.js';
 import type { Env } from '../../env/env.js';
 import { Contacts } from '../contacts.js';
 import { webhookSend } from '../http/webhook-client.js';
-import { ConsoleWay } from '../notifications/console-way.js';
-import { MailWay } from '../notifications/mail-way.js';
+import { ConsoleChannel } from '../notifications/console-way.js';
+import { MailChannel } from '../notifications/mail-way.js';
 import { Notifications } from '../notifications/notifications.js';
 import { QueuedOrders } from '../notifications/queued-orders.js';
 import type { Templates } from '../notifications/templates.js';
-import { WebhookWay } from '../notifications/webhook-way.js';
+import { WebhookChannel } from '../notifications/webhook-way.js';
 import { MailClient, type MailServer } from '../smtp/mail-client.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { ServicesStartError } from './enter-cluster.js';
@@ -42,9 +42,9 @@ export async function makeNotifications(
   const addresses = new WebhookAddresses(webhookNetworks);
   const contacts = new Contacts(railkv.kv, env.random, addresses);
   const ways = [
-    new WebhookWay(webhookSend(addresses), contacts, env.clock, clusterId),
-    new MailWay(mail && new MailClient(mail), templates),
-    ...(show ? [new ConsoleWay(show, templates)] : []),
+    new WebhookChannel(webhookSend(addresses), contacts, env.clock, clusterId),
+    new MailChannel(mail && new MailClient(mail), templates),
+    ...(show ? [new ConsoleChannel(show, templates)] : []),
   ];
   const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue);
   return new Notifications({ ...surroundings, contacts, ways, queued, pauseMsMax });

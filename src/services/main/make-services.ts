@@ -8,7 +8,7 @@ import { ProviderPayments } from '../payments/payments-service.js';
 import { SandboxProvider } from '../payments/sandbox/sandbox-provider.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { makeNotifications, type NotificationsOptions } from './make-notifications.js';
-import type { Makers } from './run-services.js';
+import type { ServiceFactories } from './run-services.js';
 
 export interface ServicesSettings {
   /** The ids of the clusters that this one replaces, for example after a restore. Their payments count as its own. */
@@ -27,7 +27,7 @@ export interface BankSettings {
   readonly webhooks: readonly string[] | undefined;
 }
 
-export function makersOf({ formerly, tariff, bank, notifications }: ServicesSettings): Makers {
+export function factoriesOf({ formerly, tariff, bank, notifications }: ServicesSettings): ServiceFactories {
   return {
     payments: ({ railkv, clusterId, env, http }) => {
       const { address, secret, webhooks } = bank ?? fail('the payment service needs bank settings');

@@ -7,12 +7,12 @@ import { RailkvError } from '../../proto/errors.js';
 import { CLUSTER_METADATA, NOTIFICATIONS, ORDERS } from '../../proto/services.js';
 import type { Webhook } from '../services.js';
 import {
-  type Makers,
   type Notifications,
   type Orders,
   type Payments,
   type RunningServices,
   runServices,
+  type ServiceFactories,
   type ServicesOptions,
 } from './run-services.js';
 
@@ -63,7 +63,7 @@ function clusterOf(clusterId: string, closed: string[] = [], host = '127.0.0.1')
 }
 
 /** Services that note what they are asked and told. */
-function recording(notes: string[]): Makers {
+function recording(notes: string[]): ServiceFactories {
   const part = <T>(name: string, more: object): T =>
     ({
       start: () => notes.push(`${name} starts`),
@@ -133,7 +133,7 @@ describe('a service process', () => {
   it('advertises a reachable address to buyers and banks instead of a wildcard', async () => {
     const posts: string[] = [];
     const { payments, ...others } = recording([]);
-    const noting: Makers['payments'] = (surroundings) => {
+    const noting: ServiceFactories['payments'] = (surroundings) => {
       posts.push(surroundings.http);
       return payments(surroundings);
     };

@@ -4,7 +4,7 @@
  * nothing.
  */
 import type { Following, RailkvClient } from '../../client/index.js';
-import { formatAddress, isEverywhere, isLoopback, parseAddress } from '../../edge/address.js';
+import { formatAddress, isLoopback, isWildcardHost, parseAddress } from '../../edge/address.js';
 import { Admission, type AdmissionLimits } from '../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { HttpServer } from '../../edge/http/http-server.js';
@@ -13,21 +13,21 @@ import { ServicesServer, type ServicesServerParts } from '../grpc/services-serve
 import { ServicesMetrics } from '../http/metrics.js';
 import { postedWebhook } from '../http/webhooks.js';
 import type {
-  Figure,
-  HasFigures,
+  HasMetrics,
+  MetricSample,
   NotificationsService,
   OrdersService,
   PaymentsService,
   TakesWebhooks,
   Worker,
 } from '../services.js';
-import { type EnterOptions, enterCluster } from './enter-cluster.js';
+import { type ConnectClusterOptions, connectCluster } from './enter-cluster.js';
 
 export const SERVICE_NAMES = ['orders', 'payments', 'notifications'] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];
 
 /** The dependencies that every service is constructed with. */
-export interface Surroundings {
+export interface ServiceDependencies {
   readonly railkv: RailkvClient;
   readonly clusterId: string;
   readonly env: Env;
@@ -35,17 +35,17 @@ export interface Surroundings {
   readonly http: string;
 }
 
-export type Payments = PaymentsService & TakesWebhooks & Partial<HasFigures> & Worker;
-export type Orders = OrdersService & Partial<HasFigures>;
-export type Notifications = NotificationsService & Partial<HasFigures> & Worker;
+export type Payments = PaymentsService & TakesWebhooks & Partial<HasMetrics> & Worker;
+export type Orders = OrdersService & Partial<HasMetrics>;
+export type Notifications = NotificationsService & Partial<HasMetrics> & Worker;
 
-export interface Makers {
-  payments(surroundings: Surroundings): Payments;
-  orders(surroundings: Surroundings, payments: Payments): Orders;
-  notifications(surroundings: Surroundings): Notifications | Promise<Notifications>;
+export interface ServiceFactories {
+  payments(surroundings: ServiceDependencies): Payments;
+  orders(surroundings: ServiceDependencies, payments: Payments): Orders;
+  notifications(surroundings: ServiceDependencies): Notifications | Promise<Notifications>;
 }
 
-export interface ServicesOptions extends Pick<EnterOptions, 'connect' | 'clusterId'> {
+export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' | 'clusterId'> {
   readonly only: ReadonlySet<ServiceName>;
   /** The address at which buyers reach this process. It defaults to the listen address. */
   readonly advertise?: string | undefined;
@@ -73,7 +73,7 @@ export interface RunningServices {
  */
 export async function runServices(
   options: ServicesOptions,
-  makers: Makers,
+  makers: ServiceFactories,
   env: Env,
 ): Promise<RunningServices> {
   const run = new ServicesRun(options, makers, env);
@@ -92,7 +92,7 @@ const isHere = (address: string): boolean => isLoopback(hostOf(address));
 /** Makes a bound address usable by other machines: a wildcard host is replaced by the host of `reached`. */
 function reachable(bound: string, reached: string): string {
   const { host, port } = parseAddress(bound) ?? { host: '', port: 0 };
-  return isEverywhere(host) ? formatAddress({ host: hostOf(reached), port }) : bound;
+  return isWildcardHost(host) ? formatAddress({ host: hostOf(reached), port }) : bound;
 }
 
 interface Made {
@@ -116,7 +116,7 @@ class ServicesRun {
 
   constructor(
     private readonly options: ServicesOptions,
-    private readonly makers: Makers,
+    private readonly makers: ServiceFactories,
     private readonly env: Env,
   ) {
     const { clock, random } = env;
@@ -141,7 +141,7 @@ class ServicesRun {
     const { options, env } = this;
     const http = await this.#http.listen(options.http);
     env.log.info({ http, version: options.version }, 'connecting to the cluster');
-    const { railkv, clusterId, nodes } = await enterCluster(
+    const { railkv, clusterId, nodes } = await connectCluster(
       {
         connect: options.connect,
         clusterId: options.clusterId,
@@ -185,7 +185,7 @@ class ServicesRun {
    * The order service asks the payment service for payment links. That is stateless too, so a local instance is created even if
    * this process does not serve payments.
    */
-  async #make(surroundings: Surroundings): Promise<Made> {
+  async #make(surroundings: ServiceDependencies): Promise<Made> {
     const { only } = this.options;
     const { makers } = this;
     const payments = only.has('payments') || only.has('orders') ? makers.payments(surroundings) : undefined;
@@ -213,7 +213,7 @@ class ServicesRun {
     await this.#http.close();
   }
 
-  #figures(): Figure[] {
+  #figures(): MetricSample[] {
     const { orders, payments, notifications } = this.#made;
     const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
     return [

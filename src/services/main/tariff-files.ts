@@ -49,7 +49,7 @@ export class TariffFiles {
   /** Starts polling the files. */
   start(): void {
     this.#timer = this.env.clock.after(POLL_MS, () => {
-      void this.lookAgain().then(() => this.#timer && this.start());
+      void this.reloadIfChanged().then(() => this.#timer && this.start());
     });
   }
 
@@ -59,7 +59,7 @@ export class TariffFiles {
   }
 
   /** Reloads the files if they have changed. The timer calls this method. */
-  async lookAgain(): Promise<void> {
+  async reloadIfChanged(): Promise<void> {
     const fingerprint = fingerprintOf(this.paths);
     if (fingerprint === this.#fingerprint) return;
     this.#fingerprint = fingerprint;

@@ -21,7 +21,7 @@ it('custom templates override some built-in ones, and the others remain', () => 
   const templates = readTemplates(SHIPPED, own);
   const changes = ['sold', 'refunded'].map((kind) => ({ kind, atMs: 0 }));
   const subjects = messagesOf(orderOf('o1', changes), 'alice').map(
-    (message) => templates.letter(message, 'en').subject,
+    (message) => templates.render(message, 'en').subject,
   );
   expect(subjects).toEqual(['All aboard G105!', 'Your tickets have been returned: G105, 2026-12-22 09:00']);
 });

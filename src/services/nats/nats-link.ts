@@ -19,12 +19,12 @@ import {
 } from '@nats-io/jetstream';
 import { type ConnectionOptions, connect, errors, type NatsConnection, nanos } from '@nats-io/transport-node';
 import { describe } from '../../env/describe.js';
-import { SAME_MS, TIMES_MAX } from '../notifications/event-queue.js';
+import { DELIVERIES_MAX, DUPLICATE_WINDOW_MS } from '../notifications/event-queue.js';
 
 /** The name of the durable consumer that all service processes of the cluster share. */
 const CONSUMER = 'notifications';
 /** The ack wait: an event is redelivered if its consumer neither acknowledges it nor reports progress for this long. */
-export const SILENT_MS = 30_000;
+export const ACK_WAIT_MS = 30_000;
 /** Unacknowledged events are unlimited, so that events for unreachable buyers cannot block the others. */
 const NO_LIMIT = -1;
 
@@ -114,7 +114,7 @@ const streamConfig = (name: string, subject: string) =>
     discard: DiscardPolicy.Old,
     max_age: nanos(KEPT_MS),
     max_bytes: KEPT_BYTES,
-    duplicate_window: nanos(SAME_MS),
+    duplicate_window: nanos(DUPLICATE_WINDOW_MS),
   }) satisfies Partial<StreamConfig>;
 
 /**
@@ -133,7 +133,7 @@ function checkStream(
   const minutes = found.duplicate_window / nanos(60_000);
   throw new QueueRefused(
     `the NATS stream ${name} exists with an incompatible configuration: subjects ${found.subjects.join(', ')}, retention ${found.retention}, duplicate window ${minutes} min`,
-    `remove it (nats stream rm ${name}); it is then recreated with subjects ${subjects.join()}, retention limits and a duplicate window of ${SAME_MS / 60_000} min`,
+    `remove it (nats stream rm ${name}); it is then recreated with subjects ${subjects.join()}, retention limits and a duplicate window of ${DUPLICATE_WINDOW_MS / 60_000} min`,
   );
 }
 
@@ -147,8 +147,8 @@ async function consumerOf(
       durable_name: CONSUMER,
       deliver_policy: DeliverPolicy.All,
       ack_policy: AckPolicy.Explicit,
-      ack_wait: nanos(SILENT_MS),
-      max_deliver: TIMES_MAX,
+      ack_wait: nanos(ACK_WAIT_MS),
+      max_deliver: DELIVERIES_MAX,
       max_ack_pending: NO_LIMIT,
     });
   return await stream.consumers.get(name, CONSUMER);

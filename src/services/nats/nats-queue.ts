@@ -6,18 +6,18 @@ import type { Following } from '../../client/ledger-api.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import {
-  AGAIN_MS,
   type EventQueue,
   type QueuedEvent,
+  REDELIVERY_MS,
   type TakenEvent,
 } from '../notifications/event-queue.js';
-import { inPlainLetters } from '../notifications/message.js';
+import { percentEncode } from '../notifications/message.js';
 import {
+  ACK_WAIT_MS,
   type NatsAddress,
   type NatsLink,
   openNatsLink,
   QueueRefused,
-  SILENT_MS,
   subjectOf,
 } from './nats-link.js';
 
@@ -55,7 +55,7 @@ export class NatsQueue implements EventQueue {
 
   async publish({ id, line, kind, body }: QueuedEvent): Promise<boolean> {
     const { connection, stream } = await this.linked();
-    const subject = `${subjectOf(this.address.clusterId)}.${inPlainLetters(line)}.${kind}`;
+    const subject = `${subjectOf(this.address.clusterId)}.${percentEncode(line)}.${kind}`;
     try {
       return !(await stream.publish(subject, body, { msgID: id })).duplicate;
     } catch (error) {
@@ -181,7 +181,7 @@ class Consumption implements Following {
         { subject: message.subject, error: describe(error) },
         'event processing failed: the event will be redelivered',
       );
-      end = () => message.nak(AGAIN_MS);
+      end = () => message.nak(REDELIVERY_MS);
     }
     this.#inProgress.delete(message);
     this.#signal(end);
@@ -189,7 +189,7 @@ class Consumption implements Following {
   }
 
   #scheduleHeartbeat(): void {
-    this.#heartbeat = this.env.clock.after(SILENT_MS / 3, () => {
+    this.#heartbeat = this.env.clock.after(ACK_WAIT_MS / 3, () => {
       for (const message of this.#inProgress) this.#signal(() => message.working());
       this.#scheduleHeartbeat();
     });

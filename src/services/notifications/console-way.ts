@@ -2,9 +2,9 @@
 import type { Contact } from '../contacts.js';
 import type { Message } from './message.js';
 import type { Templates } from './templates.js';
-import type { Way } from './way.js';
+import type { Channel } from './way.js';
 
-export class ConsoleWay implements Way {
+export class ConsoleChannel implements Channel {
   readonly name = 'console';
 
   constructor(
@@ -17,7 +17,7 @@ export class ConsoleWay implements Way {
   }
 
   async send(message: Message, contact: Contact | undefined): Promise<undefined> {
-    const { subject } = this.templates.letter(message, contact?.language ?? 'en');
+    const { subject } = this.templates.render(message, contact?.language ?? 'en');
     this.write(`message to ${message.buyer}: ${subject}  ${message.order.reference}#${message.revision}`);
   }
 }

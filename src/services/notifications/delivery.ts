@@ -2,23 +2,23 @@
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Contact } from '../contacts.js';
-import type { Figure, HasFigures } from '../services.js';
+import type { HasMetrics, MetricSample } from '../services.js';
 import { Lanes } from './lanes.js';
 import type { Message } from './message.js';
-import type { Failure, Way } from './way.js';
+import type { Channel, Failure } from './way.js';
 
-export interface Tried {
+export interface AttemptResult {
   /** Absent if the message was delivered. */
   readonly failure?: Failure;
 }
 
-export class Delivery implements HasFigures {
+export class Delivery implements HasMetrics {
   readonly #lanes: Lanes;
   readonly #arrived = new Map<string, number>();
   readonly #failed = new Map<string, number>();
 
   constructor(
-    private readonly ways: readonly Way[],
+    private readonly ways: readonly Channel[],
     clock: Clock,
     private readonly log: Logger,
   ) {
@@ -27,17 +27,21 @@ export class Delivery implements HasFigures {
   }
 
   /** Returns the channels that reach a contact. The list is empty if the buyer cannot be notified. */
-  waysTo(contact: Contact | undefined): readonly Way[] {
+  channelsTo(contact: Contact | undefined): readonly Channel[] {
     return this.ways.filter((way) => way.receiver(contact) !== undefined);
   }
 
   /** Returns why messages to this contact are blocked until an operator acts, such as a missing mail server, or undefined. */
-  obstacleTo(contact: Contact | undefined): string | undefined {
-    return this.waysTo(contact).find(({ obstacle }) => obstacle !== undefined)?.obstacle;
+  blockerFor(contact: Contact | undefined): string | undefined {
+    return this.channelsTo(contact).find(({ blocker: obstacle }) => obstacle !== undefined)?.blocker;
   }
 
   /** Makes one attempt. Returns undefined, without sending, if too many messages are queued for the same receiver. */
-  async send(way: Way, message: Message, contact: Contact | undefined): Promise<Tried | undefined> {
+  async send(
+    way: Channel,
+    message: Message,
+    contact: Contact | undefined,
+  ): Promise<AttemptResult | undefined> {
     const tried = await this.#lanes.run(way.receiver(contact) ?? way.name, () =>
       this.#try(way, message, contact),
     );
@@ -52,7 +56,7 @@ export class Delivery implements HasFigures {
   }
 
   /** Turns an exception into a failed attempt, so that an order whose message cannot be built does not affect other orders. */
-  async #try(way: Way, message: Message, contact: Contact | undefined): Promise<Tried> {
+  async #try(way: Channel, message: Message, contact: Contact | undefined): Promise<AttemptResult> {
     try {
       const failure = await way.send(message, contact);
       return failure === undefined ? {} : { failure };
@@ -63,8 +67,8 @@ export class Delivery implements HasFigures {
     }
   }
 
-  figures(): readonly Figure[] {
-    const each = (counts: ReadonlyMap<string, number>, name: string, help: string): Figure[] =>
+  figures(): readonly MetricSample[] {
+    const each = (counts: ReadonlyMap<string, number>, name: string, help: string): MetricSample[] =>
       [...counts].map(([way, value]) => ({ name, help, value, labels: { way } }));
     return [
       ...each(this.#arrived, 'railkv_messages_sent_total', 'Messages delivered, by channel'),

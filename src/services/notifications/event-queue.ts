@@ -5,13 +5,13 @@
 import type { Following } from '../../client/ledger-api.js';
 
 /** The deduplication window: the queue ignores an event whose id was already published within this time. */
-export const SAME_MS = 10 * 60_000;
+export const DUPLICATE_WINDOW_MS = 10 * 60_000;
 /**
  * The redelivery delay of an event whose processing failed. Redelivery stops after TIMES_MAX attempts, when the event can be
  * republished.
  */
-export const AGAIN_MS = 60_000;
-export const TIMES_MAX = SAME_MS / AGAIN_MS;
+export const REDELIVERY_MS = 60_000;
+export const DELIVERIES_MAX = DUPLICATE_WINDOW_MS / REDELIVERY_MS;
 
 export interface QueuedEvent {
   readonly id: string;

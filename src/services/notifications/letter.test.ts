@@ -24,16 +24,16 @@ describe('message templates', () => {
 
   it('give the seats, local times and amount paid in the language of the buyer', () => {
     const message = messageOf({ amount: 110_600 });
-    const { subject, text } = templates.letter(message, 'zh');
+    const { subject, text } = templates.render(message, 'zh');
     expect(subject).toBe('购票成功：G105次 2026-12-22 09:00');
     expect(text).toContain(
       '2026-12-22 13:30  上海虹桥\n4车1A号，4车1B号\n乘车人：P1，P2\n已支付：CNY 1106.00',
     );
-    expect(templates.letter(message, 'en').text).toContain('coach 4 seat 1A, coach 4 seat 1B');
+    expect(templates.render(message, 'en').text).toContain('coach 4 seat 1A, coach 4 seat 1B');
   });
 
   it('omit a line whose fields are empty', () => {
-    const { text } = templates.letter(messageOf({}), 'en');
+    const { text } = templates.render(messageOf({}), 'en');
     expect(text).toContain('Passengers: P1, P2\n\nOrder: ');
     expect(text).not.toContain('Paid');
   });
@@ -44,20 +44,20 @@ describe('message templates', () => {
       money: { ...money, debts },
     });
     const [message] = messagesOf(order, 'alice');
-    expect(message && templates.letter(message, 'en').subject).toContain(
+    expect(message && templates.render(message, 'en').subject).toContain(
       'Your payment of JPY 9900 will be refunded',
     );
   });
 
   it('name only the tickets that they are about', () => {
-    const { text } = templates.letter(messageOf({ kind: 'refunded', passengers: ['P2'] }), 'en');
+    const { text } = templates.render(messageOf({ kind: 'refunded', passengers: ['P2'] }), 'en');
     expect(text).toContain('coach 4 seat 1B\nPassengers: P2\n');
   });
 
   it('are all there, and have a value for each field', () => {
     for (const kind of MESSAGE_KINDS)
       for (const language of ['zh', 'en'] as const) {
-        const { subject, text } = templates.letter(messageOf({ kind, amount: 1 }), language);
+        const { subject, text } = templates.render(messageOf({ kind, amount: 1 }), language);
         expect(`${subject}${text}`).not.toMatch(/[{}]|undefined/);
       }
   });

@@ -2,7 +2,7 @@
 import type { Contact } from '../contacts.js';
 import type { Message } from './message.js';
 import type { Templates } from './templates.js';
-import type { Failure, Way } from './way.js';
+import type { Channel, Failure } from './way.js';
 
 export interface Mail {
   readonly to: string;
@@ -18,16 +18,16 @@ export interface Mailer {
   close?(): void;
 }
 
-export class MailWay implements Way {
+export class MailChannel implements Channel {
   readonly name = 'e-mail';
-  readonly obstacle?: string;
+  readonly blocker?: string;
 
   /** @param mailer If undefined, e-mail notifications stay pending until a mail server is configured. */
   constructor(
     private readonly mailer: Mailer | undefined,
     private readonly templates: Templates,
   ) {
-    if (mailer === undefined) this.obstacle = 'the services have no mail server';
+    if (mailer === undefined) this.blocker = 'the services have no mail server';
   }
 
   /** All e-mail counts as one receiver, because it all goes through one server. */
@@ -37,8 +37,8 @@ export class MailWay implements Way {
 
   async send(message: Message, contact: Contact | undefined): Promise<Failure | undefined> {
     const { email = '', language = 'zh' } = contact ?? {};
-    if (this.mailer === undefined) return { why: this.obstacle ?? '' };
-    return await this.mailer.send({ to: email, id: message.id, ...this.templates.letter(message, language) });
+    if (this.mailer === undefined) return { why: this.blocker ?? '' };
+    return await this.mailer.send({ to: email, id: message.id, ...this.templates.render(message, language) });
   }
 
   close(): void {

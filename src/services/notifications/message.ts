@@ -55,12 +55,12 @@ export const currencyOf = ({ change, order }: Message): string => currencyOfChan
  * @param changedMs The time of the change, as stored in the order.
  */
 export function messageId(reference: string, revision: number, buyer: string, changedMs: number): string {
-  const whose = inPlainLetters(encodeURIComponent(buyer));
-  return `${inPlainLetters(reference)}#${revision}/${whose}/${changedMs.toString(36)}`;
+  const whose = percentEncode(encodeURIComponent(buyer));
+  return `${percentEncode(reference)}#${revision}/${whose}/${changedMs.toString(36)}`;
 }
 
 /** Percent-encodes everything except ASCII letters, digits, `_`, `-`, `/` and `%`. */
-export function inPlainLetters(text: string): string {
+export function percentEncode(text: string): string {
   return text.replace(/[^\w/%-]/gu, (character) =>
     [...new TextEncoder().encode(character)]
       .map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`)

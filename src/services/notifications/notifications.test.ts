@@ -6,7 +6,7 @@ import { seededRandom } from '../../env/testing/seeded-random.js';
 import type { Caller } from '../../proto/principal.js';
 import { Notifications } from './notifications.js';
 import { FakeLedger, orderOf } from './testing/fake-ledger.js';
-import type { Failure, Way } from './way.js';
+import type { Channel, Failure } from './way.js';
 
 const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const OPERATOR: Caller = { id: 'root', role: 'operator' };
@@ -18,7 +18,7 @@ function service(order: Order, pauseMsMax?: number) {
   ledger.sell('alice', order);
   const sent: string[] = [];
   const world: { failure: Failure | undefined } = { failure: undefined };
-  const way: Way & { obstacle?: string } = {
+  const way: Channel & { obstacle?: string } = {
     name: 'webhook',
     receiver: (contact) => contact?.webhook,
     send: async ({ id }) => {
@@ -96,7 +96,7 @@ describe('messages', () => {
 
   it('that are blocked by a missing mail server are listed for operators', async () => {
     const { notifications, way, deadlineMs } = service(HALF_TOLD);
-    way.obstacle = 'the services have no mail server';
+    way.blocker = 'the services have no mail server';
     const { messages } = await notifications.listMessages(OPERATOR, {}, deadlineMs);
     expect(messages?.map(({ revision, state, failure }) => [revision, state, failure])).toEqual([
       [3, 'given up', 'webhook: it answered 500'],

@@ -6,15 +6,15 @@ import { type Order, type RailkvClient, RailkvError } from '../../client/index.j
 import { actingFor } from '../../edge/identity/acting-for.js';
 import type { Env } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
-import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
+import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contacts } from '../contacts.js';
-import type { Figure, HasFigures, NotificationsService, Worker } from '../services.js';
+import type { HasMetrics, MetricSample, NotificationsService, Worker } from '../services.js';
 import { Delivery } from './delivery.js';
 import { type Message, messagesOf, parseMessageId } from './message.js';
 import type { QueuedOrders } from './queued-orders.js';
-import { Teller, type TellerParts } from './teller.js';
-import type { Way } from './way.js';
+import { Notifier, type NotifierParts } from './teller.js';
+import type { Channel } from './way.js';
 
 const LIST_DEFAULT = 100;
 const LIST_MAX = 1_000;
@@ -22,21 +22,21 @@ const LIST_MAX = 1_000;
 export interface NotificationsParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
   readonly contacts: Pick<Contacts, 'get'>;
-  readonly ways: readonly Way[];
+  readonly ways: readonly Channel[];
   /** If absent, pending notifications come directly from the nodes instead of through a queue. */
   readonly queued?: QueuedOrders | undefined;
-  readonly pauseMsMax?: TellerParts['pauseMsMax'];
+  readonly pauseMsMax?: NotifierParts['pauseMsMax'];
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
-export class Notifications implements NotificationsService, Worker, HasFigures {
+export class Notifications implements NotificationsService, Worker, HasMetrics {
   readonly #delivery: Delivery;
-  readonly #teller: Teller;
+  readonly #teller: Notifier;
 
   constructor(private readonly parts: NotificationsParts) {
     const { railkv, contacts, ways, queued, pauseMsMax, env } = parts;
     this.#delivery = new Delivery(ways, env.clock, env.log);
-    this.#teller = new Teller({
+    this.#teller = new Notifier({
       ledger: queued ?? railkv.ledger,
       contacts,
       delivery: this.#delivery,
@@ -54,7 +54,7 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
     for (const way of this.parts.ways) way.close?.();
   }
 
-  figures(): readonly Figure[] {
+  figures(): readonly MetricSample[] {
     const { queued } = this.parts;
     return [...this.#delivery.figures(), ...this.#teller.figures(), ...(queued?.figures() ?? [])];
   }
@@ -88,12 +88,12 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
   async #blocked(
     asked: Parameters<RailkvClient['ledger']['owed']>[0],
   ): Promise<readonly pb.Message.$Properties[]> {
-    if (this.parts.ways.every(({ obstacle }) => obstacle === undefined)) return [];
+    if (this.parts.ways.every(({ blocker: obstacle }) => obstacle === undefined)) return [];
     const { orders } = await this.parts.railkv.ledger.owed(asked);
     const found = await Promise.all(
       orders.map(async ({ order, buyer }) => {
         const contact = await this.parts.contacts.get(buyer).catch(() => undefined); // The notifier reports unreadable contacts.
-        const failure = this.#delivery.obstacleTo(contact);
+        const failure = this.#delivery.blockerFor(contact);
         return failure === undefined
           ? []
           : messagesOf(order, buyer).map((each) => ({ ...shown(each), failure }));
@@ -123,7 +123,7 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
       );
     const failure = await this.#sendNow(message);
     if (failure !== undefined)
-      return { ...shown(message), state: failure === NOBODY_TO_TELL ? failure : 'given up', failure };
+      return { ...shown(message), state: failure === NO_CONTACT ? failure : 'given up', failure };
     // Do not record the delivery while earlier messages are pending, because that would mark them as delivered too.
     if (asked.revision > (order.told ?? 0) + 1) return { ...shown(message), state: 'told' };
     const now = await this.parts.railkv.ledger.told(
@@ -137,8 +137,8 @@ export class Notifications implements NotificationsService, Worker, HasFigures {
   /** Sends a message on all its channels. Returns the reasons of any failures, or undefined if every channel delivered it. */
   async #sendNow(message: Message): Promise<string | undefined> {
     const contact = await this.parts.contacts.get(message.buyer);
-    const ways = this.#delivery.waysTo(contact);
-    if (ways.length === 0) return NOBODY_TO_TELL;
+    const ways = this.#delivery.channelsTo(contact);
+    if (ways.length === 0) return NO_CONTACT;
     const failures = await Promise.all(
       ways.map(async (way) => {
         const tried = await this.#delivery.send(way, message, contact);
@@ -187,5 +187,5 @@ function shown({ id, buyer, order, revision, kind, change }: Message): pb.Messag
 function stateOf({ told = 0 }: Order, revision: number, failure: string): string {
   if (revision > told) return 'waiting';
   if (failure === '') return 'told';
-  return failure === NOBODY_TO_TELL ? failure : 'given up';
+  return failure === NO_CONTACT ? failure : 'given up';
 }

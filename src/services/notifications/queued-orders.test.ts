@@ -5,10 +5,10 @@ import { seededRandom } from '../../env/testing/seeded-random.js';
 import { Delivery } from './delivery.js';
 import { eventSchema } from './event.js';
 import { QueuedOrders } from './queued-orders.js';
-import { Teller } from './teller.js';
+import { Notifier } from './teller.js';
 import { FakeLedger, orderOf, shortId } from './testing/fake-ledger.js';
 import { MemoryQueue } from './testing/memory-queue.js';
-import type { Failure, Way } from './way.js';
+import type { Channel, Failure } from './way.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -20,7 +20,7 @@ function world() {
   const queue = new MemoryQueue(clock);
   const sent: string[] = [];
   const webhook: { answer: () => Promise<Failure | undefined> } = { answer: async () => undefined };
-  const way: Way = {
+  const way: Channel = {
     name: 'webhook',
     receiver: () => 'https://alice.example',
     send: async ({ id }) => {
@@ -42,7 +42,7 @@ function world() {
       env,
     });
     const contacts = { get: async () => ({ language: 'en' as const }) };
-    const teller = new Teller({
+    const teller = new Notifier({
       ledger: queued,
       contacts,
       delivery: new Delivery([way], clock, env.log),

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import type { Order, RailkvClient } from '../../client/index.js';
 import type { Following, FollowOptions, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
 import type { Env } from '../../env/env.js';
-import type { Figure, HasFigures } from '../services.js';
+import type { HasMetrics, MetricSample } from '../services.js';
 import { eventKind, eventOf } from './event.js';
 import type { EventQueue, QueuedEvent, TakenEvent } from './event-queue.js';
 import { messagesOf } from './message.js';
@@ -42,7 +42,7 @@ export interface QueuedOrdersParts {
   readonly env: Pick<Env, 'clock' | 'log'>;
 }
 
-export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigures {
+export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasMetrics {
   /** For each order, a promise that resolves when its last queued event is done. It serialises the events of one order. */
   readonly #turns = new Map<string, Promise<void>>();
   /** For each order in progress, the last revision that was recorded as delivered or given up. */
@@ -161,7 +161,7 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasFigu
     await new Promise<void>((resolve) => this.parts.env.clock.after(PAUSE_MS, resolve));
   }
 
-  figures(): readonly Figure[] {
+  figures(): readonly MetricSample[] {
     return [
       {
         name: 'railkv_events_queued_total',

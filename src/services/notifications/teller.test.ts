@@ -5,21 +5,21 @@ import { seededRandom } from '../../env/testing/seeded-random.js';
 import { type Contact, UnreadableContact } from '../contacts.js';
 import { Delivery } from './delivery.js';
 import type { Message } from './message.js';
-import { Teller } from './teller.js';
+import { Notifier } from './teller.js';
 import { FakeLedger, orderOf, shortId } from './testing/fake-ledger.js';
-import type { Failure, Way } from './way.js';
+import type { Channel, Failure } from './way.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 
 /** A way that does as the test says, and remembers what it was given. */
-class TestWay implements Way {
+class TestWay implements Channel {
   readonly tries: { readonly id: string; readonly atMs: number }[] = [];
   answer: (message: Message) => Promise<Failure | undefined> = async () => undefined;
 
   constructor(
-    readonly name: Way['name'],
+    readonly name: Channel['name'],
     private readonly clock: VirtualClock,
   ) {}
 
@@ -51,7 +51,7 @@ function world() {
       return contacts.get(buyer);
     };
     const delivery = new Delivery([webhook, mail], clock, silentLogger);
-    return new Teller({ ledger, contacts: { get }, delivery, pauseMsMax, env });
+    return new Notifier({ ledger, contacts: { get }, delivery, pauseMsMax, env });
   };
   const sold = (atMs = clock.wallMs()) => ({ kind: 'sold', atMs, amount: 110_600 });
   return { clock, ledger, webhook, mail, contacts, teller, sold };
@@ -321,7 +321,7 @@ describe('a process that exits', () => {
 
   it('does not cause messages that were never sent or never delivered to count as repeats', async () => {
     const { clock, ledger, contacts, mail, webhook, teller, sold } = world();
-    const repeated = (of: Teller) =>
+    const repeated = (of: Notifier) =>
       of.figures().find(({ name }) => name === 'railkv_messages_maybe_repeated_total')?.value;
     for (let at = 0; at < 10; at += 1) ledger.sell('alice', orderOf(`o${at}`, [sold()]));
     await clock.advance(HOUR);

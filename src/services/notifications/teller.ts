@@ -7,14 +7,14 @@
  */
 import type { Following, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
 import type { Env } from '../../env/env.js';
-import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
+import { NO_CONTACT } from '../../proto/order-reports.js';
 import { type Contact, type Contacts, UnreadableContact } from '../contacts.js';
-import type { Figure, HasFigures, Worker } from '../services.js';
+import type { HasMetrics, MetricSample, Worker } from '../services.js';
 import { Attempts } from './attempts.js';
 import { BatchGate } from './batch-gate.js';
 import type { Delivery } from './delivery.js';
 import { type Message, messagesOf } from './message.js';
-import type { Way } from './way.js';
+import type { Channel } from './way.js';
 
 /** The number of orders in progress. It can be high because each takes about 2 KB, and nearly all are just waiting for a receiver. */
 const ORDER_CONCURRENCY = 10_000;
@@ -27,7 +27,7 @@ const TRIES_MS_MAX = 20_000;
  *  buyer waits for the record. The price is that a crash repeats the messages of the last interval. */
 const RECORD_INTERVAL_MS = 500;
 
-export interface TellerParts {
+export interface NotifierParts {
   readonly ledger: Pick<LedgerApi, 'follow' | 'told'>;
   readonly contacts: Pick<Contacts, 'get'>;
   readonly delivery: Delivery;
@@ -36,7 +36,7 @@ export interface TellerParts {
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
-export class Teller implements Worker, HasFigures {
+export class Notifier implements Worker, HasMetrics {
   readonly #attempts: Attempts;
   readonly #recordGate: BatchGate;
   #subscription: Following | undefined;
@@ -46,7 +46,7 @@ export class Teller implements Worker, HasFigures {
   #givenUp = 0;
   #withoutContact = 0;
 
-  constructor(private readonly parts: TellerParts) {
+  constructor(private readonly parts: NotifierParts) {
     const { clock, random } = parts.env;
     this.#attempts = new Attempts(clock, random, parts.pauseMsMax);
     this.#recordGate = new BatchGate(clock, RECORD_INTERVAL_MS);
@@ -89,9 +89,9 @@ export class Teller implements Worker, HasFigures {
       if (!(error instanceof UnreadableContact)) throw error;
       return await this.#giveUp(order.reference, buyer, revision, error.message);
     }
-    const ways = this.parts.delivery.waysTo(contact);
+    const ways = this.parts.delivery.channelsTo(contact);
     if (ways.length === 0) {
-      await this.#record(order.reference, buyer, { revision, failure: NOBODY_TO_TELL });
+      await this.#record(order.reference, buyer, { revision, failure: NO_CONTACT });
       this.#withoutContact += 1;
       return;
     }
@@ -106,7 +106,7 @@ export class Teller implements Worker, HasFigures {
    * @param arrived Collects the ids of the messages that were delivered.
    */
   async #sendInOrder(
-    way: Way,
+    way: Channel,
     messages: readonly Message[],
     contact: Contact | undefined,
     latestMs: number,
@@ -131,7 +131,7 @@ export class Teller implements Worker, HasFigures {
   /** Records results in the store, in order, up to the first message that is still pending on some channel. */
   async #recordOutcomes(
     messages: readonly Message[],
-    ways: readonly Way[],
+    ways: readonly Channel[],
     contact: Contact | undefined,
   ): Promise<void> {
     for (const message of messages) {
@@ -159,7 +159,7 @@ export class Teller implements Worker, HasFigures {
     this.parts.env.log.warn({ reference, revision, failure }, 'notification given up');
   }
 
-  figures(): readonly Figure[] {
+  figures(): readonly MetricSample[] {
     return [
       {
         name: 'railkv_messages_maybe_repeated_total',
@@ -201,5 +201,5 @@ export class Teller implements Worker, HasFigures {
  * The key of the retry state. It includes the receiver, so that a buyer's new webhook does not inherit the backoff of the old
  * one.
  */
-const keyOf = (way: Way, contact: Contact | undefined, { id }: Message): string =>
+const keyOf = (way: Channel, contact: Contact | undefined, { id }: Message): string =>
   `${way.receiver(contact)} ${id}`;

@@ -16,7 +16,7 @@ export interface TemplateFile {
   readonly text: string;
 }
 
-export interface Letter {
+export interface RenderedMessage {
   readonly subject: string;
   readonly text: string;
 }
@@ -39,7 +39,7 @@ export class Templates {
     if (complaints.length > 0) throw new FileError(complaints);
   }
 
-  letter(message: Message, language: Language): Letter {
+  render(message: Message, language: Language): RenderedMessage {
     const lines = (this.#texts.get(nameOf(language, message.kind)) ?? '').split('\n').flatMap((line, at) => {
       const values = [...line.matchAll(IN_BRACES)].map(([, name]) =>
         FIELDS[name as FieldName](message, language),

@@ -11,10 +11,10 @@ export interface Failure {
   readonly pauseMs?: number;
 }
 
-export interface Way {
+export interface Channel {
   readonly name: 'webhook' | 'e-mail' | 'console';
   /** Why the channel cannot deliver anything until an operator acts. Absent if the channel is usable. */
-  readonly obstacle?: string;
+  readonly blocker?: string;
   /**
    * Names the destination that would be slow or down as a whole, such as a webhook's origin. Concurrency is limited per
    * destination.

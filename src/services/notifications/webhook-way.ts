@@ -3,14 +3,14 @@ import { Webhook } from 'standardwebhooks';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import type { Contact, Contacts } from '../contacts.js';
-import { type HttpAnswer, type HttpSend, retryAfterMs } from '../http-exchange.js';
+import { type HttpResponse, type HttpSend, retryAfterMs } from '../http-exchange.js';
 import { EVENT_CONTENT_TYPE, eventOf } from './event.js';
 import type { Message } from './message.js';
-import type { Failure, Way } from './way.js';
+import type { Channel, Failure } from './way.js';
 
 const GONE = 410;
 
-export class WebhookWay implements Way {
+export class WebhookChannel implements Channel {
   readonly name = 'webhook';
 
   /**
@@ -40,7 +40,7 @@ export class WebhookWay implements Way {
       'webhook-timestamp': String(Math.floor(atMs / 1_000)),
       'webhook-signature': new Webhook(secret).sign(message.id, new Date(atMs), body),
     };
-    let answer: HttpAnswer;
+    let answer: HttpResponse;
     try {
       answer = await this.post({ method: 'POST', url: webhook, headers, body });
     } catch (error) {

@@ -43,7 +43,7 @@ it('archives fifty orders at a time, keeps the newest on page 0, and lists newes
   const seen: string[] = [];
   let before = 0;
   do {
-    const { references, next } = await list.stretch('alice', before, 35, {});
+    const { references, next } = await list.list('alice', before, 35, {});
     seen.push(...references);
     before = next;
   } while (before !== 0);
@@ -57,7 +57,7 @@ it('loses none when two are added to the same page, and adds none twice', async 
 });
 
 it('is empty for a buyer without orders, and reports a key with an invalid value', async () => {
-  expect(await list.stretch('alice', 0, 20, {})).toEqual({ references: [], next: 0 });
+  expect(await list.list('alice', 0, 20, {})).toEqual({ references: [], next: 0 });
   keys.set('railkv/orders/alice/0', bytes('hello'));
   await expect(newest()).rejects.toThrow('the key railkv/orders/alice/0 does not hold a valid order list');
 });

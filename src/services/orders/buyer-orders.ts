@@ -40,7 +40,7 @@ export interface Page extends Readonly<Content> {
 }
 
 /** One page of a listing, with the newest order first. */
-export interface Stretch {
+export interface OrderListPage {
   readonly references: readonly string[];
   /** The `before` value for the next page, or 0 if this is the last page. */
   readonly next: number;
@@ -105,7 +105,7 @@ export class BuyerOrders {
    * @param before Only orders before this position are listed, where the oldest order has position 1. Pass 0 to start at the
    *   newest.
    */
-  async stretch(buyer: string, before: number, limit: number, call: CallOptions): Promise<Stretch> {
+  async list(buyer: string, before: number, limit: number, call: CallOptions): Promise<OrderListPage> {
     const newest = await this.newest(buyer, call);
     const count = newest.full * PAGE_ORDERS + newest.orders.length;
     const end = before === 0 ? count : Math.min(before - 1, count);

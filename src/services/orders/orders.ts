@@ -14,7 +14,7 @@ import { placedOrder } from '../order-message.js';
 import type { OrdersService, PaymentsService } from '../services.js';
 import { BuyerOrders } from './buyer-orders.js';
 import { Placing } from './placing.js';
-import { Refunds, type Returned } from './refunds.js';
+import { Refunds, type TicketReturn } from './refunds.js';
 import { RunPlans, stopOf } from './run-plans.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
@@ -116,9 +116,9 @@ export class Orders implements OrdersService {
       );
     const buyer = buyerOf(caller, request);
     const call = this.#call(deadlineMs);
-    const { references, next } = await this.#listed.stretch(buyer, before ?? 0, limit || LISTED, call);
+    const { references, next } = await this.#listed.list(buyer, before ?? 0, limit || LISTED, call);
     const found = await Promise.allSettled(
-      references.map((reference) => this.#placing.look(reference, buyer, call)),
+      references.map((reference) => this.#placing.find(reference, buyer, call)),
     );
     return {
       orders: found.flatMap((each) =>
@@ -195,7 +195,7 @@ export class Orders implements OrdersService {
     caller: Caller,
     request: pb.QuoteRefundRequest.$Properties,
     deadlineMs: number,
-  ): Promise<Returned> {
+  ): Promise<TicketReturn> {
     return {
       order: await this.#order(caller, request, deadlineMs),
       buyer: buyerOf(caller, request),

@@ -86,7 +86,7 @@ export class Placing {
   }
 
   /** Reads an order linearizably, or returns undefined if it does not exist. */
-  async look(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
+  async find(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
     try {
       return await this.parts.railkv.tickets.order(reference, { ...call, buyer, read: 'linearizable' });
     } catch (error) {
@@ -149,7 +149,7 @@ export class Placing {
     // Even a new key can be in use: a retry may have overtaken this attempt, or the hold itself was sent twice.
     const isInUse = refusal.reason === 'REQUEST_ID_REUSED';
     if (intent.keyUse === KEY_USE_NEW && !isInUse) throw refusal;
-    const order = await this.look(intent.reference, buyer, call).catch((error: unknown) => {
+    const order = await this.find(intent.reference, buyer, call).catch((error: unknown) => {
       throw isInUse ? unknown(intent, error) : error;
     });
     if (order === undefined) throw refusal;
@@ -173,7 +173,7 @@ export class Placing {
       ...call,
       timeoutMs: Math.min(call.timeoutMs ?? OTHER_ORDERS_READ_MS, OTHER_ORDERS_READ_MS),
     };
-    return await checkLimits(page, rules, this.parts.clock.wallMs(), (each) => this.look(each, buyer, soon));
+    return await checkLimits(page, rules, this.parts.clock.wallMs(), (each) => this.find(each, buyer, soon));
   }
 
   /**

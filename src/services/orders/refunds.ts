@@ -9,7 +9,7 @@ import { freeUntil, type Quote, quoteRefund } from './refund-quote.js';
 import type { Rules } from './rules.js';
 
 /** A request to refund tickets of an order. */
-export interface Returned {
+export interface TicketReturn {
   readonly order: Order;
   readonly buyer: string;
   /** The passengers whose tickets are refunded. If it is empty, all sold tickets are refunded. */
@@ -26,7 +26,7 @@ export class Refunds {
   ) {}
 
   /** @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED, DEPARTED */
-  async quote(returned: Returned): Promise<Quote> {
+  async quote(returned: TicketReturn): Promise<Quote> {
     return this.#quote(returned, await this.#freeOnes(returned));
   }
 
@@ -35,7 +35,7 @@ export class Refunds {
    * @param back The refund amount that the buyer was quoted.
    * @throws RailkvError PRICE_CHANGED if the amount is different now, or any error of `quote`.
    */
-  async make(returned: Returned, back: number): Promise<Order> {
+  async make(returned: TicketReturn, back: number): Promise<Order> {
     const { order, buyer, call } = returned;
     const { reference } = order;
     const checked = (page: Page | undefined): Quote => {
@@ -63,7 +63,7 @@ export class Refunds {
     return await this.railkv.ledger.refund(reference, { owed: back, passengers }, { ...call, buyer });
   }
 
-  #quote({ order, asked, rules }: Returned, page: Page | undefined): Quote {
+  #quote({ order, asked, rules }: TicketReturn, page: Page | undefined): Quote {
     const nowMs = this.clock.wallMs();
     const today = dateIn(rules.timezone, nowMs);
     const others = (page?.free ?? []).filter(
@@ -74,7 +74,7 @@ export class Refunds {
   }
 
   /** Reads the page that lists the buyer's recent free refunds. Returns undefined if this order does not qualify for one anyway. */
-  async #freeOnes({ order, buyer, rules, call }: Returned): Promise<Page | undefined> {
+  async #freeOnes({ order, buyer, rules, call }: TicketReturn): Promise<Page | undefined> {
     const isLate = order.money === undefined || this.clock.wallMs() >= freeUntil(order, rules);
     return isLate ? undefined : await this.listed.newest(buyer, call);
   }

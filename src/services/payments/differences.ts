@@ -7,7 +7,7 @@ import type { MoneyBack, Order, PaidMoney } from '../../client/index.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from './provider.js';
 
 /** An update to send to the store. Each is idempotent. */
-export type News =
+export type OrderUpdate =
   | { readonly kind: 'paid'; readonly money: PaidMoney }
   | { readonly kind: 'unpaid'; readonly payment: string }
   | { readonly kind: 'money back'; readonly result: MoneyBack };
@@ -19,13 +19,16 @@ export const paidMoney = ({ id, paid }: ProviderPayment): PaidMoney | undefined 
     : undefined;
 
 /** Returns the updates that bring an order in line with the provider's record of a payment. */
-export function newsFor({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly News[] {
+export function updatesFor(
+  { money }: Pick<Order, 'money'>,
+  payment: ProviderPayment,
+): readonly OrderUpdate[] {
   const { id, state } = payment;
   const paid = paidMoney(payment);
   const isOwn = money?.payment === id;
   const debts = (money?.debts ?? []).filter((debt) => debt.payment === id);
   const isKnown = debts.length > 0 || (isOwn && money.state === 'paid');
-  const news: News[] = [];
+  const news: OrderUpdate[] = [];
   if (paid !== undefined && !isKnown) news.push({ kind: 'paid', money: paid });
   else if (state === 'closed' && isOwn && (money.state === 'open' || money.state === 'closing'))
     news.push({ kind: 'unpaid', payment: id });
@@ -61,7 +64,7 @@ export function triesOf({ id, refunds }: ProviderPayment, debt: number): readonl
 }
 
 /** Describes the discrepancies that an operator must investigate. */
-export function oddities({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
+export function discrepancies({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
   const debts = (money?.debts ?? []).filter((debt) => debt.payment === payment.id);
   const known = new Set(debts.flatMap(({ number }) => triesOf(payment, number)));
   const strange = payment.refunds.filter((refund) => refund.state === 'made' && !known.has(refund));

@@ -6,7 +6,7 @@ import { seededRandom } from '../../env/testing/seeded-random.js';
 import type { HttpSend } from '../http-exchange.js';
 import { ProviderPayments } from './payments-service.js';
 import type { ProviderPayment } from './provider.js';
-import { moodOf } from './sandbox/mood.js';
+import { seededFaults } from './sandbox/mood.js';
 import { BankInMemory } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
 import { keysInMemory } from './testing/keys-in-memory.js';
@@ -49,7 +49,7 @@ it.each([1, 2])(
       await service.takeWebhook({ provider: 'sandbox', headers, body: Buffer.from(body) });
       return { status: 200, headers: {}, body: '' };
     };
-    const bank = new BankInMemory(clock, shop, moodOf(seededRandom(seed), 0.3));
+    const bank = new BankInMemory(clock, shop, seededFaults(seededRandom(seed), 0.3));
     const service = new ProviderPayments({
       store: {
         tickets: orders.tickets,

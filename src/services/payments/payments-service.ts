@@ -10,7 +10,14 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { placedOrder } from '../order-message.js';
-import type { Figure, HasFigures, PaymentsService, TakesWebhooks, Webhook, Worker } from '../services.js';
+import type {
+  HasMetrics,
+  MetricSample,
+  PaymentsService,
+  TakesWebhooks,
+  Webhook,
+  Worker,
+} from '../services.js';
 import { type PaymentClusters, type PaymentStore, Payments } from './payments.js';
 import { PeriodicReconciliation } from './periodic-reconciliation.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
@@ -45,7 +52,7 @@ const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> 
   ],
 };
 
-export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker, HasFigures {
+export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker, HasMetrics {
   readonly payments: Payments;
   readonly #reconciliation: Reconciliation;
   readonly #periodic: PeriodicReconciliation;
@@ -132,7 +139,7 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
     await Promise.all([this.#periodic.stop(), this.#following?.stop()]);
   }
 
-  figures(): readonly Figure[] {
+  figures(): readonly MetricSample[] {
     const counts = { ...this.#counts, differences: this.#periodic.differences };
     return (Object.keys(FIGURES) as Counted[]).map((counted) => {
       const [name, help] = FIGURES[counted];

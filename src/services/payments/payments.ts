@@ -12,7 +12,15 @@ import {
   type TicketsApi,
 } from '../../client/index.js';
 import { priceOf } from '../order-message.js';
-import { keyOfOrder, keyOfTry, type News, newsFor, paidMoney, resultOf, triesOf } from './differences.js';
+import {
+  keyOfOrder,
+  keyOfTry,
+  type OrderUpdate,
+  paidMoney,
+  resultOf,
+  triesOf,
+  updatesFor,
+} from './differences.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
 
 /** The part of the SDK that the payment service uses. */
@@ -63,7 +71,7 @@ export class Payments {
   async look(reference: string, buyer: string): Promise<Order> {
     const order = await this.order(reference, buyer);
     const payment = order.money?.payment;
-    return payment === undefined ? order : await this.tell(order, buyer, await this.get(payment));
+    return payment === undefined ? order : await this.updateOrder(order, buyer, await this.get(payment));
   }
 
   /**
@@ -79,7 +87,7 @@ export class Payments {
       const closed = await this.provider.close(payment);
       if (closed.state === 'pending')
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
-      settled = await this.tell(order, buyer, closed);
+      settled = await this.updateOrder(order, buyer, closed);
     }
     for (const debt of settled.money?.debts ?? [])
       if (debt.state === 'owed') settled = await this.#payBack(settled, buyer, debt);
@@ -106,7 +114,7 @@ export class Payments {
     const paid = paidMoney(payment);
     try {
       if (payment.refunds.length > 0 || (paid === undefined && payment.state === 'closed'))
-        await this.tell(await this.order(reference, buyer), buyer, payment);
+        await this.updateOrder(await this.order(reference, buyer), buyer, payment);
       else if (paid !== undefined) await this.store.ledger.paid(reference, paid, { buyer });
     } catch (error) {
       if (!isOrderGone(error)) throw error;
@@ -114,9 +122,9 @@ export class Payments {
   }
 
   /** Sends the store every update that the order lacks for this payment, and returns the updated order. */
-  async tell(order: Order, buyer: string, payment: ProviderPayment): Promise<Order> {
+  async updateOrder(order: Order, buyer: string, payment: ProviderPayment): Promise<Order> {
     let updated = order;
-    for (const news of newsFor(order, payment)) updated = await this.#record(order.reference, buyer, news);
+    for (const news of updatesFor(order, payment)) updated = await this.#record(order.reference, buyer, news);
     return updated;
   }
 
@@ -173,7 +181,7 @@ export class Payments {
     });
   }
 
-  #record(reference: string, buyer: string, news: News): Promise<Order> {
+  #record(reference: string, buyer: string, news: OrderUpdate): Promise<Order> {
     const { ledger } = this.store;
     switch (news.kind) {
       case 'paid':

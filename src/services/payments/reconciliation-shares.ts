@@ -7,7 +7,7 @@
 import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
-import { makeAskingId } from '../../client/request-id.js';
+import { makeRandomId } from '../../client/request-id.js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';
@@ -59,7 +59,7 @@ export class ReconciliationShares {
   ) {
     const former = formerly.length === 0 ? '' : `/${crc32c(formerly.toSorted().join(' ')).toString(16)}`;
     this.#key = `${SERVICE_KEYS.from}reconciliation/${provider}/${own}${former}`;
-    this.#name = makeAskingId(env.random);
+    this.#name = makeRandomId(env.random);
   }
 
   /**

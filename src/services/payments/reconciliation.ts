@@ -5,7 +5,7 @@
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
-import { type News, newsFor, oddities } from './differences.js';
+import { discrepancies, type OrderUpdate, updatesFor } from './differences.js';
 import { isOrderGone, type Payments } from './payments.js';
 import type { ProviderPayment } from './provider.js';
 
@@ -91,10 +91,10 @@ export class Reconciliation {
     });
     const order = await this.#find(reference, buyer);
     if (order === undefined) return await this.#withoutOrder(payment, mends === 'all', difference);
-    const news = newsFor(order, payment);
+    const news = updatesFor(order, payment);
     const repairs = news.length > 0 && mends !== 'nothing';
-    if (repairs) await this.payments.tell(order, buyer, payment);
-    const odd = oddities(order, payment).length === 0 ? [] : await this.#confirmedDiscrepancies(payment);
+    if (repairs) await this.payments.updateOrder(order, buyer, payment);
+    const odd = discrepancies(order, payment).length === 0 ? [] : await this.#confirmedDiscrepancies(payment);
     return [
       ...news.map((each) => difference(describeUpdate(each), repairs, repairs ? '' : 'the order is updated')),
       ...odd.map((what) => difference(what, false)),
@@ -118,8 +118,8 @@ export class Reconciliation {
     const before = await this.payments.order(payment.order.reference, payment.order.buyer);
     const now = await this.payments.get(payment.id);
     const after = await this.payments.order(payment.order.reference, payment.order.buyer);
-    const later = new Set(oddities(after, now));
-    return oddities(before, now).filter((what) => later.has(what));
+    const later = new Set(discrepancies(after, now));
+    return discrepancies(before, now).filter((what) => later.has(what));
   }
 
   /**
@@ -146,7 +146,7 @@ export class Reconciliation {
   }
 }
 
-function describeUpdate(news: News): string {
+function describeUpdate(news: OrderUpdate): string {
   switch (news.kind) {
     case 'paid':
       return `${news.money.amount} ${news.money.currency} was received, but the order had not recorded it`;

@@ -5,25 +5,25 @@
 
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { placementCopies, stays } from '../placement-copies.js';
+import { placementReplicaCount, stays } from '../placement-copies.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { whyLost } from './check-repair.js';
-import type { ClusterPicture, NodeEntry, PictureGroup } from './cluster-picture.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './cluster-picture.js';
 import { leads, successor } from './steps.js';
 import { chooseTarget } from './target.js';
 
 const GROUPS_MAX = 32;
 
 /** @param going `drained` moves the node's leaders so that it can be stopped. `decommissioned` moves its replicas and removes it. */
-export function quorumArithmetic(
-  picture: ClusterPicture,
+export function quorumImpact(
+  picture: SchedulerView,
   settings: PlacementSettings,
   node: string,
   going: 'drained' | 'decommissioned',
 ): pb.QuorumArithmetic.$Properties {
   const entry = picture.node(node);
   if (entry === undefined) return {};
-  const sums = leavingArithmetic(picture, settings, node, going);
+  const sums = groupImpacts(picture, settings, node, going);
   const led = sums.filter(({ group }) => entry.leads.has(group) || entry.led.has(group));
   const moving = going === 'drained' ? led : sums;
   const blocked = moving.filter(isBlocked);
@@ -40,7 +40,7 @@ export function quorumArithmetic(
   };
 }
 
-export interface GroupSum extends pb.GroupArithmetic.$Properties {
+export interface GroupImpact extends pb.GroupArithmetic.$Properties {
   readonly group: number;
   readonly votersAlive: number;
   readonly needed: number;
@@ -51,35 +51,35 @@ export interface GroupSum extends pb.GroupArithmetic.$Properties {
   readonly wantedAfter: number;
 }
 
-const isBlocked = ({ targetNodeId, wantedAfter }: GroupSum): boolean =>
+const isBlocked = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
   targetNodeId === '' && wantedAfter === 0;
 
 /**
  * Returns the impact on every group that has a replica on the node. Groups without a target come first, then those that would
  * lose their quorum. Within each class, groups with the fewest spare voters come first.
  */
-export function leavingArithmetic(
-  picture: ClusterPicture,
+export function groupImpacts(
+  picture: SchedulerView,
   settings: PlacementSettings,
   node: string,
   going: 'drained' | 'decommissioned',
-): GroupSum[] {
+): GroupImpact[] {
   const sums = [...(picture.node(node)?.carried ?? [])].flatMap((id) => {
     const group = picture.group(id);
     return group === undefined ? [] : [sum(picture, settings, group, node, going)];
   });
-  const rank = (each: GroupSum): number => (isBlocked(each) ? 0 : each.goesOn ? 2 : 1);
-  const spare = ({ votersAlive, needed }: GroupSum): number => votersAlive - needed;
+  const rank = (each: GroupImpact): number => (isBlocked(each) ? 0 : each.goesOn ? 2 : 1);
+  const spare = ({ votersAlive, needed }: GroupImpact): number => votersAlive - needed;
   return sums.sort((a, b) => rank(a) - rank(b) || spare(a) - spare(b) || a.group - b.group);
 }
 
 function sum(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   settings: PlacementSettings,
-  group: PictureGroup,
+  group: ViewGroup,
   node: string,
   going: 'drained' | 'decommissioned',
-): GroupSum {
+): GroupImpact {
   const voters = group.members.filter(({ learner }) => !learner);
   const alive = voters.filter(
     (member) =>
@@ -116,22 +116,22 @@ function sum(
  * Returns the reduced number of replicas of group 0 if too few nodes would remain for its current number. Returns 0 if the node's
  * replica is to be moved instead.
  */
-function reducedReplicas(picture: ClusterPicture, group: PictureGroup, node: string, voters: number): number {
+function reducedReplicas(picture: SchedulerView, group: ViewGroup, node: string, voters: number): number {
   if (group.group !== PLACEMENT_GROUP) return 0;
   const staying = picture.nodes().filter((entry) => entry.node.node !== node && stays(entry.node.state));
-  const wanted = placementCopies(group.wanted, staying.length);
+  const wanted = placementReplicaCount(group.wanted, staying.length);
   return wanted < voters ? wanted : 0;
 }
 
 /** Returns the node that would lead the group instead of `node`. That is the current leader if `node` does not lead. */
-function nextLeader(picture: ClusterPicture, group: PictureGroup, node: string): string {
+function nextLeader(picture: SchedulerView, group: ViewGroup, node: string): string {
   return leads(group, node) ? (successor(picture, group, node) ?? '') : group.leader || group.preferred;
 }
 
 function replicaTarget(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   settings: PlacementSettings,
-  group: PictureGroup,
+  group: ViewGroup,
   node: string,
 ): string {
   const taken = new Set([...group.members.map((member) => member.node), node]);
@@ -148,8 +148,8 @@ function replicaTarget(
 function describeDrain(
   { node, carried }: NodeEntry,
   led: number,
-  blocked: readonly GroupSum[],
-  stopping: readonly GroupSum[],
+  blocked: readonly GroupImpact[],
+  stopping: readonly GroupImpact[],
 ): string[] {
   const text = [
     led === 0
@@ -165,7 +165,7 @@ function describeDrain(
   return text;
 }
 
-function describeDecommission({ node, carried }: NodeEntry, blocked: readonly GroupSum[]): string[] {
+function describeDecommission({ node, carried }: NodeEntry, blocked: readonly GroupImpact[]): string[] {
   if (carried.size === 0) return [`${node.node} has no replicas: it is removed immediately`];
   return [
     `${node.node} has ${carried.size} ${carried.size === 1 ? 'replica' : 'replicas'}: ${blocked.length === 0 ? 'each has somewhere to go' : `${blocked.length} of them have nowhere to go: add a node`}`,

@@ -13,8 +13,8 @@ import { compareText } from '../../env/sorted.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
-import type { ClusterPicture, NodeEntry } from './cluster-picture.js';
-import { couldMove, tolerated } from './could-move.js';
+import type { NodeEntry, SchedulerView } from './cluster-picture.js';
+import { tolerated, whyCannotStart } from './could-move.js';
 import { couldLead } from './steps.js';
 import type { Proposal } from './word.js';
 
@@ -24,7 +24,7 @@ interface Hop {
 }
 
 interface Search {
-  readonly picture: ClusterPicture;
+  readonly picture: SchedulerView;
   readonly settings: PlacementSettings;
   readonly movable: Movable;
   /** The mean number of leaders per eligible node, including the leaders that ineligible nodes still have to hand over. */
@@ -37,11 +37,11 @@ interface Search {
 
 /** Returns the next chain of leadership transfers, or an empty list if there is nothing to do now. */
 export function balanceLeaders(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   settings: PlacementSettings,
   movable: Movable,
 ): readonly Proposal[] {
-  if (couldMove(picture, { kind: 'balance-leader', steps: [] }, settings) !== '') return [];
+  if (whyCannotStart(picture, { kind: 'balance-leader', steps: [] }, settings) !== '') return [];
   const able = picture.nodes().filter(mayLead);
   const resting = able.filter(hasNoMoves);
   const least = resting.reduce((few, { leads }) => Math.min(few, leads.size), Number.POSITIVE_INFINITY);
@@ -84,7 +84,7 @@ function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] 
     let best: NodeEntry | undefined;
     let later = false;
     for (const entry of ring) {
-      for (const [node, groups] of entry.heirs) {
+      for (const [node, groups] of entry.leaderCandidates) {
         const reached = picture.node(node);
         if (reached === undefined || node === start || came.has(node)) continue;
         if (!mayLead(reached) || !hasNoMoves(reached)) continue;
@@ -130,7 +130,7 @@ function transferableGroup(
 }
 
 function chainTo(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   came: ReadonlyMap<string, Hop>,
   end: string,
   start: string,

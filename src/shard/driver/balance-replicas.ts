@@ -5,24 +5,24 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, NodeEntry, PictureGroup } from './cluster-picture.js';
-import { couldMove, tolerated } from './could-move.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './cluster-picture.js';
+import { tolerated, whyCannotStart } from './could-move.js';
 import { crowding } from './isolation.js';
 import { leads, relocation } from './steps.js';
 import { places, whyNotNow } from './target.js';
-import { type Proposal, type Word, wants } from './word.js';
+import { type PlacementVerdict, type Proposal, wants } from './word.js';
 
 /** Whether a group may be rebalanced: it is healthy, no change is in progress, and it is not backing off after a failure. */
-export type Movable = (group: PictureGroup) => boolean;
+export type Movable = (group: ViewGroup) => boolean;
 
 /** Returns the next move, or undefined if there is none now. The caller must record the move in `picture` before it calls again. */
 export function balanceReplicas(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   settings: PlacementSettings,
   movable: Movable,
 ): Proposal | undefined {
   const nodes = picture.nodes().filter(takesPart);
-  if (couldMove(picture, { kind: 'balance-replica', steps: [] }, settings) !== '') return undefined;
+  if (whyCannotStart(picture, { kind: 'balance-replica', steps: [] }, settings) !== '') return undefined;
   const few = nodes.filter((entry) => whyNotNow(entry, settings) === '').sort(ascending);
   const many = nodes.filter(({ leaving }) => leaving < settings.leavingMax).sort((a, b) => ascending(b, a));
   for (const from of many) {
@@ -41,8 +41,13 @@ const takesPart = ({ node }: NodeEntry): boolean => node.state === 'active' && n
 const ascending = (a: NodeEntry, b: NodeEntry): number =>
   a.copies.size - b.copies.size || compareText(a.node.node, b.node.node);
 
-function pick(picture: ClusterPicture, from: NodeEntry, to: NodeEntry, movable: Movable): Word | undefined {
-  let led: Word | undefined; // a leader is moved only if no follower can be
+function pick(
+  picture: SchedulerView,
+  from: NodeEntry,
+  to: NodeEntry,
+  movable: Movable,
+): PlacementVerdict | undefined {
+  let led: PlacementVerdict | undefined; // a leader is moved only if no follower can be
   for (const [zones, groups] of from.byZones) {
     if (!fitsZones(zones, from.node.zone, to.node.zone)) continue;
     for (const id of groups) {
@@ -65,7 +70,7 @@ function fitsZones(zones: string, from: string, to: string): boolean {
   return count(to) <= count(from);
 }
 
-function keepsApart(picture: ClusterPicture, group: PictureGroup, from: NodeEntry, to: NodeEntry): boolean {
+function keepsApart(picture: SchedulerView, group: ViewGroup, from: NodeEntry, to: NodeEntry): boolean {
   if (to.node.host === '' && to.node.zone === from.node.zone) return true;
   const others = places(
     picture,
@@ -75,11 +80,11 @@ function keepsApart(picture: ClusterPicture, group: PictureGroup, from: NodeEntr
 }
 
 function move(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   from: NodeEntry,
   to: NodeEntry,
-): Word | undefined {
+): PlacementVerdict | undefined {
   const steps = relocation(picture, group, from.node.node, to.node.node);
   if (steps === undefined) return undefined;
   const text = `${from.node.node} hosts ${from.copies.size} replicas and ${to.node.node} ${to.copies.size}`;

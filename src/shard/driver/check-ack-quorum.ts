@@ -3,15 +3,15 @@
  * the loss of one disk can lose acknowledged sales until enough voters have caught up.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
-import { fine, type Word, wants } from './word.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
+import { fine, type PlacementVerdict, wants } from './word.js';
 
 /** Returns "fine" while replicas are missing, so that the later checkers run and add them. */
 export function checkAckQuorum(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   _settings: PlacementSettings,
-): Word {
+): PlacementVerdict {
   const { ackQuorum, keptAckQuorum: kept } = group;
   if (kept <= ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
   const voters = group.members.filter(({ learner }) => !learner);

@@ -3,12 +3,16 @@
  * nodes.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { leads, ledElsewhere, relocation, successor } from './steps.js';
 import { chooseTarget, couldTake } from './target.js';
-import { blocked, fine, type Word, waits, wants } from './word.js';
+import { blocked, fine, type PlacementVerdict, waits, wants } from './word.js';
 
-export function checkDrain(picture: ClusterPicture, group: PictureGroup, settings: PlacementSettings): Word {
+export function checkDrain(
+  picture: SchedulerView,
+  group: ViewGroup,
+  settings: PlacementSettings,
+): PlacementVerdict {
   const stateOf = (node: string): string => picture.node(node)?.node.state ?? '';
   const leaving = group.members.filter(({ node }) => stateOf(node) === 'decommissioning');
   // If all replicas have to move, a follower must move first so that the leader has a replica to hand over to.
@@ -31,11 +35,11 @@ export function checkDrain(picture: ClusterPicture, group: PictureGroup, setting
 }
 
 function moveAway(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   from: string,
   settings: PlacementSettings,
-): Word {
+): PlacementVerdict {
   const staying = group.members.filter(({ node, learner }) => !learner && node !== from);
   const target = chooseTarget(
     picture,
@@ -61,7 +65,7 @@ function moveAway(
  * Suggests a node that could take the replica if a learner that an administrator added there were removed. The placement driver
  * never removes such a learner itself.
  */
-function orFree(picture: ClusterPicture, group: PictureGroup): string {
+function orFree(picture: SchedulerView, group: ViewGroup): string {
   const kept = group.members.find(({ node, learner }) => {
     const entry = picture.node(node);
     return learner && entry !== undefined && couldTake(entry);
@@ -72,11 +76,11 @@ function orFree(picture: ClusterPicture, group: PictureGroup): string {
 }
 
 function handOver(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   from: string,
   settings: PlacementSettings,
-): Word {
+): PlacementVerdict {
   const next = successor(picture, group, from);
   if (next === undefined) {
     const others = group.members.filter(({ node, learner }) => !learner && node !== from);

@@ -8,14 +8,14 @@ import { checkAckQuorum } from './check-ack-quorum.js';
 import { checkDrain } from './check-drain.js';
 import { checkIsolation } from './check-isolation.js';
 import { checkRepair } from './check-repair.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
-import { couldMove } from './could-move.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
+import { whyCannotStart } from './could-move.js';
 import { couldElect } from './steps.js';
-import { fine, type Word, waits } from './word.js';
+import { fine, type PlacementVerdict, waits } from './word.js';
 
-export interface Said {
+export interface CheckResult {
   readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'isolation';
-  readonly word: Word;
+  readonly word: PlacementVerdict;
 }
 
 const CHECKERS = [
@@ -26,7 +26,7 @@ const CHECKERS = [
   { checker: 'isolation', check: checkIsolation },
 ] as const;
 
-function checkJoint(_picture: ClusterPicture, group: PictureGroup): Word {
+function checkJoint(_picture: SchedulerView, group: ViewGroup): PlacementVerdict {
   if (group.operator !== undefined)
     return waits(`operator ${group.operator.id} is in progress: ${group.operator.doing}`);
   return group.joint
@@ -35,11 +35,11 @@ function checkJoint(_picture: ClusterPicture, group: PictureGroup): Word {
 }
 
 /** Returns the first verdict that is not "fine", or undefined if the group needs nothing. */
-export function firstWord(
-  picture: ClusterPicture,
-  group: PictureGroup,
+export function firstVerdict(
+  picture: SchedulerView,
+  group: ViewGroup,
   settings: PlacementSettings,
-): Said | undefined {
+): CheckResult | undefined {
   for (const { checker, check } of CHECKERS) {
     const word = withinLimits(picture, check(picture, group, settings), settings);
     if (word.verdict === 'fine') continue;
@@ -55,10 +55,10 @@ export function firstWord(
  * no replica. It does so only if the reachable voters can elect a leader.
  */
 function leaderGoesFirst(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   settings: PlacementSettings,
-): Word | undefined {
+): PlacementVerdict | undefined {
   const word = withinLimits(picture, checkDrain(picture, group, settings), settings);
   if (word.verdict !== 'wants' || word.proposal.steps.some(({ kind }) => kind !== 'transferLeader'))
     return undefined;
@@ -66,19 +66,23 @@ function leaderGoesFirst(
 }
 
 /** Returns the verdict of every checker, to explain a group to an administrator. */
-export function allWords(
-  picture: ClusterPicture,
-  group: PictureGroup,
+export function allVerdicts(
+  picture: SchedulerView,
+  group: ViewGroup,
   settings: PlacementSettings,
-): readonly Said[] {
+): readonly CheckResult[] {
   return CHECKERS.map(({ checker, check }) => ({
     checker,
     word: withinLimits(picture, check(picture, group, settings), settings),
   }));
 }
 
-function withinLimits(picture: ClusterPicture, word: Word, settings: PlacementSettings): Word {
+function withinLimits(
+  picture: SchedulerView,
+  word: PlacementVerdict,
+  settings: PlacementSettings,
+): PlacementVerdict {
   if (word.verdict !== 'wants') return word;
-  const why = couldMove(picture, word.proposal, settings);
+  const why = whyCannotStart(picture, word.proposal, settings);
   return why === '' ? word : waits(`${word.text}; ${why}`);
 }

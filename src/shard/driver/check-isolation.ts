@@ -3,17 +3,17 @@
  * isolation.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { crowding, crowdingOf, sharesZone } from './isolation.js';
 import { relocation } from './steps.js';
 import { chooseTarget, couldTake, places } from './target.js';
-import { blocked, fine, type Word, waits, wants } from './word.js';
+import { blocked, fine, type PlacementVerdict, waits, wants } from './word.js';
 
 export function checkIsolation(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   settings: PlacementSettings,
-): Word {
+): PlacementVerdict {
   const nodes = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
   const sum = crowdingOf(places(picture, nodes));
   if (sum === 0) return fine('every replica has a zone and a host of its own');
@@ -39,7 +39,13 @@ export function checkIsolation(
   return asGoodAsCanBe(picture, group, sum);
 }
 
-function apart(picture: ClusterPicture, group: PictureGroup, from: string, to: string, sum: number): Word {
+function apart(
+  picture: SchedulerView,
+  group: ViewGroup,
+  from: string,
+  to: string,
+  sum: number,
+): PlacementVerdict {
   const steps = relocation(picture, group, from, to);
   if (steps === undefined)
     return waits(
@@ -54,7 +60,7 @@ function apart(picture: ClusterPicture, group: PictureGroup, from: string, to: s
 }
 
 /** Whether moving a replica to any eligible node, even one that is busy now, would improve isolation. */
-function couldBeBetter(picture: ClusterPicture, nodes: readonly string[]): boolean {
+function couldBeBetter(picture: SchedulerView, nodes: readonly string[]): boolean {
   return nodes.some((from) => {
     const entry = picture.node(from);
     const others = places(
@@ -71,7 +77,7 @@ function couldBeBetter(picture: ClusterPicture, nodes: readonly string[]): boole
   });
 }
 
-function asGoodAsCanBe(picture: ClusterPicture, group: PictureGroup, sum: number): Word {
+function asGoodAsCanBe(picture: SchedulerView, group: ViewGroup, sum: number): PlacementVerdict {
   const able = picture.nodes().filter(couldTake);
   const zones = new Set(able.map(({ node }) => node.zone));
   if (!sharesZone(sum))

@@ -34,7 +34,7 @@ describe('repair', () => {
   ])('takes away its own new copy that was damaged before it voted, where that %s what there is', (_, on) => {
     const sim = clusterOf(five.slice(0, 4), []);
     sim.putNode(simNode('n3', { health: 'down' }));
-    const { members, ...group } = simGroup(1, on, { wanted: 3, begun: ['n4'] });
+    const { members, ...group } = simGroup(1, on, { wanted: 3, placementLearners: ['n4'] });
     const broken = { node: 'n4', replica: 4, learner: true, damaged: true, caughtUp: false };
     sim.putGroup({ ...group, members: [...members, broken] });
     expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);

@@ -5,13 +5,17 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, PictureGroup, PictureMember } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup, ViewMember } from './cluster-picture.js';
 import { crowding } from './isolation.js';
 import { leavingSteps, moveSteps } from './steps.js';
 import { chooseTarget, couldTake, places } from './target.js';
-import { blocked, fine, listed, type Word, waits, wants } from './word.js';
+import { blocked, fine, listed, type PlacementVerdict, waits, wants } from './word.js';
 
-export function checkRepair(picture: ClusterPicture, group: PictureGroup, settings: PlacementSettings): Word {
+export function checkRepair(
+  picture: SchedulerView,
+  group: ViewGroup,
+  settings: PlacementSettings,
+): PlacementVerdict {
   const voters = group.members.filter(({ learner }) => !learner);
   const lost = voters.filter((member) => whyLost(picture, member) !== '');
   const sound = voters.filter((member) => !lost.includes(member));
@@ -40,7 +44,9 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
       `${answering.length} of ${voters.length} replicas respond and ${needed} are needed, so the group cannot be changed: ${next.join('; ')}`,
     );
   }
-  const learners = group.members.filter(({ learner, node }) => learner && group.begun.includes(node));
+  const learners = group.members.filter(
+    ({ learner, node }) => learner && group.placementLearners.includes(node),
+  );
   const broken = group.operator === undefined && learners.find(({ damaged }) => damaged);
   if (broken)
     return wants(
@@ -76,7 +82,7 @@ export function checkRepair(picture: ClusterPicture, group: PictureGroup, settin
 }
 
 /** Returns the reason why the replica counts as lost, or '' if it does not. */
-export function whyLost(picture: ClusterPicture, { node, damaged }: PictureMember): string {
+export function whyLost(picture: SchedulerView, { node, damaged }: ViewMember): string {
   const entry = picture.node(node);
   if (entry === undefined || entry.node.state === 'removed') return `${node} was removed from the cluster`;
   if (damaged) return `the replica on ${node} is corrupt`;
@@ -86,15 +92,17 @@ export function whyLost(picture: ClusterPicture, { node, damaged }: PictureMembe
 
 /** Chooses the node for a new replica. It reuses a usable learner that the placement driver has already added, if there is one. */
 function place(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   staying: readonly string[],
   settings: PlacementSettings,
 ): ReturnType<typeof chooseTarget> & { readonly begun?: boolean } {
   const others = places(picture, staying);
   const begun = group.members.find(({ learner, node, damaged }) => {
     const entry = picture.node(node);
-    return learner && !damaged && group.begun.includes(node) && entry !== undefined && couldTake(entry);
+    return (
+      learner && !damaged && group.placementLearners.includes(node) && entry !== undefined && couldTake(entry)
+    );
   });
   const entry = begun === undefined ? undefined : picture.node(begun.node);
   if (entry !== undefined)
@@ -103,13 +111,13 @@ function place(
 }
 
 function replace(
-  picture: ClusterPicture,
-  group: PictureGroup,
-  lost: PictureMember,
-  voters: readonly PictureMember[],
-  sound: readonly PictureMember[],
+  picture: SchedulerView,
+  group: ViewGroup,
+  lost: ViewMember,
+  voters: readonly ViewMember[],
+  sound: readonly ViewMember[],
   settings: PlacementSettings,
-): Word {
+): PlacementVerdict {
   const why = whyLost(picture, lost);
   const staying = sound.map(({ node }) => node);
   const target = place(picture, group, staying, settings);
@@ -137,11 +145,11 @@ function replace(
 }
 
 function missing(
-  picture: ClusterPicture,
-  group: PictureGroup,
-  voters: readonly PictureMember[],
+  picture: SchedulerView,
+  group: ViewGroup,
+  voters: readonly ViewMember[],
   settings: PlacementSettings,
-): Word {
+): PlacementVerdict {
   const target = place(
     picture,
     group,
@@ -160,22 +168,22 @@ function missing(
 }
 
 function tooMany(
-  picture: ClusterPicture,
-  group: PictureGroup,
-  voters: readonly PictureMember[],
-  lost: readonly PictureMember[],
-): Word {
-  const rank = (member: PictureMember): number => {
+  picture: SchedulerView,
+  group: ViewGroup,
+  voters: readonly ViewMember[],
+  lost: readonly ViewMember[],
+): PlacementVerdict {
+  const rank = (member: ViewMember): number => {
     const state = picture.node(member.node)?.node.state;
     if (lost.includes(member)) return 3;
     return state === 'decommissioning' ? 2 : state === 'draining' ? 1 : 0;
   };
-  const crowd = (member: PictureMember): number => {
+  const crowd = (member: ViewMember): number => {
     const entry = picture.node(member.node);
     const others = voters.filter((other) => other !== member).map(({ node }) => node);
     return entry === undefined ? 0 : crowding(entry.node, places(picture, others));
   };
-  const load = ({ node }: PictureMember): number => picture.node(node)?.copies.size ?? 0;
+  const load = ({ node }: ViewMember): number => picture.node(node)?.copies.size ?? 0;
   const [worst] = [...voters].sort(
     (a, b) => rank(b) - rank(a) || crowd(b) - crowd(a) || load(b) - load(a) || b.replica - a.replica,
   );

@@ -12,7 +12,7 @@ import type { NodeHealth, NodeState, OperatorKind } from '../../proto/placement-
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
 import { arrivals, departures } from '../operator.js';
 
-export interface PictureNode {
+export interface ViewNode {
   readonly node: string;
   /** '' if the node has no zone label. All such nodes count as one zone. */
   readonly zone: string;
@@ -25,7 +25,7 @@ export interface PictureNode {
   readonly lost: boolean;
 }
 
-export interface PictureMember {
+export interface ViewMember {
   readonly node: string;
   readonly replica: ReplicaId;
   readonly learner: boolean;
@@ -35,16 +35,16 @@ export interface PictureMember {
 }
 
 /** An operator of the group that is running or has just been decided. */
-export interface PictureOperator {
+export interface ViewOperator {
   readonly id: number;
   readonly kind: OperatorKind;
   readonly steps: readonly OperatorStep[];
   readonly doing: string;
 }
 
-export interface PictureGroup {
+export interface ViewGroup {
   readonly group: GroupId;
-  readonly members: readonly PictureMember[];
+  readonly members: readonly ViewMember[];
   /** The leader's node, or '' if no leader is known on a node that is up. */
   readonly leader: string;
   /** The node of the preferred leader. */
@@ -56,18 +56,18 @@ export interface PictureGroup {
   readonly confVersion: number;
   readonly joint: boolean;
   /** The nodes on which the placement driver has added a learner. */
-  readonly begun: readonly string[];
+  readonly placementLearners: readonly string[];
   readonly commandsPerSecond: number;
   /** Linearizable reads of plain keys, which its leader serves. */
   readonly keyReadsPerSecond: number;
   /** The split key that the leader suggests. It is empty if there is none. */
   readonly splitKey: Uint8Array;
-  readonly operator: PictureOperator | undefined;
+  readonly operator: ViewOperator | undefined;
 }
 
 /** A node with its replicas and leaders. */
 export interface NodeEntry {
-  readonly node: PictureNode;
+  readonly node: ViewNode;
   /** The groups that will have a voter on the node once the running operators complete. */
   readonly copies: ReadonlySet<GroupId>;
   /** The groups whose preferred leader will be on the node once the running operators complete. */
@@ -83,11 +83,11 @@ export interface NodeEntry {
   /** The groups in `copies`, keyed by the zones of their other replicas. Groups with the same key can move to the same zones. */
   readonly byZones: ReadonlyMap<string, ReadonlySet<GroupId>>;
   /** The groups in `leads`, keyed by each other node that has a voter and could take over the leadership. */
-  readonly heirs: ReadonlyMap<string, ReadonlySet<GroupId>>;
+  readonly leaderCandidates: ReadonlyMap<string, ReadonlySet<GroupId>>;
 }
 
 interface Entry extends NodeEntry {
-  node: PictureNode;
+  node: ViewNode;
   copies: Set<GroupId>;
   leads: Set<GroupId>;
   carried: Set<GroupId>;
@@ -96,7 +96,7 @@ interface Entry extends NodeEntry {
   leaving: number;
   transfers: number;
   byZones: Map<string, Set<GroupId>>;
-  heirs: Map<string, Set<GroupId>>;
+  leaderCandidates: Map<string, Set<GroupId>>;
 }
 
 /** A group's contribution to the per-node totals. It is kept so that it can be subtracted when the group changes. */
@@ -106,9 +106,9 @@ interface Share {
   readonly lead: string;
 }
 
-export class ClusterPicture {
+export class SchedulerView {
   readonly #nodes = new Map<string, Entry>();
-  readonly #groups = new Map<GroupId, PictureGroup>();
+  readonly #groups = new Map<GroupId, ViewGroup>();
   readonly #shares = new Map<GroupId, Share>();
   #running = 0;
   #repairs = 0;
@@ -139,15 +139,15 @@ export class ClusterPicture {
     return this.#nodes.get(id);
   }
 
-  group(id: GroupId): PictureGroup | undefined {
+  group(id: GroupId): ViewGroup | undefined {
     return this.#groups.get(id);
   }
 
-  groups(): IterableIterator<PictureGroup> {
+  groups(): IterableIterator<ViewGroup> {
     return this.#groups.values();
   }
 
-  putNode(node: PictureNode): void {
+  putNode(node: ViewNode): void {
     const held = this.#nodes.get(node.node);
     this.#version += 1;
     if (held === undefined) {
@@ -161,7 +161,7 @@ export class ClusterPicture {
     for (const group of [...held.copies]) this.#recount(group);
   }
 
-  putGroup(group: PictureGroup): void {
+  putGroup(group: ViewGroup): void {
     this.#version += 1;
     const before = this.#groups.get(group.group);
     if (before !== undefined) this.#count(before, -1);
@@ -170,16 +170,13 @@ export class ClusterPicture {
   }
 
   /** Updates a group's load statistics, on which no total depends. */
-  noteLoad(
-    id: GroupId,
-    load: Pick<PictureGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey'>,
-  ): void {
+  noteLoad(id: GroupId, load: Pick<ViewGroup, 'commandsPerSecond' | 'keyReadsPerSecond' | 'splitKey'>): void {
     const held = this.#groups.get(id);
     if (held !== undefined) this.#groups.set(id, { ...held, ...load });
   }
 
   /** Sets or clears the operator of a group. */
-  setOperator(id: GroupId, operator: PictureOperator | undefined): void {
+  setOperator(id: GroupId, operator: ViewOperator | undefined): void {
     const held = this.#groups.get(id);
     if (held !== undefined) this.putGroup({ ...held, operator });
   }
@@ -191,7 +188,7 @@ export class ClusterPicture {
     this.#count(held, 1);
   }
 
-  #count(group: PictureGroup, by: 1 | -1): void {
+  #count(group: ViewGroup, by: 1 | -1): void {
     const { operator, members, leader } = group;
     for (const { node } of members) this.#mark(node, 'carried', group.group, by);
     if (leader !== '') this.#mark(leader, 'led', group.group, by);
@@ -207,7 +204,7 @@ export class ClusterPicture {
     if (share.lead !== '') this.#mark(share.lead, 'leads', group.group, by);
   }
 
-  #countOperator({ kind, steps }: PictureOperator, leader: string, by: 1 | -1): void {
+  #countOperator({ kind, steps }: ViewOperator, leader: string, by: 1 | -1): void {
     this.#running += by;
     if (kind === 'repair') this.#repairs += by;
     const add = (node: string, sum: 'arriving' | 'leaving' | 'transfers'): void => {
@@ -223,7 +220,7 @@ export class ClusterPicture {
     }
   }
 
-  #share(group: PictureGroup): Share {
+  #share(group: ViewGroup): Share {
     const copies = plannedVoters(group);
     const zoneOf = (node: string): string => this.#nodes.get(node)?.node.zone ?? '';
     const zones = copies.map((node) =>
@@ -253,7 +250,7 @@ export class ClusterPicture {
   }
 }
 
-function emptyEntry(node: PictureNode): Entry {
+function emptyEntry(node: ViewNode): Entry {
   return {
     node,
     copies: new Set(),
@@ -264,12 +261,12 @@ function emptyEntry(node: PictureNode): Entry {
     leaving: 0,
     transfers: 0,
     byZones: new Map(),
-    heirs: new Map(),
+    leaderCandidates: new Map(),
   };
 }
 
 /** Returns the nodes that will have a voter once the group's operator completes. */
-function plannedVoters(group: PictureGroup): string[] {
+function plannedVoters(group: ViewGroup): string[] {
   const voters = group.members.filter(({ learner }) => !learner).map(({ node }) => node);
   if (group.operator === undefined) return voters;
   const { steps } = group.operator;
@@ -279,7 +276,7 @@ function plannedVoters(group: PictureGroup): string[] {
   return [...new Set([...staying, ...coming])];
 }
 
-function plannedLead(group: PictureGroup, copies: readonly string[]): string {
+function plannedLead(group: ViewGroup, copies: readonly string[]): string {
   const transfer = group.operator?.steps.findLast((step) => step.kind === 'transferLeader');
   if (transfer !== undefined && copies.includes(transfer.node)) return transfer.node;
   return copies.includes(group.preferred) ? group.preferred : (copies[0] ?? '');

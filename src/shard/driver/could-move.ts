@@ -1,16 +1,16 @@
 /** Decides whether an operator may start, given maintenance mode and the limits on concurrent operators. */
-import { goesOnInMaintenance } from '../operator-commands.js';
+import { isAllowedInMaintenance } from '../operator-commands.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture } from './cluster-picture.js';
+import type { SchedulerView } from './cluster-picture.js';
 import type { Proposal } from './word.js';
 
 /** Returns the reason why the operator may not start now, or '' if it may. */
-export function couldMove(
-  picture: ClusterPicture,
+export function whyCannotStart(
+  picture: SchedulerView,
   { kind, steps }: Pick<Proposal, 'kind' | 'steps'>,
   { maintenance, operatorsMax, repairsMax }: PlacementSettings,
 ): string {
-  if (maintenance.on && !goesOnInMaintenance(kind, steps, maintenance.repairs))
+  if (maintenance.on && !isAllowedInMaintenance(kind, steps, maintenance.repairs))
     return `the cluster is in maintenance${maintenance.reason === '' ? '' : ` (${maintenance.reason})`}: railkv maintenance off`;
   const { running } = picture;
   if (kind === 'repair')

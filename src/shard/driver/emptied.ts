@@ -9,11 +9,11 @@ import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { PlacementView } from '../placement-view.js';
 import { lostIn } from '../recoveries.js';
-import type { Hearing } from './hearing.js';
+import type { LatestReports } from './hearing.js';
 
 export interface EmptiedParts {
   readonly view: Pick<PlacementView, 'group' | 'groups' | 'nodes' | 'recoveries'>;
-  readonly hearing: Pick<Hearing, 'node' | 'group'>;
+  readonly hearing: Pick<LatestReports, 'node' | 'group'>;
   readonly settings: Pick<PlacementSettings, 'disconnectedAfterMs' | 'downAfterMs'>;
   /** Monotonic time. */
   readonly nowMs: number;

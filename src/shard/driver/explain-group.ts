@@ -8,22 +8,22 @@ import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
 import { groupToWire } from '../descriptor.js';
 import { operatorToWire, planToWire } from '../operator.js';
-import { allWords } from './check-group.js';
-import type { ClusterPicture, NodeEntry, PictureGroup } from './cluster-picture.js';
+import { allVerdicts } from './check-group.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './cluster-picture.js';
 import { tolerated } from './could-move.js';
-import type { Hearing, Readiness } from './hearing.js';
+import type { LatestReports, Readiness } from './hearing.js';
 import { checkSplit } from './hot-split.js';
 import { crowding, sharesZone } from './isolation.js';
 import type { PlacementFacts } from './live-picture.js';
 import type { Agenda } from './round.js';
 import { places, whyNotNow } from './target.js';
-import { blocked, fine, type Word, waits } from './word.js';
+import { blocked, fine, type PlacementVerdict, waits } from './word.js';
 
 export interface ExplainParts {
   readonly facts: PlacementFacts;
-  readonly picture: ClusterPicture;
+  readonly picture: SchedulerView;
   readonly agenda: Agenda;
-  readonly hearing: Pick<Hearing, 'group'>;
+  readonly hearing: Pick<LatestReports, 'group'>;
   readonly readiness: Readiness;
   /** Monotonic time. */
   readonly nowMs: number;
@@ -72,10 +72,10 @@ export const readinessToWire = ({ enough, heard, groups, waitsFor }: Readiness):
 
 interface CheckerVerdict {
   readonly checker: string;
-  readonly word: Word;
+  readonly word: PlacementVerdict;
 }
 
-function verdicts(parts: ExplainParts, group: PictureGroup): readonly CheckerVerdict[] {
+function verdicts(parts: ExplainParts, group: ViewGroup): readonly CheckerVerdict[] {
   const { picture, facts, agenda, nowMs } = parts;
   const hotSince = agenda.hot.get(group.group);
   const hotForMs = hotSince === undefined ? 0 : nowMs - hotSince;
@@ -88,7 +88,7 @@ function verdicts(parts: ExplainParts, group: PictureGroup): readonly CheckerVer
       word: waits(`its last operator failed: the next attempt is in ${left} s`),
     });
   }
-  said.push(...allWords(picture, group, facts.settings));
+  said.push(...allVerdicts(picture, group, facts.settings));
   said.push({ checker: 'balance-replica', word: balanceVerdict(parts, group, 'copies') });
   said.push({ checker: 'balance-leader', word: balanceVerdict(parts, group, 'leads') });
   said.push({ checker: 'split', word: checkSplit(picture, group, facts.settings, hotForMs) });
@@ -97,9 +97,9 @@ function verdicts(parts: ExplainParts, group: PictureGroup): readonly CheckerVer
 
 function balanceVerdict(
   { picture, facts }: ExplainParts,
-  group: PictureGroup,
+  group: ViewGroup,
   sum: 'copies' | 'leads',
-): Word {
+): PlacementVerdict {
   const [one, several] = sum === 'copies' ? ['replica', 'replicas'] : ['leader', 'leaders'];
   const counted = (count: number): string => `${count} ${count === 1 ? one : several}`;
   if (group.group === PLACEMENT_GROUP) return fine('the placement driver is not moved for balance');
@@ -129,8 +129,8 @@ function balanceVerdict(
  * nodes.
  */
 function couldGoTo(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   from: NodeEntry,
   to: NodeEntry,
   sum: 'copies' | 'leads',
@@ -149,7 +149,7 @@ function couldGoTo(
 
 function explainNode(
   { picture, facts }: ExplainParts,
-  group: PictureGroup,
+  group: ViewGroup,
   entry: NodeEntry,
 ): pb.NodeWord.$Properties {
   const { node } = entry.node;

@@ -3,9 +3,9 @@ import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { DrivenCluster } from '../testing/driven-cluster.js';
 import { apply, bootstrapped, line } from '../testing/machine.js';
 import { SimCluster, simGroup, simNode } from '../testing/sim-cluster.js';
-import { quorumArithmetic } from './arithmetic.js';
+import { quorumImpact } from './arithmetic.js';
 import { explainGroup } from './explain-group.js';
-import { nodePictures } from './node-pictures.js';
+import { placedNodeStatuses } from './node-pictures.js';
 
 function simOf(names: readonly string[], zones: (name: string) => string = () => ''): SimCluster {
   const sim = new SimCluster();
@@ -18,7 +18,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
     sim.putGroup(simGroup(2, ['n2', 'n1', 'n3']));
-    const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
+    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
     expect(sums).toMatchObject({ leaders: 1, copies: 2, blocked: 0 });
     expect(sums.text).toEqual([
       'n1 leads 1 group: each has another replica that can lead',
@@ -31,7 +31,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
     sim.putGroup(simGroup(2, ['n1', 'n2', 'n3'], { ackQuorum: 3 }));
-    const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
+    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'drained');
     expect(sums.groups?.[0]).toMatchObject({ group: 2, needed: 3, votersAlive: 2, goesOn: false });
     expect(sums.text?.[1]).toContain('1 of the 2 groups that it hosts cannot sell');
   });
@@ -39,10 +39,10 @@ describe('the quorum impact of removing a node', () => {
   it('says when a sale can go on but nobody could be elected', () => {
     const sim = simOf(['n1', 'n2', 'n3', 'n4', 'n5']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3', 'n4', 'n5'], { ackQuorum: 2 }));
-    const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
+    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
     expect(sums.groups?.[0]?.text).not.toContain('elected');
     sim.putNode(simNode('n4', { health: 'disconnected' }));
-    const worse = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
+    const worse = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
     expect(worse.groups?.[0]).toMatchObject({ votersAlive: 3, goesOn: true });
     expect(worse.groups?.[0]?.text).toContain('no leader can be elected (that needs 4 voters)');
   });
@@ -52,7 +52,7 @@ describe('the quorum impact of removing a node', () => {
     const sim = simOf(names);
     sim.putGroup(simGroup(0, names));
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
-    const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
+    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
     expect(sums).toMatchObject({ copies: 2, blocked: 0 });
     expect(sums.groups).toMatchObject([
       { group: 1, targetNodeId: 'n4', wantedAfter: 0 },
@@ -60,18 +60,18 @@ describe('the quorum impact of removing a node', () => {
     ]);
     expect(sums.groups?.[1]?.text).toContain('it continues with 3 replicas on the remaining nodes');
     sim.putNode(simNode('n6'));
-    const more = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
+    const more = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n2', 'decommissioned');
     expect(more.groups).toMatchObject([{ group: 1 }, { group: 0, targetNodeId: 'n6', wantedAfter: 0 }]);
   });
 
   it('counts copies of a decommissioned node that have nowhere to go', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
-    const sums = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
+    const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
     expect(sums).toMatchObject({ copies: 1, blocked: 1 });
     expect(sums.text?.[0]).toContain('nowhere to go: add a node');
     sim.putNode(simNode('n4'));
-    const better = quorumArithmetic(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
+    const better = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
     expect(better).toMatchObject({ blocked: 0, groups: [{ targetNodeId: 'n4' }] });
   });
 });
@@ -166,7 +166,7 @@ describe('explaining a group', () => {
     const { picture } = cluster.driver;
     if (picture === undefined) throw new Error('the driver rests');
     const times = { nowMs: cluster.nowMs, sinceMs: 0, wallMs: cluster.wallMs };
-    const nodes = nodePictures({ facts: cluster.machine, picture, hearing: cluster, times }, false);
+    const nodes = placedNodeStatuses({ facts: cluster.machine, picture, hearing: cluster, times }, false);
     expect(nodes).toHaveLength(4);
     expect(nodes[3]).toMatchObject({ node: { nodeId: 'n4', health: 1 }, leaders: 0 });
     expect(nodes[3]?.notes?.[0]).toContain('it has not reported recently');

@@ -6,7 +6,7 @@ import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 
 /** The most recent reports. Every node with a replica of group 0 keeps them, so that a new leader does not start without any. */
-export interface Hearing {
+export interface LatestReports {
   /** @returns the node's last report, and the monotonic time at which it arrived */
   node(id: string): { readonly report: pb.NodeReport.$Properties; readonly atMs: number } | undefined;
   /** @returns the last report of the group's leader, the node that sent it, and the monotonic time at which it arrived */
@@ -16,7 +16,7 @@ export interface Hearing {
     | { readonly node: string; readonly figures: pb.GroupFigures.$Properties; readonly atMs: number }
     | undefined;
   /** Returns the groups whose reports have changed since the last call. */
-  takeNews(): ReadonlySet<GroupId>;
+  takeChangedGroups(): ReadonlySet<GroupId>;
 }
 
 export interface Readiness {
@@ -35,7 +35,7 @@ const REPORT_WAIT_MS_MAX = 5 * 60_000;
 const FRESH_MS = 30_000;
 
 export function readiness(
-  hearing: Pick<Hearing, 'group'>,
+  hearing: Pick<LatestReports, 'group'>,
   groups: Iterable<GroupId>,
   sinceMs: number,
   nowMs: number,

@@ -6,21 +6,21 @@
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
-import { couldMove } from './could-move.js';
-import { blocked, fine, type Word, waits, wants } from './word.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
+import { whyCannotStart } from './could-move.js';
+import { blocked, fine, type PlacementVerdict, waits, wants } from './word.js';
 
 /** The load that is compared with `splitCommandsPerSecond`. Linearizable reads of plain keys count as commands, because they all
  *  go to the leader too, and the services make several for each order. */
-export const splitLoad = (group: PictureGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
+export const splitLoad = (group: ViewGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
 
 /** @param hotForMs how long the group's load has been above the threshold */
 export function checkSplit(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   settings: PlacementSettings,
   hotForMs: number,
-): Word {
+): PlacementVerdict {
   const { splitCommandsPerSecond: most, splitAfterMs } = settings;
   const load = Math.round(splitLoad(group));
   const rate = `${load} commands${group.keyReadsPerSecond > 0 ? ' and linearizable reads' : ''} per second`;
@@ -32,7 +32,7 @@ export function checkSplit(
       `${rate}, but its leader knows no key that divides the load evenly: one run, one plain key or ascending keys cannot be split, and no plain keys can while the cluster is being upgraded`,
     );
   const steps = [{ kind: 'split', key: group.splitKey, child: 0 }] as const;
-  const why = couldMove(picture, { kind: 'split', steps }, settings);
+  const why = whyCannotStart(picture, { kind: 'split', steps }, settings);
   if (why !== '') return waits(why);
   return wants('split', group, steps, `${rate} for ${Math.round(hotForMs / 1_000)} s`);
 }

@@ -1,30 +1,25 @@
 /**
- * Keeps the `ClusterPicture` up to date with group 0's state and the nodes' reports, and marks the groups that the checkers must
+ * Keeps the `SchedulerView` up to date with group 0's state and the nodes' reports, and marks the groups that the checkers must
  * examine again in the `Agenda`.
  */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
-import type { OperatorBook } from '../operator-book.js';
+import type { OperatorRegistry } from '../operator-book.js';
 import { stayingNodes } from '../placement-copies.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { PlacementView } from '../placement-view.js';
 import { lostNodes } from '../recoveries.js';
-import {
-  ClusterPicture,
-  type PictureGroup,
-  type PictureMember,
-  type PictureOperator,
-} from './cluster-picture.js';
-import type { Hearing } from './hearing.js';
+import { SchedulerView, type ViewGroup, type ViewMember, type ViewOperator } from './cluster-picture.js';
+import type { LatestReports } from './hearing.js';
 import { splitLoad } from './hot-split.js';
-import { pictureGroup, pictureNode, pictureOperator } from './picture-parts.js';
+import { viewGroup, viewNode, viewOperator } from './picture-parts.js';
 import { Agenda } from './round.js';
 
 /** The part of group 0's state machine that the scheduler reads. */
 export interface PlacementFacts {
   readonly view: PlacementView;
-  readonly operators: OperatorBook;
+  readonly operators: OperatorRegistry;
   readonly settings: PlacementSettings;
   readonly defaultReplicas: number;
 }
@@ -32,16 +27,16 @@ export interface PlacementFacts {
 /** How long a decision counts as a running operator while it has not appeared in group 0's state. */
 const DECIDED_MS = 15_000;
 
-export class LivePicture {
-  readonly picture = new ClusterPicture();
+export class LiveView {
+  readonly picture = new SchedulerView();
   readonly agenda = new Agenda();
   readonly #damaged = new Map<string, ReadonlySet<GroupId>>();
-  readonly #decided = new Map<GroupId, { readonly operator: PictureOperator; readonly untilMs: number }>();
+  readonly #decided = new Map<GroupId, { readonly operator: ViewOperator; readonly untilMs: number }>();
   #settings: PlacementSettings | undefined;
 
   constructor(
     private readonly facts: PlacementFacts,
-    private readonly hearing: Hearing,
+    private readonly hearing: LatestReports,
   ) {
     facts.view.watch();
     facts.operators.watch();
@@ -53,7 +48,7 @@ export class LivePicture {
   }
 
   /** Records a decision that is being proposed. */
-  decided(group: GroupId, operator: PictureOperator, nowMs: number): void {
+  decided(group: GroupId, operator: ViewOperator, nowMs: number): void {
     this.#decided.set(group, { operator, untilMs: nowMs + DECIDED_MS });
   }
 
@@ -65,7 +60,7 @@ export class LivePicture {
   /** @returns the ids of the operators that have changed since the last call */
   update(nowMs: number): ReadonlySet<number> {
     const { view, operators, settings } = this.facts;
-    const groups = new Set<GroupId>(this.hearing.takeNews());
+    const groups = new Set<GroupId>(this.hearing.takeChangedGroups());
     const changes = view.takeChanges();
     for (const id of changes?.groups ?? []) groups.add(id);
     this.#updateNodes(changes?.nodes ?? new Set(), groups);
@@ -92,7 +87,7 @@ export class LivePicture {
     const lost = new Set(lostNodes(this.facts.view.recoveries));
     for (const placed of this.facts.view.nodes()) {
       const held = this.picture.node(placed.node)?.node;
-      const news = pictureNode(placed, this.hearing, lost);
+      const news = viewNode(placed, this.hearing, lost);
       const damaged = new Set(this.hearing.node(placed.node)?.report.damagedGroups);
       for (const group of differences(this.#damaged.get(placed.node) ?? NONE, damaged)) groups.add(group);
       this.#damaged.set(placed.node, damaged);
@@ -122,9 +117,9 @@ export class LivePicture {
     const placed = view.group(id);
     if (placed === undefined) return;
     const running = operators.ofGroup(id);
-    const operator = running === undefined ? this.#decided.get(id)?.operator : pictureOperator(running);
+    const operator = running === undefined ? this.#decided.get(id)?.operator : viewOperator(running);
     const held = this.picture.group(id);
-    const group = pictureGroup(placed, operator, {
+    const group = viewGroup(placed, operator, {
       hearing: this.hearing,
       nodeOf: (node) => view.node(node),
       isDamaged: (node, group) => this.#damaged.get(node)?.has(group) === true,
@@ -156,7 +151,7 @@ function differences(a: ReadonlySet<GroupId>, b: ReadonlySet<GroupId>): GroupId[
 }
 
 /** Whether the groups are equal in every field that a per-node total or a checker depends on. */
-function onlyLoadDiffers(a: PictureGroup, b: PictureGroup): boolean {
+function onlyLoadDiffers(a: ViewGroup, b: ViewGroup): boolean {
   return (
     a.leader === b.leader &&
     a.preferred === b.preferred &&
@@ -167,13 +162,13 @@ function onlyLoadDiffers(a: PictureGroup, b: PictureGroup): boolean {
     a.joint === b.joint &&
     a.operator?.id === b.operator?.id &&
     a.operator?.steps.length === b.operator?.steps.length &&
-    a.begun.join() === b.begun.join() &&
+    a.placementLearners.join() === b.placementLearners.join() &&
     a.members.length === b.members.length &&
     a.members.every((member, at) => sameMember(member, b.members[at]))
   );
 }
 
-const sameMember = (a: PictureMember, b: PictureMember | undefined): boolean =>
+const sameMember = (a: ViewMember, b: ViewMember | undefined): boolean =>
   b !== undefined &&
   a.node === b.node &&
   a.replica === b.replica &&

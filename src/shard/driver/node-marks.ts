@@ -8,7 +8,7 @@ import { NODE_HEALTHS, type NodeHealth } from '../../proto/placement-names.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { Hearing } from './hearing.js';
+import type { LatestReports } from './hearing.js';
 
 export interface MarkTimes {
   /** Monotonic time. */
@@ -21,7 +21,7 @@ export interface MarkTimes {
 /** @param level the cluster level. Address changes are not recorded below the level that supports them. */
 export function marksOf(
   nodes: readonly PlacedNode[],
-  hearing: Pick<Hearing, 'node'>,
+  hearing: Pick<LatestReports, 'node'>,
   settings: PlacementSettings,
   times: MarkTimes,
   level: number,
@@ -54,7 +54,7 @@ function newAddresses(
 /** Returns the ms since the node last reported. If the node is already marked, this includes the time counted by earlier leaders. */
 export function silenceOf(
   node: PlacedNode,
-  hearing: Pick<Hearing, 'node'>,
+  hearing: Pick<LatestReports, 'node'>,
   { disconnectedAfterMs, downAfterMs }: Pick<PlacementSettings, 'disconnectedAfterMs' | 'downAfterMs'>,
   { nowMs, sinceMs, wallMs }: MarkTimes,
 ): number {
@@ -68,7 +68,7 @@ export function silenceOf(
 
 function healthOf(
   node: PlacedNode,
-  hearing: Pick<Hearing, 'node'>,
+  hearing: Pick<LatestReports, 'node'>,
   settings: PlacementSettings,
   times: MarkTimes,
 ): NodeHealth {

@@ -1,16 +1,16 @@
 /** Builds the status of nodes for administrators: the replicated descriptor, the last report, and what is left to move and why. */
 import type { pb } from '../../proto/index.js';
 import { nodeToWire, type PlacedNode } from '../descriptor.js';
-import type { ClusterPicture } from './cluster-picture.js';
-import type { Hearing } from './hearing.js';
+import type { SchedulerView } from './cluster-picture.js';
+import type { LatestReports } from './hearing.js';
 import type { PlacementFacts } from './live-picture.js';
 import { type MarkTimes, silenceOf } from './node-marks.js';
 import { whyNotNow } from './target.js';
 
-export interface NodePictureParts {
+export interface NodeStatusParts {
   readonly facts: PlacementFacts;
-  readonly picture: ClusterPicture;
-  readonly hearing: Pick<Hearing, 'node'>;
+  readonly picture: SchedulerView;
+  readonly hearing: Pick<LatestReports, 'node'>;
   readonly times: MarkTimes;
 }
 
@@ -18,14 +18,14 @@ export interface NodePictureParts {
  * Returns the status of every node, sorted by id.
  * @param removed whether to include removed nodes
  */
-export function nodePictures(parts: NodePictureParts, removed: boolean): pb.NodePicture.$Properties[] {
+export function placedNodeStatuses(parts: NodeStatusParts, removed: boolean): pb.NodePicture.$Properties[] {
   return parts.facts.view
     .nodes()
     .filter(({ state }) => removed || state !== 'removed')
-    .map((node) => nodePicture(parts, node));
+    .map((node) => placedNodeStatus(parts, node));
 }
 
-export function nodePicture(parts: NodePictureParts, node: PlacedNode): pb.NodePicture.$Properties {
+export function placedNodeStatus(parts: NodeStatusParts, node: PlacedNode): pb.NodePicture.$Properties {
   const { facts, picture, hearing, times } = parts;
   const entry = picture.node(node.node);
   const heard = hearing.node(node.node);
@@ -52,7 +52,7 @@ export function nodePicture(parts: NodePictureParts, node: PlacedNode): pb.NodeP
   };
 }
 
-function notes({ facts, picture, hearing }: NodePictureParts, node: PlacedNode): string[] {
+function notes({ facts, picture, hearing }: NodeStatusParts, node: PlacedNode): string[] {
   const said: string[] = [];
   const entry = picture.node(node.node);
   const operator = facts.operators.ofNode(node.node);

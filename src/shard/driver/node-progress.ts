@@ -1,7 +1,7 @@
 /** Computes the progress of a node's drain or decommission, with the reason if it is stalled. */
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedOperator } from '../operator.js';
-import type { ClusterPicture } from './cluster-picture.js';
+import type { SchedulerView } from './cluster-picture.js';
 import type { Progress } from './progress.js';
 import type { Agenda } from './round.js';
 
@@ -13,7 +13,7 @@ const NOTHING_LEFT = 'no known replicas are left';
  */
 export function nodeProgress(
   operator: PlacedOperator,
-  picture: ClusterPicture,
+  picture: SchedulerView,
   agenda: Pick<Agenda, 'waiting'>,
   notEmpty: () => string,
 ): { readonly progress: Progress; readonly remove: boolean } {

@@ -1,17 +1,17 @@
-/** Builds one node or one group of the `ClusterPicture` from its replicated descriptor and its latest report. */
+/** Builds one node or one group of the `SchedulerView` from its replicated descriptor and its latest report. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacedGroup, PlacedNode } from '../descriptor.js';
 import type { PlacedOperator } from '../operator.js';
-import { placementCopies } from '../placement-copies.js';
-import type { PictureGroup, PictureMember, PictureNode } from './cluster-picture.js';
-import type { Hearing } from './hearing.js';
+import { placementReplicaCount } from '../placement-copies.js';
+import type { ViewGroup, ViewMember, ViewNode } from './cluster-picture.js';
+import type { LatestReports } from './hearing.js';
 
 /** @param lost the nodes that a recovery from a lost quorum declared lost */
-export function pictureNode(
+export function viewNode(
   node: PlacedNode,
-  hearing: Pick<Hearing, 'node'>,
+  hearing: Pick<LatestReports, 'node'>,
   lost: ReadonlySet<string>,
-): PictureNode {
+): ViewNode {
   return {
     node: node.node,
     zone: node.labels.get('zone') ?? '',
@@ -24,7 +24,7 @@ export function pictureNode(
 }
 
 export interface GroupParts {
-  readonly hearing: Pick<Hearing, 'group'>;
+  readonly hearing: Pick<LatestReports, 'group'>;
   readonly nodeOf: (id: string) => PlacedNode | undefined;
   readonly isDamaged: (node: string, group: number) => boolean;
   readonly defaultReplicas: number;
@@ -32,11 +32,11 @@ export interface GroupParts {
   readonly staying: number;
 }
 
-export function pictureGroup(
+export function viewGroup(
   placed: PlacedGroup,
-  operator: PictureGroup['operator'],
+  operator: ViewGroup['operator'],
   { hearing, nodeOf, isDamaged, defaultReplicas, staying }: GroupParts,
-): PictureGroup {
+): ViewGroup {
   const heard = hearing.group(placed.group);
   const asked = placed.wantedReplicas === 0 ? defaultReplicas : placed.wantedReplicas;
   const figures =
@@ -45,7 +45,7 @@ export function pictureGroup(
   const leader = placed.replicas.find(({ replica }) => replica === leading)?.node ?? '';
   const behind = figures?.notCaughtUp ?? [];
   const members = placed.replicas.map(
-    ({ replica, node, learner }): PictureMember => ({
+    ({ replica, node, learner }): ViewMember => ({
       node,
       replica,
       learner,
@@ -58,12 +58,12 @@ export function pictureGroup(
     members,
     leader: nodeOf(leader)?.health === 'up' ? leader : '',
     preferred: placed.replicas[0]?.node ?? '',
-    wanted: placed.group === PLACEMENT_GROUP ? placementCopies(asked, staying) : asked,
+    wanted: placed.group === PLACEMENT_GROUP ? placementReplicaCount(asked, staying) : asked,
     ackQuorum: placed.ackQuorum,
     keptAckQuorum: placed.keptAckQuorum ?? 0,
     confVersion: placed.epoch.confVersion,
     joint: figures?.joint === true && (figures.confVersion ?? 0) >= placed.epoch.confVersion,
-    begun: placed.placementLearners,
+    placementLearners: placed.placementLearners,
     commandsPerSecond: figures?.commandsPerSecond ?? 0,
     keyReadsPerSecond: figures?.keyReadsPerSecond ?? 0,
     splitKey: figures?.splitKey ?? NO_KEY,
@@ -73,7 +73,7 @@ export function pictureGroup(
 
 const NO_KEY = new Uint8Array(0);
 
-export const pictureOperator = (operator: PlacedOperator): PictureGroup['operator'] => ({
+export const viewOperator = (operator: PlacedOperator): ViewGroup['operator'] => ({
   id: operator.id,
   kind: operator.kind,
   steps: operator.steps,

@@ -105,7 +105,7 @@ describe('the driver', () => {
   it('goes on counting a node’s silence where the last leader of group 0 stopped', () => {
     driven.silent.add('n2');
     driven.run(20 * 60);
-    driven.driver.rest();
+    driven.driver.reset();
     driven.driver = driven.newDriver();
     driven.run(11 * 60);
     expect(driven.machine.view.node('n2')?.health).toBe('down');
@@ -114,7 +114,7 @@ describe('the driver', () => {
   it('gives a node time to report before marking it down after the whole cluster was stopped', () => {
     driven.silent.add('n2');
     driven.run(60);
-    driven.driver.rest();
+    driven.driver.reset();
     driven.nowMs += 2 * 3_600_000; // the whole cluster was off, and n2 is the last to start
     driven.driver = driven.newDriver();
     driven.run(10);
@@ -125,7 +125,7 @@ describe('the driver', () => {
     expect(driven.machine.operators.size).toBe(0);
     driven.silent.add('n2');
     driven.run(60);
-    driven.driver.rest();
+    driven.driver.reset();
     driven.nowMs += 2 * 3_600_000;
     driven.driver = driven.newDriver();
     driven.run(25);
@@ -159,7 +159,7 @@ describe('the driver', () => {
     setState(driven, 'n2', DECOMMISSIONING ?? 2);
     driven.run(4);
     expect(driven.machine.operators.size).toBeGreaterThan(1);
-    driven.driver.rest();
+    driven.driver.reset();
     driven.driver = driven.newDriver();
     driven.run(200);
     expect(driven.machine.view.node('n2')?.state).toBe('removed');
@@ -319,7 +319,7 @@ describe('a new leader of group 0', () => {
     join(driven, 'n5', 'b');
     for (let at = 0; at < 40; at += 1) {
       driven.run(3);
-      driven.driver.rest();
+      driven.driver.reset();
       driven.driver = driven.newDriver();
     }
     driven.run(100, atRest(driven));

@@ -11,10 +11,10 @@ import { type OperatorStep, stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import { type PlacedOperator, planToWire } from '../operator.js';
 import type { PlacementAnswer } from '../placement-answer.js';
-import type { ClusterPicture } from './cluster-picture.js';
+import type { SchedulerView } from './cluster-picture.js';
 import { notEmptyYet } from './emptied.js';
-import { type Hearing, type Readiness, readiness } from './hearing.js';
-import { LivePicture, type PlacementFacts } from './live-picture.js';
+import { type LatestReports, type Readiness, readiness } from './hearing.js';
+import { LiveView, type PlacementFacts } from './live-picture.js';
 import { marksOf } from './node-marks.js';
 import { nodeProgress } from './node-progress.js';
 import { type Progress, progressOf } from './progress.js';
@@ -22,7 +22,7 @@ import { type Agenda, decide } from './round.js';
 import type { Proposal } from './word.js';
 
 export interface DriverParts {
-  readonly hearing: Hearing;
+  readonly hearing: LatestReports;
   /** Returns the state of the local replica of group 0. Its `view` is a new object after the replica has reloaded its rows. */
   readonly facts: () => PlacementFacts;
 }
@@ -47,7 +47,7 @@ interface Cancelled {
 }
 
 export class PlacementDriver {
-  #live: LivePicture | undefined;
+  #live: LiveView | undefined;
   #facts: PlacementFacts | undefined;
   #sinceMs: number | undefined;
   #enough = false;
@@ -61,7 +61,7 @@ export class PlacementDriver {
   constructor(private readonly parts: DriverParts) {}
 
   /** Discards all state that is not replicated. It is called when this node stops being the leader of group 0. */
-  rest(): void {
+  reset(): void {
     this.#live?.end();
     this.#live = undefined;
     this.#facts = undefined;
@@ -126,7 +126,7 @@ export class PlacementDriver {
   // --- Accessors for status queries ---
 
   /** The scheduler's view of the cluster, or undefined while this node is not the leader of group 0. */
-  get picture(): ClusterPicture | undefined {
+  get picture(): SchedulerView | undefined {
     return this.#live?.picture;
   }
 
@@ -148,7 +148,7 @@ export class PlacementDriver {
     return this.#enough ? { ...ready, enough: true, waitsFor: '' } : ready;
   }
 
-  #upToDate(nowMs: number): { readonly facts: PlacementFacts; readonly live: LivePicture } {
+  #upToDate(nowMs: number): { readonly facts: PlacementFacts; readonly live: LiveView } {
     const facts = this.parts.facts();
     const same = this.#facts?.view === facts.view && this.#facts.operators === facts.operators;
     const live = same ? this.#live : undefined;
@@ -157,10 +157,10 @@ export class PlacementDriver {
     return { facts, live: taken };
   }
 
-  #rebuild(facts: PlacementFacts, nowMs: number): LivePicture {
+  #rebuild(facts: PlacementFacts, nowMs: number): LiveView {
     this.#live?.end();
     this.#facts = frozen(facts, this.parts.facts);
-    this.#live = new LivePicture(this.#facts, this.parts.hearing);
+    this.#live = new LiveView(this.#facts, this.parts.hearing);
     this.#live.update(nowMs);
     return this.#live;
   }
@@ -189,7 +189,7 @@ export class PlacementDriver {
 
   #advance(
     facts: PlacementFacts,
-    live: LivePicture,
+    live: LiveView,
     nowMs: number,
     wallMs: number,
     commands: pb.PlacementCommand.$Properties[],

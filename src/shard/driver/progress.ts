@@ -5,12 +5,12 @@
 
 import type { pb } from '../../proto/index.js';
 import { compareKeys } from '../../proto/keys.js';
-import { type OperatorStep, sayStep } from '../../proto/operator-steps.js';
+import { describeStep, type OperatorStep } from '../../proto/operator-steps.js';
 import type { OperatorResult } from '../../proto/placement-names.js';
 import type { PlacedGroup } from '../descriptor.js';
 import type { PlacedOperator } from '../operator.js';
 import { whyLost } from './check-repair.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 
 export type Progress =
   | { readonly kind: 'on'; readonly step: number; readonly doing: string; readonly waitsFor: string }
@@ -21,8 +21,8 @@ export type Progress =
     };
 
 export interface ProgressParts {
-  readonly picture: ClusterPicture;
-  readonly group: PictureGroup | undefined;
+  readonly picture: SchedulerView;
+  readonly group: ViewGroup | undefined;
   /** Returns the group that currently covers the key. */
   readonly groupForKey: (key: Uint8Array) => PlacedGroup | undefined;
   readonly report: pb.StepReport.$Properties | null | undefined;
@@ -51,7 +51,7 @@ export function progressOf(operator: PlacedOperator, parts: ProgressParts): Prog
   const stepReport = reportFor(operator, at, report);
   if (stepReport !== undefined && (stepReport.refused ?? '') !== '')
     return ended('failed', `${stepReport.refusedReason ?? ''}: ${stepReport.refused ?? ''}`);
-  const doing = stepReport?.doing || sayStep(step);
+  const doing = stepReport?.doing || describeStep(step);
   const waitsFor = group.leader === '' ? 'the group has no reachable leader' : '';
   return { kind: 'on', step: at, doing, waitsFor };
 }
@@ -73,7 +73,7 @@ function reportFor(
     : undefined;
 }
 
-function isDone(step: OperatorStep, group: PictureGroup, parts: ProgressParts, saysDone: boolean): boolean {
+function isDone(step: OperatorStep, group: ViewGroup, parts: ProgressParts, saysDone: boolean): boolean {
   const member = (node: string) => group.members.find((each) => each.node === node);
   switch (step.kind) {
     case 'addLearner':
@@ -125,4 +125,4 @@ function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: P
   return '';
 }
 
-const voterCount = (group: PictureGroup): number => group.members.filter(({ learner }) => !learner).length;
+const voterCount = (group: ViewGroup): number => group.members.filter(({ learner }) => !learner).length;

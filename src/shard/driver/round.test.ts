@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { clusterOf, counts, crowd, voters } from '../testing/pictures.js';
 import { type SimCluster, simGroup, simNode } from '../testing/sim-cluster.js';
-import type { PictureGroup, PictureNode } from './cluster-picture.js';
+import type { ViewGroup, ViewNode } from './cluster-picture.js';
 import { crowdingOf } from './isolation.js';
 import { places } from './target.js';
 
@@ -161,8 +161,8 @@ describe('from any initial state', () => {
     const nodes = drawn.nodes.map((each, at) =>
       simNode(`n${at}`, {
         ...(drawn.labelled ? { zone: each.zone, host: each.host } : {}),
-        state: each.state as PictureNode['state'],
-        health: each.health as PictureNode['health'],
+        state: each.state as ViewNode['state'],
+        health: each.health as ViewNode['health'],
       }),
     );
     const groups = drawn.groups.map(({ seed, copies, wanted, damaged }, at) => {
@@ -189,7 +189,7 @@ describe('from any initial state', () => {
   }
 
   /** Copies that hold data and that nothing is wrong with. */
-  const sound = (sim: SimCluster, group: PictureGroup): number =>
+  const sound = (sim: SimCluster, group: ViewGroup): number =>
     group.members.filter(({ node: name, learner, damaged, caughtUp }) => {
       const entry = sim.picture.node(name);
       return !learner && !damaged && caughtUp && entry !== undefined && entry.node.health !== 'down';

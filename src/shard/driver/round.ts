@@ -1,16 +1,16 @@
 /**
  * One scheduling round: the checkers examine the groups that have changed, hot groups are split, and then the balancers run. Each
- * decision is recorded in the `ClusterPicture` immediately, so that the next one takes it into account. The same input always
+ * decision is recorded in the `SchedulerView` immediately, so that the next one takes it into account. The same input always
  * gives the same decisions.
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { sayStep } from '../../proto/operator-steps.js';
+import { describeStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { balanceLeaders } from './balance-leaders.js';
 import { balanceReplicas } from './balance-replicas.js';
-import { firstWord } from './check-group.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
+import { firstVerdict } from './check-group.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { checkSplit, splitLoad } from './hot-split.js';
 import type { Proposal } from './word.js';
 
@@ -43,7 +43,7 @@ export class Agenda {
   readonly cooling = new Map<GroupId, number>();
   /** The number of consecutive failed operators of each group. */
   readonly #failures = new Map<GroupId, number>();
-  /** The `ClusterPicture` version at which the replica balancer last ran. The next field is the same for the leader balancer. */
+  /** The `SchedulerView` version at which the replica balancer last ran. The next field is the same for the leader balancer. */
   balancedAt = -1;
   leadersBalancedAt = -1;
 
@@ -78,7 +78,7 @@ export class Agenda {
 }
 
 export function decide(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
   nowMs: number,
@@ -87,7 +87,7 @@ export function decide(
   const decided: Proposal[] = [];
   const take = (proposal: Proposal): void => {
     const [first] = proposal.steps;
-    const doing = first === undefined ? '' : sayStep(first);
+    const doing = first === undefined ? '' : describeStep(first);
     picture.setOperator(proposal.group, { id: 0, kind: proposal.kind, steps: proposal.steps, doing });
     agenda.waiting.delete(proposal.group);
     decided.push(proposal);
@@ -103,7 +103,7 @@ export function decide(
 
   check(picture, agenda, settings, limits, take, full);
   splitHot(picture, agenda, settings, nowMs, take, full);
-  const movable = (group: PictureGroup): boolean =>
+  const movable = (group: ViewGroup): boolean =>
     group.group !== PLACEMENT_GROUP &&
     group.operator === undefined &&
     !group.joint &&
@@ -132,7 +132,7 @@ export function decide(
 }
 
 function check(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
   { checksMax }: RoundLimits,
@@ -146,7 +146,7 @@ function check(
     agenda.waiting.delete(id);
     const group = picture.group(id);
     if (group === undefined || agenda.cooling.has(id)) return;
-    const said = firstWord(picture, group, settings);
+    const said = firstVerdict(picture, group, settings);
     if (said === undefined) return;
     const { checker, word } = said;
     if (word.verdict === 'wants') take(word.proposal);
@@ -166,7 +166,7 @@ function check(
 }
 
 function splitHot(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
   nowMs: number,

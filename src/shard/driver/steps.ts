@@ -5,7 +5,7 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import type { ClusterPicture, PictureGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 
 /**
  * Returns the steps that add a replica on `to` and remove the one on `from`. The new replica is a learner until it has caught up,
@@ -32,8 +32,8 @@ export function moveSteps(
  * @returns undefined while the voter is the leader and no other replica can take over
  */
 export function relocation(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   from: string,
   to: string,
 ): OperatorStep[] | undefined {
@@ -49,8 +49,8 @@ export function relocation(
  * over.
  */
 export function leavingSteps(
-  picture: ClusterPicture,
-  group: PictureGroup,
+  picture: SchedulerView,
+  group: ViewGroup,
   node: string,
 ): OperatorStep[] | undefined {
   const leave: OperatorStep = { kind: 'joint', add: '', remove: node };
@@ -61,15 +61,15 @@ export function leavingSteps(
 }
 
 /** Whether the node is the group's actual or preferred leader. */
-export const leads = (group: PictureGroup, node: string): boolean =>
+export const leads = (group: ViewGroup, node: string): boolean =>
   group.leader === node || group.preferred === node;
 
 /** Whether another node is known to lead. */
-export const ledElsewhere = (group: PictureGroup, node: string): boolean =>
+export const ledElsewhere = (group: ViewGroup, node: string): boolean =>
   group.leader !== '' && group.leader !== node;
 
 /** Chooses the node to take over leadership from `leaving`: the eligible voter that leads the fewest groups. */
-export function successor(picture: ClusterPicture, group: PictureGroup, leaving: string): string | undefined {
+export function successor(picture: SchedulerView, group: ViewGroup, leaving: string): string | undefined {
   const weight = (node: string): number => picture.node(node)?.leads.size ?? 0;
   const [best] = group.members
     .filter(({ node }) => node !== leaving && couldLead(picture, group, node))
@@ -78,7 +78,7 @@ export function successor(picture: ClusterPicture, group: PictureGroup, leaving:
   return best;
 }
 
-export function couldLead(picture: ClusterPicture, group: PictureGroup, node: string): boolean {
+export function couldLead(picture: SchedulerView, group: ViewGroup, node: string): boolean {
   const member = group.members.find((each) => each.node === node);
   const entry = picture.node(node);
   if (member === undefined || entry === undefined || member.learner) return false;
@@ -87,7 +87,7 @@ export function couldLead(picture: ClusterPicture, group: PictureGroup, node: st
 }
 
 /** Whether enough voters are reachable to elect a leader. With an ack quorum below the majority, that takes more than a majority. */
-export function couldElect(picture: ClusterPicture, group: PictureGroup): boolean {
+export function couldElect(picture: SchedulerView, group: ViewGroup): boolean {
   const voters = group.members.filter(({ learner }) => !learner);
   const answering = voters.filter(
     ({ node, damaged }) => !damaged && picture.node(node)?.node.health === 'up',

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { SimCluster, simNode } from '../testing/sim-cluster.js';
-import type { PictureNode } from './cluster-picture.js';
+import type { ViewNode } from './cluster-picture.js';
 import { chooseTarget } from './target.js';
 
 /** Where a copy goes beside those on n1 and n2. */
-function target(...nodes: readonly PictureNode[]) {
+function target(...nodes: readonly ViewNode[]) {
   const sim = new SimCluster();
   for (const node of [simNode('n1', { zone: 'a' }), simNode('n2', { zone: 'b' }), ...nodes])
     sim.putNode(node);

@@ -6,7 +6,7 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { ClusterPicture, NodeEntry } from './cluster-picture.js';
+import type { NodeEntry, SchedulerView } from './cluster-picture.js';
 import { crowding, type Place } from './isolation.js';
 
 export type Target =
@@ -21,7 +21,7 @@ type Limits = Pick<PlacementSettings, 'arrivingMax'>;
  * @param staying the nodes of the replicas that remain, from which the new one should be isolated
  */
 export function chooseTarget(
-  picture: ClusterPicture,
+  picture: SchedulerView,
   taken: ReadonlySet<string>,
   staying: readonly string[],
   limits: Limits,
@@ -71,7 +71,7 @@ export function whyNotNow({ node, arriving }: NodeEntry, { arrivingMax }: Limits
   return '';
 }
 
-export function places(picture: ClusterPicture, nodes: readonly string[]): Place[] {
+export function places(picture: SchedulerView, nodes: readonly string[]): Place[] {
   return nodes.flatMap((id) => {
     const entry = picture.node(id);
     return entry === undefined ? [] : [entry.node];

@@ -16,7 +16,7 @@ export interface Proposal {
   readonly reason: string;
 }
 
-export type Word =
+export type PlacementVerdict =
   | { readonly verdict: 'fine'; readonly text: string }
   | { readonly verdict: 'wants'; readonly text: string; readonly proposal: Proposal }
   /** The obstacle is temporary and needs no action. */
@@ -24,16 +24,16 @@ export type Word =
   /** The obstacle remains until an administrator does what the text says. */
   | { readonly verdict: 'blocked'; readonly text: string };
 
-export const fine = (text: string): Word => ({ verdict: 'fine', text });
-export const waits = (text: string): Word => ({ verdict: 'waits', text });
-export const blocked = (text: string): Word => ({ verdict: 'blocked', text });
+export const fine = (text: string): PlacementVerdict => ({ verdict: 'fine', text });
+export const waits = (text: string): PlacementVerdict => ({ verdict: 'waits', text });
+export const blocked = (text: string): PlacementVerdict => ({ verdict: 'blocked', text });
 
 export const wants = (
   kind: OperatorKind,
   group: { readonly group: GroupId; readonly confVersion: number },
   steps: readonly OperatorStep[],
   text: string,
-): Word => ({
+): PlacementVerdict => ({
   verdict: 'wants',
   text,
   proposal: { group: group.group, confVersion: group.confVersion, kind, steps, reason: text },

@@ -5,7 +5,7 @@
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedGroup } from '../descriptor.js';
-import type { Hearing } from '../driver/hearing.js';
+import type { LatestReports } from '../driver/hearing.js';
 import { PlacementDriver } from '../driver/placement-driver.js';
 import { encodePlacementEntry } from '../placement-entry.js';
 import type { PlacementMachine } from '../placement-machine.js';
@@ -17,7 +17,7 @@ interface Heard {
   readonly atMs: number;
 }
 
-export class DrivenCluster implements Hearing {
+export class DrivenCluster implements LatestReports {
   nowMs = 0;
   readonly wallStartMs = 1_700_000_000_000;
   driver: PlacementDriver;
@@ -53,7 +53,7 @@ export class DrivenCluster implements Hearing {
   group(id: GroupId) {
     return this.#groups.get(id);
   }
-  takeNews(): ReadonlySet<GroupId> {
+  takeChangedGroups(): ReadonlySet<GroupId> {
     const news = this.#news;
     this.#news = new Set();
     return news;

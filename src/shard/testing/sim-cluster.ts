@@ -3,12 +3,12 @@
 import { fail } from '../../env/invariant.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
-import { ClusterPicture, type PictureGroup, type PictureNode } from '../driver/cluster-picture.js';
+import { SchedulerView, type ViewGroup, type ViewNode } from '../driver/cluster-picture.js';
 import { Agenda, decide, ROUND, type RoundLimits } from '../driver/round.js';
 import type { Proposal } from '../driver/word.js';
 import { DEFAULT_SETTINGS, type PlacementSettings } from '../placement-settings.js';
 
-export const simNode = (node: string, rest: Partial<PictureNode> = {}): PictureNode => ({
+export const simNode = (node: string, rest: Partial<ViewNode> = {}): ViewNode => ({
   node,
   zone: '',
   host: '',
@@ -20,11 +20,7 @@ export const simNode = (node: string, rest: Partial<PictureNode> = {}): PictureN
 });
 
 /** Returns a healthy group whose leader is on the first node. */
-export function simGroup(
-  group: GroupId,
-  nodes: readonly string[],
-  rest: Partial<PictureGroup> = {},
-): PictureGroup {
+export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial<ViewGroup> = {}): ViewGroup {
   const members = nodes.map((node, at) => ({
     node,
     replica: at + 1,
@@ -43,7 +39,7 @@ export function simGroup(
     keptAckQuorum: 0,
     confVersion: 1,
     joint: false,
-    begun: [],
+    placementLearners: [],
     commandsPerSecond: 0,
     keyReadsPerSecond: 0,
     splitKey: new Uint8Array(0),
@@ -53,9 +49,9 @@ export function simGroup(
 }
 
 /** Returns the group after one step. It does not update the scheduler's own bookkeeping about the group. */
-function afterStep(group: PictureGroup, step: OperatorStep): PictureGroup {
+function afterStep(group: ViewGroup, step: OperatorStep): ViewGroup {
   const confVersion = group.confVersion + 1;
-  const without = (node: string): PictureGroup['members'] =>
+  const without = (node: string): ViewGroup['members'] =>
     group.members.filter((member) => member.node !== node);
   switch (step.kind) {
     case 'addLearner': {
@@ -65,7 +61,7 @@ function afterStep(group: PictureGroup, step: OperatorStep): PictureGroup {
         ...group,
         confVersion,
         members: [...group.members, learner],
-        begun: [...group.begun, step.node],
+        placementLearners: [...group.placementLearners, step.node],
       };
     }
     case 'catchUp':
@@ -79,16 +75,16 @@ function afterStep(group: PictureGroup, step: OperatorStep): PictureGroup {
       const members = without(step.remove === step.add ? '' : step.remove).map((member) =>
         member.node === step.add ? { ...member, learner: false } : member,
       );
-      const begun = group.begun.filter((node) => node !== step.add);
+      const begun = group.placementLearners.filter((node) => node !== step.add);
       const stays = members.some(({ node }) => node === group.leader);
       const leader = stays ? group.leader : (members.find(({ learner }) => !learner)?.node ?? '');
-      return { ...group, confVersion, members, begun, leader, preferred: leader };
+      return { ...group, confVersion, members, placementLearners: begun, leader, preferred: leader };
     }
     case 'transferLeader':
       return { ...group, leader: step.node, preferred: step.node };
     case 'remove': {
-      const begun = group.begun.filter((node) => node !== step.node);
-      return { ...group, confVersion, begun, members: without(step.node) };
+      const begun = group.placementLearners.filter((node) => node !== step.node);
+      return { ...group, confVersion, placementLearners: begun, members: without(step.node) };
     }
     case 'setAckQuorum':
       return { ...group, confVersion, ackQuorum: step.ackQuorum };
@@ -98,7 +94,7 @@ function afterStep(group: PictureGroup, step: OperatorStep): PictureGroup {
 }
 
 export class SimCluster {
-  readonly picture = new ClusterPicture();
+  readonly picture = new SchedulerView();
   readonly agenda = new Agenda();
   settings: PlacementSettings = DEFAULT_SETTINGS;
   nowMs = 0;
@@ -107,7 +103,7 @@ export class SimCluster {
   moves = 0;
   transfers = 0;
 
-  putNode(node: PictureNode): void {
+  putNode(node: ViewNode): void {
     this.picture.putNode(node);
     const entry = this.picture.node(node.node);
     if (entry === undefined) fail('a node that was put is there');
@@ -115,7 +111,7 @@ export class SimCluster {
     this.agenda.nodesChanged();
   }
 
-  putGroup(group: PictureGroup): void {
+  putGroup(group: ViewGroup): void {
     this.picture.putGroup(group);
     this.agenda.touch(group.group);
   }
@@ -136,7 +132,7 @@ export class SimCluster {
    * Runs a group's operator to completion.
    * @param seen called with the group after each step
    */
-  finish(group: GroupId, seen?: (after: PictureGroup, step: OperatorStep) => void): void {
+  finish(group: GroupId, seen?: (after: ViewGroup, step: OperatorStep) => void): void {
     const proposal = this.running.get(group);
     const held = this.picture.group(group);
     if (proposal === undefined || held === undefined) return;

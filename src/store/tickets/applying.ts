@@ -16,7 +16,7 @@ export interface Applying {
   /** Whether new orders of a run share rows. In entries of older formats each order gets its own row. */
   readonly sharesRows: boolean;
   /** Whether a caller on this node waits for the answers. */
-  readonly tells: boolean;
+  readonly needsAnswers: boolean;
 }
 
 /** The context of one command whose fields, key range and request id have been checked. */

@@ -4,7 +4,7 @@
  */
 
 import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
-import { ofLastRun } from '../../proto/last-run.js';
+import { memoiseLastRun } from '../../proto/last-run.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { BucketId, RowKey } from '../bucket.js';
 
@@ -61,7 +61,7 @@ export const groupBucket = (group: GroupId): BucketId => groupBytes(BUCKET_GROUP
 export const eventsBucket = (group: GroupId): BucketId => groupBytes(BUCKET_EVENTS, group);
 export const lineBucket = (line: string): BucketId => byteOf(BUCKET_LINE) + component(line);
 /** A run's bucket id equals its routed key. */
-export const runBucket = ofLastRun(
+export const runBucket = memoiseLastRun(
   (line, train, date): BucketId => byteOf(SPACE_LINES) + component(line) + component(train) + component(date),
 );
 /** The buckets of many runs of one line, each given as [train, date]. */

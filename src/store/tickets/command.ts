@@ -6,7 +6,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
-import { ofLastRun } from '../../proto/last-run.js';
+import { memoiseLastRun } from '../../proto/last-run.js';
 import { reportOf } from '../../proto/order-reports.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
@@ -215,7 +215,7 @@ export function commandPlainKey(command: pb.Command.$Properties): string | undef
   );
 }
 
-const sharedRunKey = ofLastRun(runKey);
+const sharedRunKey = memoiseLastRun(runKey);
 
 /** The routed key of a valid command, which determines its group. */
 export function commandKey(command: pb.Command.$Properties): Uint8Array {

@@ -6,7 +6,7 @@ export function damage(message: string, cause?: unknown): StoreError {
 }
 
 /** Runs decoding steps, and converts any error other than a StoreError to DAMAGED. */
-export function* undamaged(what: string, steps: Iterable<number>): Generator<number, void> {
+export function* decodeOrFail(what: string, steps: Iterable<number>): Generator<number, void> {
   try {
     yield* steps;
   } catch (cause) {

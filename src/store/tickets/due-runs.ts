@@ -23,7 +23,7 @@ export class DueRuns {
   readonly #isCurrent = (due: Due): boolean => this.#deadlines.get(due.key) === due.atMs;
 
   first(): Due | undefined {
-    return this.#heap.firstTrue(this.#isCurrent);
+    return this.#heap.firstValid(this.#isCurrent);
   }
 
   /** The first `max` runs whose earliest deadline is at or before `nowMs`. */

@@ -1,6 +1,6 @@
 /** Validation of single fields: names (of lines, trains, stations, classes and passengers), dates and counts. */
 import type { pb } from '../../proto/index.js';
-import { ofLastRun } from '../../proto/last-run.js';
+import { memoiseLastRun } from '../../proto/last-run.js';
 import { NAME_LENGTH_MAX } from './limits.js';
 
 /** An invalid field of a request. It becomes an INVALID_REQUEST error before proposing, or a refusal at apply time. */
@@ -49,7 +49,7 @@ export function nameProblem(field: string, text: string | null | undefined): Pro
   return { field, message: `must be 1 to ${NAME_LENGTH_MAX} printable characters` };
 }
 
-const isRun = ofLastRun((line, train, date) => isName(line) && isName(train) && isDate(date));
+const isRun = memoiseLastRun((line, train, date) => isName(line) && isName(train) && isDate(date));
 
 export function runProblem(
   field: string,

@@ -1,6 +1,6 @@
 /**
  * A binary heap. With a total order, its output does not depend on the order of insertion, so replicas agree. Outdated entries
- * are not removed but skipped when they reach the top: see `firstTrue`.
+ * are not removed but skipped when they reach the top: see `firstValid`.
  */
 export class Heap<T> {
   readonly #items: T[] = [];
@@ -49,7 +49,7 @@ export class Heap<T> {
   }
 
   /** Pops entries until the top one passes the test, and returns it without removing it. */
-  firstTrue(isTrue: (item: T) => boolean): T | undefined {
+  firstValid(isTrue: (item: T) => boolean): T | undefined {
     for (let top = this.peek(); top !== undefined; top = this.peek()) {
       if (isTrue(top)) return top;
       this.pop();

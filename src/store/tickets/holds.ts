@@ -4,8 +4,8 @@ import { fail } from '../../env/invariant.js';
 import type { Applying } from './applying.js';
 import { ENTRY_DUE_RUNS_MAX, ENTRY_EXPIRES_MAX } from './limits.js';
 import { HELD, heldUntilMs } from './order.js';
-import { whatFollows } from './order-states.js';
-import { take } from './order-steps.js';
+import { transitionFor } from './order-states.js';
+import { applyStep } from './order-steps.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
 
@@ -17,9 +17,9 @@ import type { Run } from './run.js';
 export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean {
   const { order } = record.outcome;
   if (order.states[0] !== HELD || heldUntilMs(order) > at.nowMs) return false;
-  const step = whatFollows(order, HELD, 'the time is over');
+  const step = transitionFor(order, HELD, 'the time is over');
   if (typeof step !== 'object') fail('an overdue hold has no transition');
-  take(at, run, record, step);
+  applyStep(at, run, record, step);
   return order.states[0] !== HELD;
 }
 

@@ -12,9 +12,9 @@ import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from './limits.js';
 import { BACK, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from './money.js';
 import { orderState } from './order.js';
 import { findOrder, isRecord, show } from './order-commands.js';
-import { CHANGES, tell } from './order-news.js';
-import { type Happening, whatFollows } from './order-states.js';
-import { changed, take } from './order-steps.js';
+import { CHANGES, recordDelivery } from './order-news.js';
+import { type OrderEvent, transitionFor } from './order-states.js';
+import { applyStep, changed } from './order-steps.js';
 import { type Result, refuse } from './refusals.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
@@ -22,7 +22,7 @@ import type { Run } from './run.js';
 export function report(at: Applying, caller: string, run: Run, command: pb.Command.$Properties): Result {
   const record = findOrder(at, caller, run, reportOf(command)?.order);
   if (!isRecord(record)) return record;
-  return note(at, run, record, command) ?? (at.tells ? show(run, record) : {});
+  return note(at, run, record, command) ?? (at.needsAnswers ? show(run, record) : {});
 }
 
 /** @returns a refusal, or undefined on success */
@@ -42,11 +42,11 @@ function note(
 }
 
 /** Applies the state transition for an event. @returns whether the order changed, or a refusal */
-function follow(at: Applying, run: Run, record: OrderRecord, on: Happening, amount = 0): Result | boolean {
+function follow(at: Applying, run: Run, record: OrderRecord, on: OrderEvent, amount = 0): Result | boolean {
   const { order } = record.outcome;
-  const step = whatFollows(order, orderState(order), on);
+  const step = transitionFor(order, orderState(order), on);
   if (typeof step === 'string') return refuse(step);
-  if (step !== undefined) take(at, run, record, step, { amount });
+  if (step !== undefined) applyStep(at, run, record, step, { amount });
   return step !== undefined;
 }
 
@@ -73,11 +73,11 @@ function notePaid(
   const money = order.money ?? priceOf(currency, []);
   const surplus = amount - receivedBy(money, payment, currency);
   if (surplus === amount && fits(money, paid)) {
-    const step = whatFollows(order, orderState(order), 'Paid');
+    const step = transitionFor(order, orderState(order), 'Paid');
     if (typeof step === 'object') {
       money.payment = payment;
       money.paid += amount;
-      take(at, run, record, step, { amount });
+      applyStep(at, run, record, step, { amount });
       return undefined;
     }
   }
@@ -123,9 +123,9 @@ function noteTold(
   record: OrderRecord,
   { revision, failure }: pb.Told.$Properties,
 ): Result | undefined {
-  const { news } = record.outcome.order;
+  const { history: news } = record.outcome.order;
   if (news === undefined || (revision ?? 0) > news.changes.length) return refuse('CHANGE_NOT_FOUND');
-  if (tell(news, revision ?? 0, cut(failure ?? ''))) changed(at, run, record);
+  if (recordDelivery(news, revision ?? 0, cut(failure ?? ''))) changed(at, run, record);
   return undefined;
 }
 

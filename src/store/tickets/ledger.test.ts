@@ -1,7 +1,7 @@
 /** Money and messages of orders: what is paid for, what is owed back, and what its buyer was told. */
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../proto/index.js';
-import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
+import { NO_CONTACT } from '../../proto/order-reports.js';
 import { FAILURE_LENGTH_MAX } from './limits.js';
 import { owedOfRun } from './owed-reads.js';
 import { follow, MINUTE, publish, purchase, report, T0 } from './testing/commands.js';
@@ -225,7 +225,7 @@ describe('the notifications of a buyer', () => {
       expect(sale.order?.untold).toEqual([{ revision: 2, failure }]);
       return owedOfRun(sale.replica.run(), 'untold', 10).length;
     };
-    expect([waiting('no such mailbox'), waiting(NOBODY_TO_TELL)]).toEqual([1, 0]);
+    expect([waiting('no such mailbox'), waiting(NO_CONTACT)]).toEqual([1, 0]);
   });
 });
 

@@ -22,7 +22,7 @@ export const HOLD_MS_MAX = 24 * 3_600_000;
 /** How long an ended order without refunds or pending tasks can still be looked up. */
 export const ENDED_ORDER_KEPT_MS = 24 * 3_600_000;
 /** How long an ended order with a refund is kept, because the refund may still bounce and have to be sent again. */
-export const SENT_BACK_KEPT_MS = 30 * 24 * 3_600_000;
+export const REFUNDED_ORDER_KEPT_MS = 30 * 24 * 3_600_000;
 /** How long an ended order with an undelivered notification or a failed refund is kept, so that an operator can deal with it. */
 export const GIVEN_UP_KEPT_MS = 180 * 24 * 3_600_000;
 /** How long a hold is extended past its deadline while its open payment is being closed. */
@@ -51,7 +51,7 @@ export const ENTRY_EVENT_DELETES_MAX = 4;
 /** The same for an entry that writes no events, and so deletes all of them in the end. */
 export const ENTRY_EVENT_DRAINS_MAX = 64;
 /** Besides the leaves that its commands write, an entry sweeps one leaf of the key tree for every so many commands. */
-export const COMMANDS_A_LEAF_SWEEP = 8;
+export const COMMANDS_PER_LEAF_SWEEP = 8;
 /** One step of the migration to the key tree ends after this many rows, bytes of values or hash buckets. */
 export const MIGRATION_ROWS_MAX = 512;
 export const MIGRATION_BYTES_MAX = 1024 * 1024;

@@ -7,10 +7,10 @@
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import { decodeKey } from '../../proto/keys.js';
-import { isNearlyCalled } from '../../proto/train-names.js';
+import { matchesTrainLoosely } from '../../proto/train-names.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../bucket.js';
 import { dueRow, runBucket } from './buckets.js';
-import { NOTHING_OWED, owesAny, type Tally } from './owed-orders.js';
+import { hasTasks, NO_TASKS, type Tally } from './owed-orders.js';
 import { type Stop, stopsOf, tripsBetween } from './run-plan.js';
 
 export interface Pattern {
@@ -110,7 +110,7 @@ export class LineIndex {
       train,
       date,
       deadlineMs: row.deadlineMs ?? 0,
-      owes: row.owes?.length ? { counts: row.owes, sinceMs: row.owedSinceMs ?? [] } : NOTHING_OWED,
+      owes: row.owes?.length ? { counts: row.owes, sinceMs: row.owedSinceMs ?? [] } : NO_TASKS,
     });
   }
 
@@ -157,7 +157,7 @@ export class LineIndex {
   setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
     const known = this.due.get(dueRow(train, date));
     if ((known?.deadlineMs ?? 0) !== deadlineMs)
-      this.#putDue({ bucket, train, date, deadlineMs, owes: known?.owes ?? NOTHING_OWED });
+      this.#putDue({ bucket, train, date, deadlineMs, owes: known?.owes ?? NO_TASKS });
   }
 
   /** @param owes the pending outbox tasks of the run's orders */
@@ -168,7 +168,7 @@ export class LineIndex {
 
   #putDue(due: DueRun): void {
     const key = dueRow(due.train, due.date);
-    if (due.deadlineMs === 0 && !owesAny(due.owes)) this.due.delete(key);
+    if (due.deadlineMs === 0 && !hasTasks(due.owes)) this.due.delete(key);
     else this.due.set(key, due);
     this.#dirtyDue.add(key);
   }
@@ -209,7 +209,7 @@ export class LineIndex {
   isCalled(train: Train, nameOrNumber: string, date: string): boolean {
     if (train.name === nameOrNumber) return true;
     if (this.trains.get(nameOrNumber)?.dates.has(date)) return false;
-    return this.#byNumber.get(nameOrNumber)?.includes(train) ?? isNearlyCalled(train.name, nameOrNumber);
+    return this.#byNumber.get(nameOrNumber)?.includes(train) ?? matchesTrainLoosely(train.name, nameOrNumber);
   }
 
   // --- rows ---
@@ -230,7 +230,7 @@ export class LineIndex {
 }
 
 function encodeDue({ train, date, deadlineMs, owes }: DueRun): Uint8Array {
-  const owed = owesAny(owes) ? { owes: [...owes.counts], owedSinceMs: [...owes.sinceMs] } : {};
+  const owed = hasTasks(owes) ? { owes: [...owes.counts], owedSinceMs: [...owes.sinceMs] } : {};
   return pb.DueRow.encode({ train, date, deadlineMs, ...owed }).finish();
 }
 

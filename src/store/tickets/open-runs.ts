@@ -100,7 +100,7 @@ export class OpenRuns {
   }
 
   /** Brings the outbox counts of all runs up to date without writing the runs. */
-  noteOwes(): void {
+  updateOutboxCounts(): void {
     for (const run of this.#touched) this.parts.noteOwes(run);
   }
 

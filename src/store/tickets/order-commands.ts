@@ -7,8 +7,8 @@ import { requestRow } from './buckets.js';
 import { expireHold } from './holds.js';
 import { debtOf, PAID, sumOf } from './money.js';
 import { describeOrder, type Order, orderState, SOLD } from './order.js';
-import { whatFollows } from './order-states.js';
-import { take } from './order-steps.js';
+import { transitionFor } from './order-states.js';
+import { applyStep } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 import { type Result, refuse } from './refusals.js';
 import { isOrder, type OrderRecord } from './request-record.js';
@@ -46,9 +46,14 @@ export function endHold(
   const record = findOrder(at, at.caller, run, ref);
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
-  const step = whatFollows(order, orderState(order), on);
+  const step = transitionFor(order, orderState(order), on);
   if (typeof step === 'string') return refuse(step);
-  take(at, run, record, step ?? fail('confirming or cancelling gave neither a transition nor a refusal'));
+  applyStep(
+    at,
+    run,
+    record,
+    step ?? fail('confirming or cancelling gave neither a transition nor a refusal'),
+  );
   return show(run, record);
 }
 
@@ -56,7 +61,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   const record = findOrder(at, at.caller, run, command.order);
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
-  const step = whatFollows(order, orderState(order), 'Refund');
+  const step = transitionFor(order, orderState(order), 'Refund');
   if (typeof step === 'string') return refuse(step);
   const named = command.passengerIds ?? [];
   const tickets: number[] = [];
@@ -71,7 +76,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   if (tickets.length === 0) fail('a sold order without a sold ticket');
   const refused = oweFor(order, tickets, command.owed, at.nowMs);
   if (refused !== undefined) return refused;
-  take(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
+  applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
     tickets,
     amount: command.owed ?? 0,
   });

@@ -3,7 +3,7 @@
  * at-least-once, so each notification carries its revision, which lets the receiver detect duplicates.
  */
 import type { pb } from '../../proto/index.js';
-import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
+import { NO_CONTACT } from '../../proto/order-reports.js';
 import { ORDER_CHANGES_MAX } from './limits.js';
 
 export interface ChangeKind {
@@ -11,10 +11,10 @@ export interface ChangeKind {
   readonly number: number;
   readonly word: string;
   /** Whether the buyer is notified. Changes that buyers make themselves, or see in a response, are only recorded. */
-  readonly tells: boolean;
+  readonly notifies: boolean;
 }
 
-const kind = (number: number, word: string, tells = false): ChangeKind => ({ number, word, tells });
+const kind = (number: number, word: string, tells = false): ChangeKind => ({ number, word, notifies: tells });
 
 export const CHANGES = {
   held: kind(1, 'held'),
@@ -42,7 +42,7 @@ export interface Change {
   readonly tickets: readonly number[];
 }
 
-export interface News {
+export interface OrderHistory {
   readonly changes: Change[];
   /** All revisions up to this one are delivered, abandoned or need no notification. The next one, if any, needs one. */
   told: number;
@@ -56,24 +56,30 @@ export interface Untold {
 }
 
 /** Whether delivery failed, so that an operator may resend it. It is false if the buyer has no address to notify. */
-export const isGivenUp = ({ failure }: Untold): boolean => failure !== NOBODY_TO_TELL;
+export const isGivenUp = ({ failure }: Untold): boolean => failure !== NO_CONTACT;
 
 const ALL: readonly number[] = [];
 
 /** Starts a history with its first change. */
-export function newsOf(change: ChangeKind, atMs: number, amount = 0, tickets = ALL): News {
-  return { changes: [{ kind: change, atMs, amount, tickets }], told: change.tells ? 0 : 1, untold: [] };
+export function startHistory(change: ChangeKind, atMs: number, amount = 0, tickets = ALL): OrderHistory {
+  return { changes: [{ kind: change, atMs, amount, tickets }], told: change.notifies ? 0 : 1, untold: [] };
 }
 
 /** Appends a change. Changes beyond the limit are not recorded, but the order's tickets and payment still show its state. */
-export function note(news: News, change: ChangeKind, atMs: number, amount = 0, tickets = ALL): void {
+export function recordChange(
+  news: OrderHistory,
+  change: ChangeKind,
+  atMs: number,
+  amount = 0,
+  tickets = ALL,
+): void {
   if (news.changes.length >= ORDER_CHANGES_MAX) return;
   news.changes.push({ kind: change, atMs, amount, tickets });
   skipSilent(news);
 }
 
-function skipSilent(news: News): void {
-  while (news.changes[news.told]?.kind.tells === false) news.told += 1;
+function skipSilent(news: OrderHistory): void {
+  while (news.changes[news.told]?.kind.notifies === false) news.told += 1;
 }
 
 /**
@@ -81,7 +87,7 @@ function skipSilent(news: News): void {
  * changes nothing, except that a successful delivery clears an earlier failure of that revision.
  * @returns whether anything changed
  */
-export function tell(news: News, revision: number, failure: string): boolean {
+export function recordDelivery(news: OrderHistory, revision: number, failure: string): boolean {
   if (revision <= news.told) {
     const givenUp = news.untold.findIndex((each) => each.revision === revision);
     if (failure !== '' || givenUp < 0) return false;
@@ -89,14 +95,14 @@ export function tell(news: News, revision: number, failure: string): boolean {
     return true;
   }
   for (let each = news.told + 1; failure !== '' && each <= revision; each += 1)
-    if (news.changes[each - 1]?.kind.tells === true) news.untold.push({ revision: each, failure });
+    if (news.changes[each - 1]?.kind.notifies === true) news.untold.push({ revision: each, failure });
   news.told = revision;
   skipSilent(news);
   return true;
 }
 
-export function describeNews(
-  { changes, told, untold }: News,
+export function describeHistory(
+  { changes, told, untold }: OrderHistory,
   passengers: readonly string[],
 ): Pick<pb.Order.$Properties, 'changes' | 'told' | 'untold'> {
   return {

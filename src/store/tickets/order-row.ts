@@ -3,7 +3,7 @@
  * in the first format.
  */
 import type { pb } from '../../proto/index.js';
-import { NOBODY_TO_TELL } from '../../proto/order-reports.js';
+import { NO_CONTACT } from '../../proto/order-reports.js';
 import { damage } from './damage.js';
 import {
   BACK,
@@ -16,7 +16,7 @@ import {
   UNPAID,
 } from './money.js';
 import { addsUp, isTicketStatus, type Order } from './order.js';
-import { type Change, changeKind, isGivenUp, type News } from './order-news.js';
+import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-news.js';
 
 export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   const states = [...(row.states ?? [])];
@@ -35,7 +35,7 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     seats,
     states,
     money: row.money ? decodeMoney(row.money, states.length) : undefined,
-    news: row.changes && row.changes.length > 0 ? decodeNews(row) : undefined,
+    history: row.changes && row.changes.length > 0 ? decodeNews(row) : undefined,
   };
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
@@ -77,13 +77,13 @@ function decodeDebt(row: pb.DebtRow.$Properties): Debt {
   };
 }
 
-function decodeNews({ changes, told, untold }: pb.OrderRow.$Properties): News {
+function decodeNews({ changes, told, untold }: pb.OrderRow.$Properties): OrderHistory {
   return {
     changes: (changes ?? []).map(decodeChange),
     told: told ?? 0,
     untold: (untold ?? []).map(({ revision, failure }) => ({
       revision: revision ?? 0,
-      failure: failure || NOBODY_TO_TELL,
+      failure: failure || NO_CONTACT,
     })),
   };
 }
@@ -106,8 +106,18 @@ function bytesOf(states: readonly number[]): Uint8Array {
 
 /** Encode the result immediately, because it shares its arrays with the order. */
 export function encodeOrder(order: Order): pb.OrderRow.$Properties {
-  const { className, fromStop, toStop, createdMs, deadlineMs, passengers, seats, states, money, news } =
-    order;
+  const {
+    className,
+    fromStop,
+    toStop,
+    createdMs,
+    deadlineMs,
+    passengers,
+    seats,
+    states,
+    money,
+    history: news,
+  } = order;
   const row: pb.OrderRow.$Properties = {
     class: className,
     fromStop,

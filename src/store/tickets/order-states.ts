@@ -8,7 +8,7 @@ import { CHANGES, type ChangeKind } from './order-news.js';
 import type { RefusalReason } from './refusals.js';
 
 /** An event: a command, or the deadline of a hold. */
-export type Happening =
+export type OrderEvent =
   | 'Confirm'
   | 'Cancel'
   | 'Refund'
@@ -25,7 +25,7 @@ export interface Step {
 }
 
 export interface Rule {
-  readonly on: readonly Happening[];
+  readonly on: readonly OrderEvent[];
   readonly tickets: readonly TicketStatus[];
   readonly money: readonly MoneyState[];
   readonly next: Step | RefusalReason;
@@ -36,7 +36,7 @@ const PRICED: readonly MoneyState[] = [DUE, OPEN, CLOSING];
 
 const { sold, expired, cancelled, refunded, paymentOpened, closing, paymentClosed } = CHANGES;
 
-/** The first matching rule applies. `Paid` means a payment that matches the order. Any other payment is refunded, in every state. */
+/** The first matching rule applies. `PagePaymentResult` means a payment that matches the order. Any other payment is refunded, in every state. */
 export const RULES: readonly Rule[] = [
   { on: ['Confirm'], tickets: [HELD], money: [NO_PRICE], next: { tickets: SOLD, change: sold } },
   { on: ['OpenPayment'], tickets: [HELD], money: [DUE], next: { money: OPEN, change: paymentOpened } },
@@ -102,7 +102,7 @@ export const RULES: readonly Rule[] = [
 ];
 
 const stateOf = (tickets: TicketStatus, money: MoneyState): number => tickets * 8 + money;
-const BY_STATE = new Map<Happening, Map<number, Rule['next']>>();
+const BY_STATE = new Map<OrderEvent, Map<number, Rule['next']>>();
 
 for (const { on, tickets, money, next } of RULES)
   for (const happening of on) {
@@ -116,10 +116,10 @@ for (const { on, tickets, money, next } of RULES)
  * @param tickets the order's ticket state, which is SOLD while any ticket is sold
  * @returns the transition, the reason for a refusal, or undefined if nothing changes
  */
-export function whatFollows(
+export function transitionFor(
   { money }: Order,
   tickets: TicketStatus,
-  on: Happening,
+  on: OrderEvent,
 ): Step | RefusalReason | undefined {
   return BY_STATE.get(on)?.get(stateOf(tickets, money?.state ?? NO_PRICE));
 }

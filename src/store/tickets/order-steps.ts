@@ -7,7 +7,7 @@ import { pb } from '../../proto/index.js';
 import type { Applying } from './applying.js';
 import { CLOSING, type MoneyState, OPEN } from './money.js';
 import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
-import { type ChangeKind, newsOf, note } from './order-news.js';
+import { type ChangeKind, recordChange, startHistory } from './order-news.js';
 import type { Step } from './order-states.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
@@ -26,7 +26,13 @@ function eventOf(tickets: TicketStatus): pb.EventKind {
   return tickets === REFUNDED ? pb.EventKind.EVENT_KIND_REFUNDED : pb.EventKind.EVENT_KIND_CANCELLED;
 }
 
-export function take(at: Applying, run: Run, record: OrderRecord, step: Step, details: Details = {}): void {
+export function applyStep(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  step: Step,
+  details: Details = {},
+): void {
   const { order } = record.outcome;
   const { tickets, money, change } = step;
   const wasHeld = order.states[0] === HELD;
@@ -72,9 +78,9 @@ function noteChange(
   amount: number,
   tickets: readonly number[],
 ): void {
-  const { news } = order;
+  const { history: news } = order;
   if (!state.notes) {
     if (news !== undefined) news.told = news.changes.length;
-  } else if (news === undefined) order.news = newsOf(change, nowMs, amount, tickets);
-  else note(news, change, nowMs, amount, tickets);
+  } else if (news === undefined) order.history = startHistory(change, nowMs, amount, tickets);
+  else recordChange(news, change, nowMs, amount, tickets);
 }

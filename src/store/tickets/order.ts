@@ -5,7 +5,7 @@ import type { pb } from '../../proto/index.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
 import { CLOSING_MS } from './limits.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
-import { describeNews, type News } from './order-news.js';
+import { describeHistory, type OrderHistory } from './order-news.js';
 import type { RunPlan } from './run-plan.js';
 
 /** The states of a ticket. The numbers are part of the row format. */
@@ -38,7 +38,7 @@ export interface Order {
   /** Undefined if the order has no price and received no payment. */
   money: Money | undefined;
   /** The change history. Undefined unless notifications were enabled when the order changed. */
-  news: News | undefined;
+  history: OrderHistory | undefined;
 }
 
 export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
@@ -69,7 +69,7 @@ export function heldUntilMs({ deadlineMs, money }: Order): number {
  * Restarts a hold that lies in the future because the group's time was set back, so that it lasts its original duration from now.
  * @returns whether the order changed
  */
-export function beginAnew(order: Order, nowMs: number): boolean {
+export function restartHold(order: Order, nowMs: number): boolean {
   const { money, createdMs } = order;
   const closesAnew = money !== undefined && money.lateMs > nowMs;
   if (createdMs <= nowMs && !closesAnew) return false;
@@ -108,7 +108,7 @@ export function describeOrder(
   const from = plan.stops[order.fromStop] ?? fail('an order from a stop the run does not have');
   const to = plan.stops[order.toStop] ?? fail('an order to a stop the run does not have');
   const { line, train, date } = run;
-  const { money, news, passengers } = order;
+  const { money, history: news, passengers } = order;
   const { fromTimezone, toTimezone, boarding, alighting } = stopRulesOf(order, plan);
   const described: pb.Order.$Properties = {
     ref: { run: { line, train, date }, orderId },
@@ -143,7 +143,7 @@ export function describeOrder(
   return {
     ...described,
     ...(money !== undefined && { money: describeMoney(money) }),
-    ...(news !== undefined && describeNews(news, passengers)),
+    ...(news !== undefined && describeHistory(news, passengers)),
   };
 }
 

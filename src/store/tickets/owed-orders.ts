@@ -1,6 +1,6 @@
 /**
  * The outbox: which orders have pending tasks, such as a payment to close, a refund to issue or a notification to send. An order's own
- * row says so, and the indexes of its run and its line count the tasks. `GroupOwes` queues the orders for the leader to dispatch.
+ * row says so, and the indexes of its run and its line count the tasks. `GroupOutbox` queues the orders for the leader to dispatch.
  */
 import { partitionPoint } from '../../env/sorted.js';
 import type { LogIndex } from '../../raft/ids.js';
@@ -11,7 +11,7 @@ import type { Order } from './order.js';
 import { isGivenUp } from './order-news.js';
 
 /** The kinds of outbox task, one bit each. Their order is part of the row format. */
-export const OWES = {
+export const TASK_BITS = {
   /** An overdue payment has to be closed, or a refund has to be issued. */
   money: 1,
   /** The buyer has to be notified. */
@@ -21,9 +21,9 @@ export const OWES = {
   /** A notification was abandoned and needs an operator. */
   untold: 8,
 } as const;
-export type OwedKind = keyof typeof OWES;
-const BITS = Object.values(OWES);
-/** The pending tasks of a set of orders. Both arrays are indexed by kind, in the order of `OWES`. */
+export type OwedKind = keyof typeof TASK_BITS;
+const BITS = Object.values(TASK_BITS);
+/** The pending tasks of a set of orders. Both arrays are indexed by kind, in the order of `TASK_BITS`. */
 export interface Tally {
   /** How many orders have a task of each kind. */
   readonly counts: readonly number[];
@@ -31,12 +31,13 @@ export interface Tally {
   readonly sinceMs: readonly number[];
 }
 
-export const NOTHING_OWED: Tally = { counts: [], sinceMs: [] };
+export const NO_TASKS: Tally = { counts: [], sinceMs: [] };
 
-const at = (numbers: readonly number[], kind: OwedKind): number => numbers[BITS.indexOf(OWES[kind])] ?? 0;
+const at = (numbers: readonly number[], kind: OwedKind): number =>
+  numbers[BITS.indexOf(TASK_BITS[kind])] ?? 0;
 export const countOf = ({ counts }: Tally, kind: OwedKind): number => at(counts, kind);
 export const sinceMsOf = ({ sinceMs }: Pick<Tally, 'sinceMs'>, kind: OwedKind): number => at(sinceMs, kind);
-export const owesAny = ({ counts }: Tally): boolean => counts.some((count) => count > 0);
+export const hasTasks = ({ counts }: Tally): boolean => counts.some((count) => count > 0);
 
 const isSame = (a: Tally, b: Tally): boolean =>
   BITS.every(
@@ -60,24 +61,24 @@ export function sumOf(tallies: Iterable<Tally>): Tally {
   return { counts, sinceMs };
 }
 
-export function owesOf({ money, news }: Order): number {
+export function pendingTasksOf({ money, history: news }: Order): number {
   let owes = 0;
   if (money !== undefined) {
-    if (money.lateMs > 0) owes |= OWES.money;
+    if (money.lateMs > 0) owes |= TASK_BITS.money;
     for (const { state } of money.debts) {
-      if (state === OWED) owes |= OWES.money;
-      if (state === FAILED) owes |= OWES.failedMoney;
+      if (state === OWED) owes |= TASK_BITS.money;
+      if (state === FAILED) owes |= TASK_BITS.failedMoney;
     }
   }
   if (news !== undefined) {
-    if (news.told < news.changes.length) owes |= OWES.messages;
-    if (news.untold.some(isGivenUp)) owes |= OWES.untold;
+    if (news.told < news.changes.length) owes |= TASK_BITS.messages;
+    if (news.untold.some(isGivenUp)) owes |= TASK_BITS.untold;
   }
   return owes;
 }
 
 /** When the order's oldest pending task of this kind arose. */
-export function owedSinceMs({ money, news }: Order, kind: OwedKind): number {
+export function owedSinceMs({ money, history: news }: Order, kind: OwedKind): number {
   const changeMs = (revision: number | undefined): number => news?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
   const debtMs = (state: number): number[] =>
     (money?.debts ?? []).filter((debt) => debt.state === state).map(({ atMs }) => atMs);
@@ -93,24 +94,24 @@ export function owedSinceMs({ money, news }: Order, kind: OwedKind): number {
   }
 }
 
-const KINDS = Object.keys(OWES) as readonly OwedKind[];
+const KINDS = Object.keys(TASK_BITS) as readonly OwedKind[];
 
-/** Returns `NOTHING_OWED` itself if no order has a pending task. */
+/** Returns `NO_TASKS` itself if no order has a pending task. */
 export function tallyOf(orders: readonly Order[]): Tally {
   const tallies: Tally[] = [];
   for (const order of orders) {
-    const owes = owesOf(order);
+    const owes = pendingTasksOf(order);
     if (owes === 0) continue;
     tallies.push({
       counts: BITS.map((bit) => (owes & bit ? 1 : 0)),
-      sinceMs: KINDS.map((kind) => (owes & OWES[kind] ? owedSinceMs(order, kind) : 0)),
+      sinceMs: KINDS.map((kind) => (owes & TASK_BITS[kind] ? owedSinceMs(order, kind) : 0)),
     });
   }
-  return tallies.length === 0 ? NOTHING_OWED : sumOf(tallies);
+  return tallies.length === 0 ? NO_TASKS : sumOf(tallies);
 }
 
 /** The kinds of task that go to services. The others wait for a person. */
-const DISPATCHED = OWES.money | OWES.messages;
+const DISPATCHED = TASK_BITS.money | TASK_BITS.messages;
 
 export const hasDispatched = (tally: Tally): boolean =>
   countOf(tally, 'money') + countOf(tally, 'messages') > 0;
@@ -120,7 +121,7 @@ const QUEUE_BYTES = 600;
 const OWING_BYTES = 250;
 
 /** An order with tasks for a service, as of its last change. */
-export interface Owing {
+export interface OutboxEntry {
   readonly run: BucketId;
   readonly key: RowKey;
   readonly owes: number;
@@ -134,7 +135,7 @@ export interface Owing {
 
 /** The queued orders of one run. A queue does not depend on whether its run is in memory. */
 export interface RunQueue {
-  readonly orders: Map<RowKey, Owing>;
+  readonly orders: Map<RowKey, OutboxEntry>;
   readonly cached: CacheEntry;
   /** False while the run may have orders from before the queue was made that it lacks. */
   isComplete: boolean;
@@ -146,13 +147,13 @@ export interface RunQueue {
  * An order gets a new number with each change, and the dispatcher asks for the orders after the last number that it has seen. After a
  * restart or an eviction a queue is incomplete, and the dispatcher lists the run's older orders into it as it finds room for them.
  */
-export class GroupOwes {
+export class GroupOutbox {
   /** The position of the entry that is being applied, or was applied last. */
   index: LogIndex = 0;
   /** The tallies in the indexes of the lines. A run without a queue has no more dispatched tasks than its tally says. */
   readonly runs = new Map<BucketId, Tally>();
   readonly queues = new Map<BucketId, RunQueue>();
-  #orders: Owing[] = [];
+  #orders: OutboxEntry[] = [];
   #over = 0;
   #last = 0;
 
@@ -165,13 +166,13 @@ export class GroupOwes {
   /** @returns whether the tally has changed */
   setRun(run: BucketId, tally: Tally): boolean {
     if (!hasDispatched(tally)) this.drop(run);
-    if (isSame(tally, this.runs.get(run) ?? NOTHING_OWED)) return false;
-    if (owesAny(tally)) this.runs.set(run, tally);
+    if (isSame(tally, this.runs.get(run) ?? NO_TASKS)) return false;
+    if (hasTasks(tally)) this.runs.set(run, tally);
     else this.runs.delete(run);
     return true;
   }
 
-  /** An order has changed. @param owes as `owesOf` returns it */
+  /** An order has changed. @param owes as `pendingTasksOf` returns it */
   changed(run: BucketId, key: RowKey, owes: number): void {
     const isQueued = (owes & DISPATCHED) !== 0;
     if (!isQueued && !this.queues.has(run)) return;
@@ -181,7 +182,7 @@ export class GroupOwes {
     orders.delete(key);
     if (!isQueued) return;
     this.#last += 1;
-    const owing: Owing = { run, key, owes, number: this.#last, index: this.index, isOver: false };
+    const owing: OutboxEntry = { run, key, owes, number: this.#last, index: this.index, isOver: false };
     orders.set(key, owing);
     this.#orders.push(owing);
   }
@@ -189,13 +190,13 @@ export class GroupOwes {
   queueOf(run: BucketId): RunQueue {
     let queue = this.queues.get(run);
     if (queue === undefined) {
-      const orders = new Map<RowKey, Owing>();
+      const orders = new Map<RowKey, OutboxEntry>();
       const weigh = (): number => QUEUE_BYTES + OWING_BYTES * orders.size;
       const cached = this.cache.add({ weigh, evict: () => this.#evict(run) }, 'outbox');
       queue = {
         orders,
         cached,
-        isComplete: !hasDispatched(this.runs.get(run) ?? NOTHING_OWED),
+        isComplete: !hasDispatched(this.runs.get(run) ?? NO_TASKS),
         listedTo: '',
       };
       this.queues.set(run, queue);
@@ -219,7 +220,7 @@ export class GroupOwes {
     this.queues.delete(run);
   }
 
-  #end(owing: Owing): void {
+  #end(owing: OutboxEntry): void {
     owing.isOver = true;
     this.#over += 1;
     if (2 * this.#over <= this.#orders.length) return;
@@ -228,11 +229,11 @@ export class GroupOwes {
   }
 
   /** The queued orders of a kind after a number, in order. */
-  *after(number: number, kind: OwedKind): Generator<Owing> {
+  *after(number: number, kind: OwedKind): Generator<OutboxEntry> {
     const orders = this.#orders;
     for (let at = partitionPoint(orders, (each) => each.number <= number); at < orders.length; at += 1) {
       const owing = orders[at]!;
-      if (!owing.isOver && (owing.owes & OWES[kind]) !== 0) yield owing;
+      if (!owing.isOver && (owing.owes & TASK_BITS[kind]) !== 0) yield owing;
     }
   }
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { trainKey } from '../../proto/keys.js';
 import { runBucket } from './buckets.js';
-import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, SENT_BACK_KEPT_MS } from './limits.js';
+import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from './limits.js';
 import { countOf, type OwedKind, sinceMsOf } from './owed-orders.js';
 import { listOwed, owedOfRun, owedOrder, owedOrders, owedTally, runsToList } from './owed-reads.js';
 import { follow, LARGE_TRAIN, MINUTE, publish, purchase, RUN, report, T0 } from './testing/commands.js';
@@ -203,13 +203,17 @@ describe('an order that has ended', () => {
     sale.pay(T0);
     const back = { debt: 1, refund: 'r1' };
     sale.say(T0, { moneyBack: back }, { told: { revision: 4 } });
-    expect(isKept(sale, T0 + SENT_BACK_KEPT_MS)).toBe(true);
-    expect(sale.say(T0 + SENT_BACK_KEPT_MS, { moneyBack: { ...back, failure: 'account closed' } })).toBe(
+    expect(isKept(sale, T0 + REFUNDED_ORDER_KEPT_MS)).toBe(true);
+    expect(sale.say(T0 + REFUNDED_ORDER_KEPT_MS, { moneyBack: { ...back, failure: 'account closed' } })).toBe(
       `cancelled unpaid, ${FARE} CNY failed`,
     );
-    sale.say(T0 + SENT_BACK_KEPT_MS, { moneyBack: { debt: 1, refund: 'r2' } }, { told: { revision: 6 } });
-    expect(isKept(sale, T0 + 2 * SENT_BACK_KEPT_MS)).toBe(true);
-    expect(isKept(sale, T0 + 2 * SENT_BACK_KEPT_MS + 1)).toBe(false);
+    sale.say(
+      T0 + REFUNDED_ORDER_KEPT_MS,
+      { moneyBack: { debt: 1, refund: 'r2' } },
+      { told: { revision: 6 } },
+    );
+    expect(isKept(sale, T0 + 2 * REFUNDED_ORDER_KEPT_MS)).toBe(true);
+    expect(isKept(sale, T0 + 2 * REFUNDED_ORDER_KEPT_MS + 1)).toBe(false);
   });
 
   it('is kept for half a year with an abandoned task, and for a day once that is resolved', () => {

@@ -15,13 +15,13 @@ import { describeOrder } from './order.js';
 import {
   countOf,
   hasDispatched,
-  OWES,
+  type OutboxEntry,
   type OwedKind,
-  type Owing,
   owedSinceMs,
-  owesOf,
+  pendingTasksOf,
   sinceMsOf,
   sumOf,
+  TASK_BITS,
   type Tally,
 } from './owed-orders.js';
 import { isOrder, type OrderRecord } from './request-record.js';
@@ -40,23 +40,23 @@ export interface OwedTask {
   readonly order: pb.Order.$Properties;
 }
 
-export type OwedOrder = OwedTask & Pick<Owing, 'number' | 'index' | 'run' | 'key'>;
+export type OwedOrder = OwedTask & Pick<OutboxEntry, 'number' | 'index' | 'run' | 'key'>;
 
 /** Every run with pending tasks, once the indexes of the group's lines are loaded. */
-export function runsThatOwe({ state }: TicketMachine): ReadonlyMap<BucketId, Tally> {
-  state.runs.noteOwes();
-  return state.owes.runs;
+export function runsWithTasks({ state }: TicketMachine): ReadonlyMap<BucketId, Tally> {
+  state.runs.updateOutboxCounts();
+  return state.outbox.runs;
 }
 
-export const owedTally = (machine: TicketMachine): Tally => sumOf(runsThatOwe(machine).values());
+export const owedTally = (machine: TicketMachine): Tally => sumOf(runsWithTasks(machine).values());
 
 /** The runs that may have tasks of the kind which are not queued. `isBegun`: `listOwed` has queued some of them already. */
 export function* runsToList(
   { state }: TicketMachine,
   kind: OwedKind,
 ): Generator<{ run: BucketId; isBegun: boolean }> {
-  for (const [run, tally] of state.owes.runs) {
-    const queue = state.owes.queues.get(run);
+  for (const [run, tally] of state.outbox.runs) {
+    const queue = state.outbox.queues.get(run);
     if (countOf(tally, kind) > 0 && queue?.isComplete !== true) yield { run, isBegun: !!queue?.listedTo };
   }
 }
@@ -65,12 +65,12 @@ export function* runsToList(
 export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
   const requests = state.runs.open(bucket, 'orders')?.requests;
   if (requests === undefined) return;
-  const queue = state.owes.queueOf(bucket);
+  const queue = state.outbox.queueOf(bucket);
   const rows = requests.rowsWith(({ owes }) => hasDispatched(owes)).filter(({ key }) => key > queue.listedTo);
   rows.sort((a, b) => compareText(a.key, b.key));
   for (const row of rows.slice(0, LISTED_ROWS_MAX)) {
     for (const { key, outcome } of requests.ordersOf(row))
-      if (!queue.orders.has(key)) state.owes.changed(bucket, key, owesOf(outcome.order));
+      if (!queue.orders.has(key)) state.outbox.changed(bucket, key, pendingTasksOf(outcome.order));
     queue.listedTo = row.key;
   }
   queue.isComplete = rows.length <= LISTED_ROWS_MAX;
@@ -83,7 +83,7 @@ export function owedOfRun(run: Run, kind: OwedKind, max: number): readonly OwedT
     .sort((a, b) => sinceMsOf(a.summary.owes, kind) - sinceMsOf(b.summary.owes, kind))
     .slice(0, max)
     .flatMap((row) => run.requests.ordersOf(row))
-    .filter(({ outcome }) => (owesOf(outcome.order) & OWES[kind]) !== 0)
+    .filter(({ outcome }) => (pendingTasksOf(outcome.order) & TASK_BITS[kind]) !== 0)
     .sort((a, b) => owedSinceMs(a.outcome.order, kind) - owedSinceMs(b.outcome.order, kind))
     .slice(0, max)
     .map((record) => taskOf(run, kind, record));
@@ -97,7 +97,7 @@ export function owedOrders(
   max: number,
 ): readonly OwedOrder[] {
   const found: OwedOrder[] = [];
-  for (const owing of machine.state.owes.after(after, kind)) {
+  for (const owing of machine.state.outbox.after(after, kind)) {
     const owed = describe(machine, kind, owing);
     if (owed !== undefined && found.push(owed) >= max) break;
   }
@@ -110,16 +110,18 @@ export function owedOrder(
   kind: OwedKind,
   { run, key }: Pick<OwedOrder, 'run' | 'key'>,
 ): OwedOrder | undefined {
-  const owing = machine.state.owes.queues.get(run)?.orders.get(key);
-  return owing !== undefined && (owing.owes & OWES[kind]) !== 0 ? describe(machine, kind, owing) : undefined;
+  const owing = machine.state.outbox.queues.get(run)?.orders.get(key);
+  return owing !== undefined && (owing.owes & TASK_BITS[kind]) !== 0
+    ? describe(machine, kind, owing)
+    : undefined;
 }
 
-function describe({ state }: TicketMachine, kind: OwedKind, owing: Owing): OwedOrder | undefined {
+function describe({ state }: TicketMachine, kind: OwedKind, owing: OutboxEntry): OwedOrder | undefined {
   const { run: bucket, key, number, index } = owing;
   const run = state.runs.open(bucket, 'orders');
   if (run === undefined) {
     // The index of the run has become invalid. Without its queue, the run is loaded and listed again.
-    state.owes.drop(bucket);
+    state.outbox.drop(bucket);
     return undefined;
   }
   const record = run.requests.get(key);

@@ -9,7 +9,7 @@ import type { Applying, ApplyingCommand } from './applying.js';
 import { expireHold } from './holds.js';
 import { priceOf } from './money.js';
 import { describeOrder, HELD, type Order, SOLD } from './order.js';
-import { CHANGES, newsOf } from './order-news.js';
+import { CHANGES, startHistory } from './order-news.js';
 import { type Result, refuse, refuseStopUse } from './refusals.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
@@ -44,7 +44,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     seats,
     states,
     money: wanted.currency ? priceOf(wanted.currency, wanted.fares ?? []) : undefined,
-    news: notes ? newsOf(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
+    history: notes ? startHistory(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
   };
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
   const record: OrderRecord = {
@@ -63,7 +63,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   if (holdMs > 0) at.state.noteDue(run);
   const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
   at.events?.add(kind, run, caller, requestId);
-  return at.tells ? { order: describeOrder(run, requestId, order, plan, 'bought') } : NO_DETAILS;
+  return at.needsAnswers ? { order: describeOrder(run, requestId, order, plan, 'bought') } : NO_DETAILS;
 }
 
 const NO_DETAILS: Result = {};

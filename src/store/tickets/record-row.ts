@@ -7,7 +7,7 @@ import type { RowKey } from '../bucket.js';
 import { isOrdersRow, requestRow, rowComponents } from './buckets.js';
 import { damage } from './damage.js';
 import { heldUntilMs, isLive } from './order.js';
-import { NOTHING_OWED, tallyOf } from './owed-orders.js';
+import { NO_TASKS, tallyOf } from './owed-orders.js';
 import {
   encodeRecord,
   isHeld,
@@ -19,7 +19,7 @@ import {
 import { earlier, type IndexedRow, NO_SUMMARY, type Summary } from './run-index-page.js';
 
 /** Part of the format. A change of one order rewrites all of them, but each row costs as much as encoding ten orders. */
-export const ORDERS_A_ROW = 16;
+export const ORDERS_PER_ROW = 16;
 
 /** The tag of OrdersRow.orders: field 2, length-delimited. */
 const TAG_ORDERS = 8 * 2 + 2;
@@ -56,7 +56,7 @@ export class RecordRow {
       return row;
     }
     const { given, orders } = pb.OrdersRow.decode(value);
-    if (orders.length > given || given > ORDERS_A_ROW) throw damage('a shared row has too many orders');
+    if (orders.length > given || given > ORDERS_PER_ROW) throw damage('a shared row has too many orders');
     row.given = given;
     for (const bytes of orders) {
       const order = pb.SharedOrder.decode(bytes);
@@ -87,6 +87,6 @@ export class RecordRow {
       holdMs = earlier(holdMs, holdMsOf(record));
     }
     const owes = tallyOf(this.records.filter(isOrder).map(({ outcome }) => outcome.order));
-    return sweepMs === 0 && holdMs === 0 && owes === NOTHING_OWED ? NO_SUMMARY : { sweepMs, holdMs, owes };
+    return sweepMs === 0 && holdMs === 0 && owes === NO_TASKS ? NO_SUMMARY : { sweepMs, holdMs, owes };
   }
 }

@@ -15,7 +15,7 @@ import { DeadlineQueue } from './deadline-queue.js';
 import { COMMAND_SWEEPS_MAX } from './limits.js';
 import { isLive } from './order.js';
 import type { Tally } from './owed-orders.js';
-import { holdMsOf, ORDERS_A_ROW, RecordRow, textsOf } from './record-row.js';
+import { holdMsOf, ORDERS_PER_ROW, RecordRow, textsOf } from './record-row.js';
 import { isOrder, type OrderRecord, type RequestLog, type RequestRecord } from './request-record.js';
 import { sweepExpired } from './request-sweep.js';
 import type { IndexHead, RunIndex } from './run-index.js';
@@ -144,13 +144,13 @@ export class RequestTable implements RequestLog {
   /** Only the log decides when a row is full, not the moment of a flush, so that all replicas have the same rows. */
   #rowForNextOrder(): RecordRow {
     let row = this.#last && this.#open(this.#last);
-    if (row === undefined || row.given === ORDERS_A_ROW) {
+    if (row === undefined || row.given === ORDERS_PER_ROW) {
       if (row?.records.length === 0) this.#dirty.add(row);
       this.#last = this.index.addRow(ordersRow(row === undefined ? 0 : ordersRowNumber(row.key) + 1));
       row = this.#keep(new RecordRow(this.#last));
     }
     row.given += 1;
-    if (row.given === ORDERS_A_ROW) this.#filled.push(row);
+    if (row.given === ORDERS_PER_ROW) this.#filled.push(row);
     return row;
   }
 

@@ -3,7 +3,7 @@ import { pb } from '../../proto/index.js';
 import type { RowKey } from '../bucket.js';
 import type { Digest } from '../digest.js';
 import { fromLatin1, toLatin1 } from '../latin1.js';
-import { NOTHING_OWED, owesAny, sumOf, type Tally } from './owed-orders.js';
+import { hasTasks, NO_TASKS, sumOf, type Tally } from './owed-orders.js';
 
 /** Part of the index format. A page is rewritten whenever one of its rows changes, and each page costs one read when a run is loaded. */
 export const PAGE_ROWS_MAX = 32;
@@ -21,7 +21,7 @@ export interface Summary {
   readonly owes: Tally;
 }
 
-export const NO_SUMMARY: Summary = { sweepMs: 0, holdMs: 0, owes: NOTHING_OWED };
+export const NO_SUMMARY: Summary = { sweepMs: 0, holdMs: 0, owes: NO_TASKS };
 
 /** The earlier of two times, where 0 means none. */
 export const earlier = (a: number, b: number): number => (a === 0 || (b !== 0 && b < a) ? b : a);
@@ -33,10 +33,10 @@ export function mergeSummaries(summaries: Iterable<Summary>): Summary {
   for (const summary of summaries) {
     sweepMs = earlier(sweepMs, summary.sweepMs);
     holdMs = earlier(holdMs, summary.holdMs);
-    if (summary.owes !== NOTHING_OWED) tallies.push(summary.owes);
+    if (summary.owes !== NO_TASKS) tallies.push(summary.owes);
   }
   if (tallies.length > 0) return { sweepMs, holdMs, owes: sumOf(tallies) };
-  return sweepMs === 0 && holdMs === 0 ? NO_SUMMARY : { sweepMs, holdMs, owes: NOTHING_OWED };
+  return sweepMs === 0 && holdMs === 0 ? NO_SUMMARY : { sweepMs, holdMs, owes: NO_TASKS };
 }
 
 /** What the index knows about one row of request records. */
@@ -163,6 +163,6 @@ function decodeSummary(summary: pb.RunIndexSummary.$Properties | null | undefine
   return {
     sweepMs: summary.sweepMs ?? 0,
     holdMs: summary.holdMs ?? 0,
-    owes: owesAny(owes) ? owes : NOTHING_OWED,
+    owes: hasTasks(owes) ? owes : NO_TASKS,
   };
 }

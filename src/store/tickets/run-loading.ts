@@ -23,7 +23,7 @@ import {
 import { damage } from './damage.js';
 import { Inventory } from './inventory.js';
 import { decodeTaken } from './inventory-row.js';
-import type { GroupOwes } from './owed-orders.js';
+import type { GroupOutbox } from './owed-orders.js';
 import { RecordRow, textsOf } from './record-row.js';
 import { isOrder } from './request-record.js';
 import { RequestTable } from './request-table.js';
@@ -34,7 +34,7 @@ import { RunPlan } from './run-plan.js';
 export interface RunParts {
   readonly store: PagedStore;
   readonly cache: CacheOwner;
-  readonly owes: GroupOwes;
+  readonly owes: GroupOutbox;
   /** A random seed for an index that is built. */
   seed(): number;
 }

@@ -17,9 +17,9 @@ import type { CacheEntry } from '../row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from './buckets.js';
 import { Inventory } from './inventory.js';
 import { encodeTaken } from './inventory-row.js';
-import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, SENT_BACK_KEPT_MS } from './limits.js';
-import { beginAnew, HELD, isLive, moveTicket, type Order, SOLD, type TicketStatus } from './order.js';
-import { type GroupOwes, OWES, owesOf } from './owed-orders.js';
+import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from './limits.js';
+import { HELD, isLive, moveTicket, type Order, restartHold, SOLD, type TicketStatus } from './order.js';
+import { type GroupOutbox, pendingTasksOf, TASK_BITS } from './owed-orders.js';
 import type { OrderRecord } from './request-record.js';
 import type { RequestTable } from './request-table.js';
 import { RunPlan } from './run-plan.js';
@@ -49,7 +49,7 @@ export class Run {
 
   constructor(
     readonly rows: PagedBucket,
-    private readonly outbox: Pick<GroupOwes, 'changed'>,
+    private readonly outbox: Pick<GroupOutbox, 'changed'>,
   ) {
     this.bucket = rows.id;
     const [line, train, date] = decodeKey(Buffer.from(rows.id, 'latin1')).components;
@@ -121,22 +121,22 @@ export class Run {
   }
 
   #noteOwes({ key, outcome: { order } }: OrderRecord): void {
-    if (order.money !== undefined || order.news !== undefined)
-      this.outbox.changed(this.bucket, key, owesOf(order));
+    if (order.money !== undefined || order.history !== undefined)
+      this.outbox.changed(this.bucket, key, pendingTasksOf(order));
   }
 
   /**
    * Restarts the holds that were made later than now, which happens when the group's time was set back. Each lasts as long as it was
    * given. @returns whether there were any
    */
-  bringBackHolds(nowMs: number): boolean {
+  restartFutureHolds(nowMs: number): boolean {
     if (this.lastHeldMs <= nowMs) return false;
     this.lastHeldMs = nowMs;
     let found = false;
     for (const row of this.requests.rowsWith(({ holdMs }) => holdMs > 0))
       for (const record of this.requests.ordersOf(row)) {
         const { order } = record.outcome;
-        if (order.states[0] !== HELD || !beginAnew(order, nowMs)) continue;
+        if (order.states[0] !== HELD || !restartHold(order, nowMs)) continue;
         this.noteHold(record);
         this.#noteOwes(record);
         this.requests.changed(record);
@@ -174,9 +174,9 @@ export class Run {
   changed(record: OrderRecord, nowMs: number): void {
     const { order } = record.outcome;
     this.#noteOwes(record);
-    const owes = owesOf(order);
-    const lives = order.states.some(isLive) || (owes & OWES.money) !== 0;
-    const settledMs = order.money?.debts.length ? SENT_BACK_KEPT_MS : ENDED_ORDER_KEPT_MS;
+    const owes = pendingTasksOf(order);
+    const lives = order.states.some(isLive) || (owes & TASK_BITS.money) !== 0;
+    const settledMs = order.money?.debts.length ? REFUNDED_ORDER_KEPT_MS : ENDED_ORDER_KEPT_MS;
     const keptMs = owes === 0 ? settledMs : GIVEN_UP_KEPT_MS;
     this.requests.keep(record, lives ? 0 : Math.max(record.notAfterMs, nowMs + keptMs));
   }

@@ -27,7 +27,7 @@ import { commandPlainKey, commandRun } from './command.js';
 import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './command-entry.js';
 import { EntryEvents } from './entry-events.js';
 import { expireDue } from './holds.js';
-import { COMMANDS_A_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
+import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
 import { heldUntilMs } from './order.js';
 import { clarifyRefusal, refusal } from './refusals.js';
 import { mayTravel } from './run-plan.js';
@@ -108,10 +108,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (hasKeyRanges && state.ownsHashBuckets) state.keys.beginMigration(state.timeMs === 0);
     if (this.#migrates(entry)) state.keys.migrateStep();
     const keepsOutcomes = entry.format >= OUTCOME_ENTRY_FORMAT;
-    state.owes.index = context.index;
+    state.outbox.index = context.index;
     // An entry that only migrates or splits does not say whether buyers are notified.
     if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
-      state.setNotes(entry.notes);
+      state.setRecordsHistory(entry.notes);
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
@@ -121,14 +121,14 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       events,
       keepsOutcomes,
       sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
-      tells: context.tells ?? true,
+      needsAnswers: context.needsAnswers ?? true,
     };
     if (!ahead) expireDue(at); // after a set-back, other runs are due than those that `missing` opened
     const answers = entry.commands.map((command) => applyCommand(at, command));
     for (const answer of answers) clarifyRefusal(answer);
-    this.#sweepKeys(Math.ceil(answers.length / COMMANDS_A_LEAF_SWEEP));
+    this.#sweepKeys(Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP));
     state.entryApplied(context.index, answers.length, events);
-    if (context.hurries !== true) state.flushWhatIsDue();
+    if (context.defersWork !== true) state.flushWhatIsDue();
     if (entry.split !== undefined && cuts(entry.split, state)) this.splitOrdered = entry.split;
     return answers;
   }
@@ -158,7 +158,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return pb.CommandEntry.encode({ format: KEY_RANGES_ENTRY_FORMAT, timeMs, migrateKeys: true }).finish();
   }
 
-  meanwhile(next: Uint8Array | undefined): void {
+  doDeferredWork(next: Uint8Array | undefined): void {
     this.state.flushWhatIsDue();
     if (next !== undefined) this.#decode(next);
   }
@@ -218,7 +218,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return { requestId, position, refusal: refusal('SOLD_OUT'), unrecorded: true };
   }
 
-  /** Caches the last decoded entry, because `meanwhile`, `missing` and `apply` all need it. */
+  /** Caches the last decoded entry, because `doDeferredWork`, `missing` and `apply` all need it. */
   #decode(data: Uint8Array): DecodedEntry | undefined {
     if (this.#decoded?.data !== data) {
       const entry = decodeCommandEntry(data);

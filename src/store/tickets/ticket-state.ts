@@ -26,7 +26,7 @@ import {
   ROW_KEYS,
   ROW_LEDGER,
 } from './buckets.js';
-import { undamaged } from './damage.js';
+import { decodeOrFail } from './damage.js';
 import { DueRuns } from './due-runs.js';
 import { type EntryEvents, EventRows } from './entry-events.js';
 import { PlainKeys } from './keys/plain-keys.js';
@@ -34,7 +34,7 @@ import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { LineIndex } from './line-index.js';
 import { OpenRuns, type RunDepth } from './open-runs.js';
 import { heldUntilMs } from './order.js';
-import { GroupOwes } from './owed-orders.js';
+import { GroupOutbox } from './owed-orders.js';
 import type { Run } from './run.js';
 import { splitTrain, trainRowIn } from './train-rows.js';
 
@@ -103,7 +103,7 @@ export class TicketState {
   readonly runs: OpenRuns;
   readonly keys: PlainKeys;
   readonly dueRuns = new DueRuns();
-  readonly owes: GroupOwes;
+  readonly outbox: GroupOutbox;
   /** The buckets of an entry that is waiting for some of them. They stay in memory, or a small cache could keep it waiting for ever. */
   #pinned: ReadonlySet<BucketId> | undefined;
   /** Commands applied since the last flush. */
@@ -116,11 +116,11 @@ export class TicketState {
     this.range = range;
     this.setRange(range);
     this.#events = new EventRows(store, eventsBucket(group));
-    this.owes = new GroupOwes(cache, () => this.runs.noteOwes());
+    this.outbox = new GroupOutbox(cache, () => this.runs.updateOutboxCounts());
     const isPinned = (bucket: BucketId): boolean => this.#pinned?.has(bucket) === true;
     const seed = (): number => (random() * 2 ** 32) | 0;
     const noteOwes = (run: Run): void => this.#noteOwes(run);
-    this.runs = new OpenRuns({ store, cache, owes: this.owes, seed, isPinned, noteOwes });
+    this.runs = new OpenRuns({ store, cache, owes: this.outbox, seed, isPinned, noteOwes });
     this.keys = new PlainKeys({ store, cache, isPinned }, this.#rangeStart);
   }
 
@@ -180,7 +180,10 @@ export class TicketState {
 
   /** See `StateMachine.adopt`. */
   adopt(bucket: BucketId, rows: Rows): Iterable<number> {
-    return undamaged(`bucket ${Buffer.from(bucket, 'latin1').toString('hex')}`, this.#decode(bucket, rows));
+    return decodeOrFail(
+      `bucket ${Buffer.from(bucket, 'latin1').toString('hex')}`,
+      this.#decode(bucket, rows),
+    );
   }
 
   *#decode(bucket: BucketId, rows: Rows): Generator<number, void> {
@@ -221,7 +224,7 @@ export class TicketState {
     this.#lines.set(index.bucket, index);
     for (const { bucket, deadlineMs, owes } of index.due.values()) {
       this.dueRuns.set(bucket, deadlineMs || undefined);
-      this.owes.setRun(bucket, owes);
+      this.outbox.setRun(bucket, owes);
     }
   }
 
@@ -312,7 +315,7 @@ export class TicketState {
   }
 
   /** Turns the recording of order changes on or off. */
-  setNotes(notes: boolean): void {
+  setRecordsHistory(notes: boolean): void {
     if (notes === this.notes) return;
     this.notes = notes;
     this.#hasLedger = true;
@@ -354,7 +357,7 @@ export class TicketState {
 
   /** Updates the run's earliest deadline. Call it after its holds have changed, or if the run is due but none of its holds is. */
   noteDue(run: Run): void {
-    if (run.bringBackHolds(this.timeMs)) this.runs.touch(run);
+    if (run.restartFutureHolds(this.timeMs)) this.runs.touch(run);
     const hold = run.requests.firstHold();
     const deadlineMs = hold && heldUntilMs(hold.outcome.order);
     const index = this.line(run.line);
@@ -413,7 +416,7 @@ export class TicketState {
   /** Copies the run's outbox counts to the index of its line, where they are found without opening the run. */
   #noteOwes(run: Run): void {
     const tally = run.requests.tally();
-    if (!this.owes.setRun(run.bucket, tally)) return;
+    if (!this.outbox.setRun(run.bucket, tally)) return;
     const index = this.line(run.line);
     index.setOwes(run.bucket, run.train, run.date, tally);
     this.touch(index);

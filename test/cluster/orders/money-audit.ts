@@ -124,7 +124,7 @@ export function auditMessages(
   return wrong;
 }
 
-const tells = ({ kind }: pb.ChangeRow.$Properties): boolean => changeKind(kind ?? 0)?.tells === true;
+const tells = ({ kind }: pb.ChangeRow.$Properties): boolean => changeKind(kind ?? 0)?.notifies === true;
 
 /** Whoever was shown tickets has them, or gave them back.
  *  @param ends adds how many passengers ended how */

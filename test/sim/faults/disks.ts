@@ -411,7 +411,7 @@ async function livesOf(image: ReturnType<SimNode['disk']['image']>): Promise<rea
 /** Whether a node knows, and would know after a power cut, a life of another one that is none of these. */
 function heard(by: SimNode, of: string, lives: readonly number[] | undefined): boolean {
   if (lives === undefined || by.transport?.live !== true) return false;
-  const { peerLives } = by.running.core.store;
+  const { peerBootIds: peerLives } = by.running.core.store;
   const known = peerLives.of(of);
   return known !== undefined && !lives.includes(known.life) && peerLives.isDurable(of, known.incarnation);
 }

@@ -1,7 +1,7 @@
 /** The notification service beside a simulated cluster, and buyers who say where they are to be told. */
 import { Contacts } from '../../../src/services/contacts.js';
 import { Notifications } from '../../../src/services/notifications/notifications.js';
-import { WebhookWay } from '../../../src/services/notifications/webhook-way.js';
+import { WebhookChannel } from '../../../src/services/notifications/webhook-way.js';
 import { WebhookAddresses } from '../../../src/services/webhook-addresses.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
@@ -27,7 +27,7 @@ export async function startMessengers(
   const messengers = new ServiceProcesses(world, random.fork(), 'messenger', (process) => {
     const { railkv, env, clock } = process;
     const contactsOfIts = new Contacts(railkv.kv, env.random, new WebhookAddresses());
-    const way = new WebhookWay(process.calling(webhooks.post), contactsOfIts, clock, 'sim');
+    const way = new WebhookChannel(process.calling(webhooks.post), contactsOfIts, clock, 'sim');
     return new Notifications({ railkv, contacts: contactsOfIts, ways: [way], env });
   });
   messengers.start();

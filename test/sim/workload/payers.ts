@@ -7,7 +7,7 @@ import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { HttpSend } from '../../../src/services/http-exchange.js';
 import { ProviderPayments } from '../../../src/services/payments/payments-service.js';
-import { goodMood, type Mood, moodOf } from '../../../src/services/payments/sandbox/mood.js';
+import { type FaultProfile, noFaults, seededFaults } from '../../../src/services/payments/sandbox/mood.js';
 import { SandboxProvider } from '../../../src/services/payments/sandbox/sandbox-provider.js';
 import { BankInMemory, SECRET } from '../../../src/services/payments/testing/bank-in-memory.js';
 import { disagreements } from '../../../src/services/payments/testing/books-agree.js';
@@ -39,9 +39,9 @@ export class Payers {
     private readonly random: SeededRandom,
     private readonly dayStartMs: number,
   ) {
-    const ill = moodOf(random.fork(), random.pick([0, 0.1, 0.3]));
-    const now = (): Mood => (world.calm ? goodMood : ill);
-    const mood: Mood = {
+    const ill = seededFaults(random.fork(), random.pick([0, 0.1, 0.3]));
+    const now = (): FaultProfile => (world.calm ? noFaults : ill);
+    const mood: FaultProfile = {
       call: () => now().call(),
       card: () => now().card(),
       webhook: () => now().webhook(),

@@ -1,6 +1,6 @@
 /** The webhooks of buyers. While there are faults they are away for a while, slow, full, say nothing, or take a message and lose the
  *  answer. Every message that was sent to one is an event. */
-import type { HttpAnswer, HttpRequest, HttpSend } from '../../../src/services/http-exchange.js';
+import type { HttpRequest, HttpResponse, HttpSend } from '../../../src/services/http-exchange.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { pause } from './until-done.js';
@@ -49,7 +49,7 @@ export class Webhooks {
   }
 
   /** @throws Error as a connection that ends, or has no end */
-  async #answer(mood: Mood): Promise<HttpAnswer> {
+  async #answer(mood: Mood): Promise<HttpResponse> {
     const { world, random } = this;
     if (mood === 'slow') await pause(world, random.between(100, PATIENCE_MS - 1_000));
     if (mood === 'silent' || mood === 'deaf') {

@@ -5,7 +5,7 @@ import { type Cli, examples } from '../../cli.js';
 import { shellWord } from '../../output/shell-word.js';
 import { UsageError } from '../../usage-error.js';
 import { makeAuthorities } from './authority.js';
-import { type MakingValues, makingOptions, validityOf, written } from './made-files.js';
+import { type CertValues, certOptions, validityOf, writeAndReport } from './made-files.js';
 
 const NOTES = `There are two certificate authorities (CAs). peer-ca signs the certificates that nodes present to each other, and client-ca
 signs those of clients and client listeners. A client certificate therefore never gives access to the Raft port.
@@ -17,7 +17,7 @@ export function addCertAuthorities(parent: Command, cli: Cli): void {
     .command('ca')
     .description("Create a cluster's certificate authorities (CAs) and the key that signs its tokens.")
     .requiredOption('--cluster-name <name>', "the cluster's name (cluster.name in the cluster file)");
-  makingOptions(command, 3_650)
+  certOptions(command, 3_650)
     .addHelpText(
       'after',
       examples(
@@ -25,7 +25,7 @@ export function addCertAuthorities(parent: Command, cli: Cli): void {
         NOTES,
       ),
     )
-    .action((values: MakingValues & { readonly clusterName: string }) =>
+    .action((values: CertValues & { readonly clusterName: string }) =>
       cli.run(command, 'reads', async ({ terminal }) => {
         const { clusterName: cluster, dir, force } = values;
         if (!NAME_SHAPE.test(cluster))
@@ -33,10 +33,14 @@ export function addCertAuthorities(parent: Command, cli: Cli): void {
             `'${cluster}' is not a valid cluster name`,
             'use cluster.name from the cluster file: at most 63 letters, digits, ".", "_" and "-"',
           );
-        return written(makeAuthorities(dir, cluster, validityOf(values, terminal.now())), force === true, [
-          `create the certificates of each node: railkv cert node n1 --host 10.0.0.1 --dir ${shellWord(dir)}`,
-          `then move the CA keys (${dir}/*.key) to a place that no node can read`,
-        ]);
+        return writeAndReport(
+          makeAuthorities(dir, cluster, validityOf(values, terminal.now())),
+          force === true,
+          [
+            `create the certificates of each node: railkv cert node n1 --host 10.0.0.1 --dir ${shellWord(dir)}`,
+            `then move the CA keys (${dir}/*.key) to a place that no node can read`,
+          ],
+        );
       }),
     );
 }

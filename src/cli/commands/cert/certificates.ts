@@ -7,7 +7,7 @@ import { type Cli, examples } from '../../cli.js';
 import { shellWord } from '../../output/shell-word.js';
 import { UsageError } from '../../usage-error.js';
 import { makeCaller, makeNode } from './authority.js';
-import { type MakingValues, makingOptions, roleOption, validityOf, written } from './made-files.js';
+import { type CertValues, certOptions, roleOption, validityOf, writeAndReport } from './made-files.js';
 
 /** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
 const LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
@@ -27,7 +27,7 @@ export function addCertNode(parent: Command, cli: Cli): void {
       '::1',
       'localhost',
     ]);
-  makingOptions(command, 365)
+  certOptions(command, 365)
     .addHelpText(
       'after',
       examples(
@@ -35,13 +35,13 @@ export function addCertNode(parent: Command, cli: Cli): void {
         NODE_NOTES,
       ),
     )
-    .action((node: string, values: MakingValues & { readonly host: readonly string[] }) =>
+    .action((node: string, values: CertValues & { readonly host: readonly string[] }) =>
       cli.run(command, 'reads', async ({ terminal }) => {
         const { dir, host, force } = values;
         if (!NAME_SHAPE.test(node))
           throw new UsageError(`'${node}' is not a valid node id`, 'use the id from the cluster file');
         for (const each of host) checkHost(each);
-        return written(makeNode(dir, node, host, validityOf(values, terminal.now())), force === true, [
+        return writeAndReport(makeNode(dir, node, host, validityOf(values, terminal.now())), force === true, [
           `add the files to the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
         ]);
       }),
@@ -67,7 +67,7 @@ export function addCertClient(parent: Command, cli: Cli): void {
     .argument('<caller>', "the caller's name; its orders belong to this name")
     .addOption(roleOption())
     .option('--host <hosts...>', 'for the role service only: addresses at which buyers reach the services');
-  makingOptions(command, 90)
+  certOptions(command, 90)
     .addHelpText(
       'after',
       examples([
@@ -79,7 +79,7 @@ export function addCertClient(parent: Command, cli: Cli): void {
     .action(
       (
         caller: string,
-        values: MakingValues & { readonly role: CallerRole; readonly host?: readonly string[] },
+        values: CertValues & { readonly role: CallerRole; readonly host?: readonly string[] },
       ) =>
         cli.run(command, 'reads', async ({ terminal }) => {
           const { dir, role, force, host = [] } = values;
@@ -92,7 +92,7 @@ export function addCertClient(parent: Command, cli: Cli): void {
           for (const each of host) checkHost(each);
           const files = makeCaller(dir, caller, role, validityOf(values, terminal.now()), host);
           const [key, certificate] = files;
-          return written(files, force === true, [
+          return writeAndReport(files, force === true, [
             `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,
           ]);
         }),

@@ -1,13 +1,13 @@
 /** The options and the output that the `cert` subcommands share. */
 import { type Command, Option } from 'commander';
 import { type CallerRole, ROLES } from '../../../proto/principal.js';
-import { parseSpan } from '../../dates.js';
+import { parseDurationFlag } from '../../dates.js';
 import type { Result } from '../../invocation.js';
 import { outputOption, parseCount } from '../../options.js';
 import { DEFAULT_DIRECTORY, fingerprint, type Validity } from './authority.js';
 import { type NewFile, writeNewFiles } from './secret-files.js';
 
-export interface MakingValues {
+export interface CertValues {
   readonly dir: string;
   readonly days: string;
   readonly force?: true;
@@ -17,7 +17,7 @@ const DAY_MS = 86_400_000;
 const DAYS_MAX = 36_500;
 
 /** Adds the options of a command that creates certificates. @param days The default of --days. */
-export function makingOptions(command: Command, days: number): Command {
+export function certOptions(command: Command, days: number): Command {
   return outputOption(
     command
       .option(
@@ -40,14 +40,14 @@ export function validityOf({ days }: { readonly days: string }, nowMs: number): 
   return { nowMs, lengthMs: parseCount(days, '--days', 1, DAYS_MAX) * DAY_MS };
 }
 
-export function spanValidity(span: string, nowMs: number): Validity {
-  return { nowMs, lengthMs: parseSpan(span) };
+export function durationValidity(span: string, nowMs: number): Validity {
+  return { nowMs, lengthMs: parseDurationFlag(span) };
 }
 
 export type { CallerRole };
 
 /** Writes the files and returns a result that lists them, with the fingerprint of each file that is not secret. */
-export function written(files: readonly NewFile[], force: boolean, next: readonly string[]): Result {
+export function writeAndReport(files: readonly NewFile[], force: boolean, next: readonly string[]): Result {
   writeNewFiles(files, force);
   const listed = files.map(({ path, text, secret }) => ({
     path,

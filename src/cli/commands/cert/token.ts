@@ -7,7 +7,7 @@ import { shellWord } from '../../output/shell-word.js';
 import { UsageError } from '../../usage-error.js';
 import { DEFAULT_DIRECTORY, makeToken } from './authority.js';
 import { checkCaller } from './certificates.js';
-import { type CallerRole, roleOption, spanValidity } from './made-files.js';
+import { type CallerRole, durationValidity, roleOption } from './made-files.js';
 import { writeNewFiles } from './secret-files.js';
 
 interface TokenValues {
@@ -46,7 +46,7 @@ export function addCertToken(parent: Command, cli: Cli): void {
       cli.run(command, 'reads', async ({ terminal }) => {
         const { role, dir, out, force } = values;
         checkCaller(caller);
-        const validity = spanValidity(values.for, terminal.now());
+        const validity = durationValidity(values.for, terminal.now());
         if (validity.lengthMs < 1_000)
           throw new UsageError(
             `--for ${values.for} is too short for a token`,

@@ -5,7 +5,7 @@ import { compareText } from '../../../env/sorted.js';
 import { salesModeName } from '../../../proto/placement-names.js';
 import type { ClusterConfig } from '../../../server/config/cluster-config.js';
 import { shellWord } from '../../output/shell-word.js';
-import { type Descriptor, labelsOf, sayLabels, stateOf } from '../../status/node-words.js';
+import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../status/node-words.js';
 
 export interface Difference {
   /** The setting that differs, such as `node n4` or `cluster.replicas`. */
@@ -86,11 +86,11 @@ function ofNode(
   const real = labelsOf(node).filter(([key]) => key === 'zone' || key === 'host' || key in labels);
   compare(
     'labels',
-    sayLabels(wanted),
-    sayLabels(real),
+    formatLabels(wanted),
+    formatLabels(real),
     wanted.length === 0
       ? correct
-      : `correct the file, or: railkv node label ${shellWord(id)} ${sayLabels(wanted)}`,
+      : `correct the file, or: railkv node label ${shellWord(id)} ${formatLabels(wanted)}`,
   );
   compare(
     'placement',

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
-import { parseSpan } from '../../dates.js';
+import { parseDurationFlag } from '../../dates.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { aliasOption, clusterOptions } from '../../options.js';
@@ -33,7 +33,7 @@ export function addDoctor(parent: Command, cli: Cli): void {
     .action((values: { readonly recheck: string }) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
-        const againMs = parseSpan(values.recheck);
+        const againMs = parseDurationFlag(values.recheck);
         let examination = await examine(client, invocation.call);
         let diagnoses = diagnose(examination);
         if (againMs > 0 && diagnoses.some(({ findings }) => findings.length > 0)) {

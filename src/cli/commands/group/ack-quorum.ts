@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import { inParallel } from '../../in-parallel.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed, type Complaint, complaintOf } from '../../output/errors.js';
+import { CommandFailed, type ErrorReport, errorReportOf } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
 import { plural } from '../../output/quantities.js';
 import { UsageError } from '../../usage-error.js';
@@ -77,7 +77,7 @@ export function setAckQuorum(
 /** The result of a group's dry run: its plan, or the reason for the refusal. */
 type Asked = { readonly route: Route } & (
   | { readonly kind: 'same' | 'higher' | 'changes'; readonly plan: GroupChangeProgress }
-  | { readonly kind: 'refused'; readonly complaint: Complaint }
+  | { readonly kind: 'refused'; readonly complaint: ErrorReport }
 );
 
 async function changeMany(
@@ -87,7 +87,7 @@ async function changeMany(
 ): Promise<Result> {
   const client = await invocation.client();
   const routes = await routesOf(invocation, client, values);
-  const refused = new Map<number, Complaint>();
+  const refused = new Map<number, ErrorReport>();
   const asked: Asked[] = [];
   await each(invocation, 'checking', routes, async (route) => {
     asked.push(await ask(invocation, client, route, ackQuorum, values.onlyRaise === true));
@@ -164,7 +164,7 @@ async function changeMany(
 }
 
 /** Returns the exit code of the worst refusal. A permanent refusal takes precedence over a temporary one. */
-function exitCodeFor(refused: readonly Complaint[]): ExitCode {
+function exitCodeFor(refused: readonly ErrorReport[]): ExitCode {
   const codes = refused.map(({ exitCode }) => exitCode);
   if (codes.length === 0) return EXIT.ok;
   return codes.find((code) => code !== EXIT.unavailable && code !== EXIT.unknown) ?? EXIT.unavailable;
@@ -247,9 +247,9 @@ async function ask(
 }
 
 /** Converts a group's refusal, so that the other groups can continue. Any other error is a bug and is rethrown. */
-function complaintFor(error: unknown, changes: boolean): Complaint {
+function complaintFor(error: unknown, changes: boolean): ErrorReport {
   if (!(error instanceof RailkvError)) throw error;
-  const complaint = complaintOf(error, changes);
+  const complaint = errorReportOf(error, changes);
   return !changes && error.reason === 'DEADLINE_EXCEEDED'
     ? { ...complaint, reason: 'NO_LEADER', message: 'no leader responded in time' }
     : complaint;
@@ -306,7 +306,10 @@ const worseOf = (plans: readonly Asked[]): string[] =>
     ),
   );
 
-function renderRefused(refused: ReadonlyMap<number, Complaint>, { colours, pasteable }: Invocation): string {
+function renderRefused(
+  refused: ReadonlyMap<number, ErrorReport>,
+  { colours, pasteable }: Invocation,
+): string {
   const lines = [...refused]
     .sort(([a], [b]) => a - b)
     .slice(0, SHOWN)

@@ -34,7 +34,7 @@ function partsOf(client: RailkvClient): JoinParts {
   directories.push(data);
   return {
     data,
-    wishes: {
+    settings: {
       ...{ id: undefined, peer: '127.0.0.1:1', client: '127.0.0.1:2', http: undefined },
       ...{ labels: undefined, certs: undefined, logLevel: undefined },
     },
@@ -67,7 +67,7 @@ describe('a machine that joins', () => {
     });
     const parts = partsOf(client);
     await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'ADDRESS_IN_USE' });
-    const other = { ...parts, wishes: { ...parts.wishes, id: 'n7', peer: '127.0.0.1:3' } };
+    const other = { ...parts, wishes: { ...parts.settings, id: 'n7', peer: '127.0.0.1:3' } };
     expect(await joinCluster(other)).toMatchObject({
       node: { phase: 'made', nodeId: 'n7', peer: '127.0.0.1:3' },
     });
@@ -109,7 +109,7 @@ describe('a machine that joins', () => {
     };
     await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'PORT_IN_USE' });
     expect(asked).toEqual([]);
-    await joinCluster({ ...parts, wishes: { ...parts.wishes, peer: '127.0.0.1:3' } });
+    await joinCluster({ ...parts, settings: { ...parts.settings, peer: '127.0.0.1:3' } });
     expect(asked).toEqual(['127.0.0.1:3']);
   });
 
@@ -120,7 +120,7 @@ describe('a machine that joins', () => {
     });
     const parts = partsOf(client);
     await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'UNKNOWN' });
-    const other = { ...parts, wishes: { ...parts.wishes, peer: '127.0.0.1:3' } };
+    const other = { ...parts, wishes: { ...parts.settings, peer: '127.0.0.1:3' } };
     await expect(joinCluster(other)).rejects.toThrow('has --peer 127.0.0.1:1, not 127.0.0.1:3');
   });
 });

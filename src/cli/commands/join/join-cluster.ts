@@ -26,7 +26,7 @@ import {
 import { nextId } from './next-id.js';
 
 /** The node's settings from the command line. A setting is undefined if it was omitted, which is allowed on later starts. */
-export interface NodeWishes {
+export interface NodeSettings {
   readonly id: string | undefined;
   readonly peer: string | undefined;
   readonly client: string | undefined;
@@ -41,7 +41,7 @@ export interface NodeWishes {
 export interface JoinParts {
   /** The data directory (--data). */
   readonly data: string;
-  readonly wishes: NodeWishes;
+  readonly settings: NodeSettings;
   /** Connects to the seed addresses in --join. Undefined if that option was not given. */
   readonly connect: (() => Promise<RailkvClient>) | undefined;
   readonly version: string;
@@ -53,7 +53,7 @@ export interface JoinParts {
   readonly wait: (ms: number) => Promise<void>;
 }
 
-export interface Entered {
+export interface JoinResult {
   readonly node: JoinedNode;
   /** The current peer address of each node, by node id, as the cluster just reported it. Empty if the cluster was not asked. */
   readonly peers: ReadonlyMap<string, string>;
@@ -76,7 +76,7 @@ const CALL_OPTIONS = { timeoutMs: 60_000 };
  * @returns the node, with a complete store and ready to serve
  * @throws UsageError, CommandFailed or RailkvError. Running the same command again finishes any step that was left incomplete.
  */
-export async function joinCluster(parts: JoinParts): Promise<Entered> {
+export async function joinCluster(parts: JoinParts): Promise<JoinResult> {
   const held = readJoinedNode(parts.data);
   if (held !== undefined) checkOptions(parts, held);
   if (held?.phase === 'made') {
@@ -92,8 +92,8 @@ export async function joinCluster(parts: JoinParts): Promise<Entered> {
       "pass the cluster's client addresses: --join host:port,host:port",
     );
   // Check the ports first, because otherwise the cluster would count on a node that is unreachable.
-  const { peer = '', client: clientAddress = '', http = '' } = held ?? parts.wishes;
-  const id = held?.nodeId ?? parts.wishes.id ?? 'the new node';
+  const { peer = '', client: clientAddress = '', http = '' } = held ?? parts.settings;
+  const id = held?.nodeId ?? parts.settings.id ?? 'the new node';
   await parts.checkPorts({ id, peer, client: clientAddress, http });
   const client = await parts.connect();
   try {
@@ -116,7 +116,7 @@ export async function joinCluster(parts: JoinParts): Promise<Entered> {
 }
 
 /** Chooses the node's identity and persists it before the cluster learns of it. */
-async function begin({ data, wishes }: JoinParts, client: RailkvClient): Promise<JoinedNode> {
+async function begin({ data, settings: wishes }: JoinParts, client: RailkvClient): Promise<JoinedNode> {
   const { peer, client: clientAddress } = wishes;
   if (peer === undefined || clientAddress === undefined)
     throw new UsageError(
@@ -147,7 +147,7 @@ async function begin({ data, wishes }: JoinParts, client: RailkvClient): Promise
  * the node id was chosen automatically and another node took it in the meantime, the next free id is used.
  */
 async function register(
-  { data, wishes, version, say, wait }: JoinParts,
+  { data, settings: wishes, version, say, wait }: JoinParts,
   client: RailkvClient,
   begun: JoinedNode,
 ): Promise<{ node: JoinedNode; peers: readonly NodeAddress[] }> {
@@ -217,7 +217,7 @@ async function freeId(client: RailkvClient, taken: ReadonlySet<string>): Promise
 }
 
 /** Rejects options that contradict those that the node joined with. Its addresses may change after the join, but its identity may not. */
-function checkOptions({ data, wishes }: JoinParts, held: JoinedNode): void {
+function checkOptions({ data, settings: wishes }: JoinParts, held: JoinedNode): void {
   if (held.clusterFile !== undefined && wishes.clusterFile === undefined)
     throw new UsageError(
       `node ${held.nodeId} in ${data} is configured by the cluster file ${held.clusterFile}`,
@@ -240,7 +240,7 @@ function checkOptions({ data, wishes }: JoinParts, held: JoinedNode): void {
 }
 
 /** Persists changed addresses, labels and log level. The running node reports its new addresses to the cluster itself. */
-function applyOptions({ data, wishes }: JoinParts, held: JoinedNode): JoinedNode {
+function applyOptions({ data, settings: wishes }: JoinParts, held: JoinedNode): JoinedNode {
   const { peer, client, http, labels, logLevel, clusterFile } = wishes;
   const node: JoinedNode = {
     ...held,
@@ -256,7 +256,10 @@ function applyOptions({ data, wishes }: JoinParts, held: JoinedNode): JoinedNode
 }
 
 /** Rejects a --join that points to a different cluster than the node's own. If no seed responds, the node starts anyway. */
-async function checkSameCluster({ connect, data }: JoinParts, held: JoinedNode): Promise<Entered['peers']> {
+async function checkSameCluster(
+  { connect, data }: JoinParts,
+  held: JoinedNode,
+): Promise<JoinResult['peers']> {
   if (connect === undefined) return new Map();
   let client: RailkvClient;
   try {

@@ -16,7 +16,7 @@ import { findSecurity } from '../../security.js';
 import { splitSeeds } from '../../seeds.js';
 import { UsageError } from '../../usage-error.js';
 import { labelOf } from '../node/look.js';
-import type { NodeWishes } from './join-cluster.js';
+import type { NodeSettings } from './join-cluster.js';
 import type { JoinedNode } from './joined-node.js';
 
 export interface JoinValues {
@@ -40,7 +40,7 @@ export const JOIN_ONLY = ['peer', 'client', 'http', 'id', 'label', 'logLevel', '
 
 export interface JoinRequest {
   readonly data: string;
-  readonly wishes: NodeWishes;
+  readonly settings: NodeSettings;
   /** The addresses given with --join. */
   readonly seeds: readonly string[] | undefined;
   /** Returns the credentials that authenticate the join request. */
@@ -111,7 +111,7 @@ export function readJoin(values: JoinValues): JoinRequest {
   const certs = values.certs === undefined ? undefined : certsOf(resolve(values.certs), values.id);
   return {
     data: resolve(values.data ?? ''),
-    wishes: {
+    settings: {
       id: values.id,
       peer: values.peer,
       client: values.client,

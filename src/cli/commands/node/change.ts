@@ -9,7 +9,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
-import { type GroupSum, healthOf, labelsOf, stateOf, sumJson } from '../../status/node-words.js';
+import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../status/node-words.js';
 import { describeVotes } from '../group/arithmetic.js';
 import { follow, requireDone } from '../operator/follow.js';
 
@@ -117,7 +117,7 @@ export async function changeNode(
   });
 }
 
-const hasNoPlace = (sum: GroupSum): boolean => !goesSomewhere(sum);
+const hasNoPlace = (sum: GroupImpact): boolean => !goesSomewhere(sum);
 
 /**
  * Suggests commands that start a replacement for a lost node. They reuse its addresses, because it is usually the same machine
@@ -147,7 +147,7 @@ interface Outcome {
   readonly state: NodeState;
   readonly changed: boolean;
   readonly operator?: number;
-  readonly sums?: readonly GroupSum[];
+  readonly sums?: readonly GroupImpact[];
   readonly human: string;
   readonly next?: string;
 }
@@ -188,12 +188,12 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
 }
 
 /** Whether the replica can move to another node, or the group needs fewer replicas afterwards. */
-const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupSum): boolean =>
+const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
   (targetNodeId ?? '') !== '' || (wantedAfter ?? 0) > 0;
 
 /** Buckets the groups by their ack quorum and their number of voters before and after the change. */
-function shapesOf(sums: readonly GroupSum[]): [string, GroupSum[]][] {
-  const shapes = new Map<string, [string, GroupSum[]]>();
+function shapesOf(sums: readonly GroupImpact[]): [string, GroupImpact[]][] {
+  const shapes = new Map<string, [string, GroupImpact[]]>();
   for (const sum of sums) {
     const votes = `${sum.voters ?? 0} voters, ack quorum ${sum.ackQuorum ?? 0}`;
     const key = `${votes}, ${sum.wantedAfter ?? 0}`;
@@ -202,7 +202,7 @@ function shapesOf(sums: readonly GroupSum[]): [string, GroupSum[]][] {
   return [...shapes.values()];
 }
 
-async function sayZones(invocation: Invocation, id: string, sums: readonly GroupSum[]): Promise<void> {
+async function sayZones(invocation: Invocation, id: string, sums: readonly GroupImpact[]): Promise<void> {
   const client = await invocation.client();
   const { nodes } = await client.operations.nodes(invocation.call);
   const zonesOf = (without: string): number =>
@@ -233,7 +233,7 @@ function present(node: string, outcome: Outcome): Result {
     state: outcome.state,
     changed: outcome.changed,
     operator: outcome.operator || null,
-    groups: (outcome.sums ?? []).map(sumJson),
+    groups: (outcome.sums ?? []).map(impactJson),
   };
   return { human: outcome.human, ...(outcome.next !== undefined && { next: outcome.next }), json };
 }

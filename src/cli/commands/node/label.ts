@@ -2,7 +2,7 @@
 import { compareText } from '../../../env/sorted.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
-import { labelsOf, sayLabels, stateOf } from '../../status/node-words.js';
+import { formatLabels, labelsOf, stateOf } from '../../status/node-words.js';
 import { UsageError } from '../../usage-error.js';
 import { labelOf } from './look.js';
 
@@ -34,9 +34,9 @@ export async function labelNode(
   const after = [...now].sort(([a], [b]) => compareText(a, b));
   const json = { nodeId: id, before: Object.fromEntries(before), labels: Object.fromEntries(after) };
   for (const key of missing) invocation.note(`${id} has no label ${key}: nothing to remove\n`);
-  if (sayLabels(before) === sayLabels(after))
+  if (formatLabels(before) === formatLabels(after))
     return {
-      human: `nothing to do: ${id} is labelled ${sayLabels(after)}\n`,
+      human: `nothing to do: ${id} is labelled ${formatLabels(after)}\n`,
       json: { ...json, changed: false },
     };
   for (const [key, value] of set) {
@@ -54,12 +54,12 @@ export async function labelNode(
   }
   if (dryRun)
     return {
-      human: `would label ${id} ${sayLabels(after)} (now ${sayLabels(before)})\n`,
+      human: `would label ${id} ${formatLabels(after)} (now ${formatLabels(before)})\n`,
       json: { ...json, changed: false },
     };
   await client.operations.setLabels(id, Object.fromEntries(set), remove, invocation.call);
   return {
-    human: `${invocation.colours.green('done')} ${id} is labelled ${sayLabels(after)} (before: ${sayLabels(before)})\n`,
+    human: `${invocation.colours.green('done')} ${id} is labelled ${formatLabels(after)} (before: ${formatLabels(before)})\n`,
     ...(KEEP_APART.some((key) => remove.includes(key) || set.has(key)) && {
       next: 'replicas that share a zone or host now move apart automatically: railkv operator list',
     }),

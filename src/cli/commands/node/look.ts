@@ -2,25 +2,25 @@
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
-import { formatBytes, formatSpan, plural } from '../../output/quantities.js';
+import { formatBytes, formatElapsed, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../status/cluster-view.js';
 import {
   describeState,
+  formatCertificateDays,
+  formatLabels,
   healthOf,
+  impactJson,
   labelsOf,
   movingOf,
   nodeJson,
   paintHealth,
-  sayCertificate,
-  sayLabels,
   stateOf,
-  sumJson,
 } from '../../status/node-words.js';
 import { OPERATORS_COUNTED } from '../../status/placement.js';
 import { UsageError } from '../../usage-error.js';
-import { describeProgress, operatorJson, sayUnderWay, subjectOf } from '../operator/words.js';
+import { describeProgress, describeRunningOperators, operatorJson, subjectOf } from '../operator/words.js';
 
 export interface ListValues {
   readonly removed?: true;
@@ -49,7 +49,7 @@ export async function listNodes(invocation: Invocation, values: ListValues): Pro
     maintenance?.on
       ? `${colours.yellow('maintenance')}${maintenance.reason ? ` (${maintenance.reason})` : ''}: nothing is moved; railkv maintenance off ends it\n`
       : '',
-    sayUnderWay(running.operators.length, running.more),
+    describeRunningOperators(running.operators.length, running.more),
     listed.hearing?.waitsFor ? `${colours.yellow('wait:')} ${listed.hearing.waitsFor}\n` : '',
     ...nodes.flatMap(({ node, notes }) => (notes ?? []).map((note) => `${node?.nodeId ?? ''}: ${note}\n`)),
   ].join('');
@@ -79,7 +79,7 @@ function renderNodes(
   const secure = nodes.some((picture) => days.get(nodeIdOf(picture)) !== undefined);
   const certificate = (picture: NodePicture): string => {
     const left = days.get(nodeIdOf(picture));
-    return left === undefined ? '-' : sayCertificate(left, colours);
+    return left === undefined ? '-' : formatCertificateDays(left, colours);
   };
   return renderTable(
     [
@@ -107,7 +107,7 @@ function renderNodes(
         movingOf(picture),
         picture.heard && !gone ? formatBytes(picture.diskFreeBytes ?? 0) : '-',
         ...(secure ? [certificate(picture)] : []),
-        sayLabels(labelsOf(node)),
+        formatLabels(labelsOf(node)),
         node?.clientAddress ?? '',
         node?.version || '-',
       ];
@@ -134,7 +134,7 @@ function labelled(nodes: readonly NodePicture[], [key, value]: readonly [string,
   const found = nodes.filter(({ node }) => node?.labels?.[key] === value);
   if (found.length > 0) return found;
   const there = [
-    ...new Set(nodes.flatMap(({ node }) => labelsOf(node).map((label) => sayLabels([label])))),
+    ...new Set(nodes.flatMap(({ node }) => labelsOf(node).map((label) => formatLabels([label])))),
   ].sort();
   throw new CommandFailed('LABEL_NOT_FOUND', `no node has the label ${key}=${value}`, {
     next:
@@ -177,10 +177,10 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
       removed
         ? '-' // the last known health of a removed node is meaningless
         : paintHealth(healthOf(node), colours) +
-          (known.silentMs ? `, last seen ${formatSpan(known.silentMs)} ago` : ''),
+          (known.silentMs ? `, last seen ${formatElapsed(known.silentMs)} ago` : ''),
     ],
     ['state', describeState(known, colours)],
-    ['labels', sayLabels(labelsOf(node))],
+    ['labels', formatLabels(labelsOf(node))],
     ['hosts', `${plural(known.replicas ?? 0, 'replica')}, leads ${known.leaders ?? 0} of them`],
     ['clients', node?.clientAddress ?? ''],
     ['peers', node?.peerAddress ?? ''],
@@ -195,7 +195,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
     ],
     ...(daysLeft === undefined
       ? []
-      : [['certificate', sayCertificate(daysLeft, colours)] as [string, string]]),
+      : [['certificate', formatCertificateDays(daysLeft, colours)] as [string, string]]),
     ...(known.notes ?? []).map((note): [string, string] => ['note', note]),
   ];
   const moving = operators.map(
@@ -221,7 +221,7 @@ export async function showNode(invocation: Invocation, id: string): Promise<Resu
       ...nodeJson(known),
       certificateDaysLeft: daysLeft ?? null,
       operators: operators.map(operatorJson),
-      leaving: leaving.map(sumJson),
+      leaving: leaving.map(impactJson),
     },
   };
 }

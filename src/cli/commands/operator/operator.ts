@@ -6,7 +6,7 @@ import { isoIn } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
-import { formatSpan, plural } from '../../output/quantities.js';
+import { formatElapsed, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 import { UsageError } from '../../usage-error.js';
@@ -104,7 +104,7 @@ function renderRunning(operators: readonly PlacementOperator[], { colours, termi
       String(operator.operatorId ?? 0),
       kindOf(operator),
       subjectOf(operator),
-      formatSpan(Math.max(0, terminal.now() - (operator.startedMs ?? 0))),
+      formatElapsed(Math.max(0, terminal.now() - (operator.startedMs ?? 0))),
       [describeProgress(operator), operator.waitsFor && colours.yellow(`waits: ${operator.waitsFor}`)]
         .filter(Boolean)
         .join('; '),
@@ -141,7 +141,7 @@ function renderEnded(
       kindOf(operator),
       subjectOf(operator),
       when(operator.endedMs ?? 0),
-      formatSpan(Math.max(0, (operator.endedMs ?? 0) - (operator.startedMs ?? 0))),
+      formatElapsed(Math.max(0, (operator.endedMs ?? 0) - (operator.startedMs ?? 0))),
       [paintResult(resultOf(operator), colours), resultOf(operator) === 'done' ? '' : operator.message]
         .filter(Boolean)
         .join(': '),

@@ -1,6 +1,6 @@
 /** Describes the placement driver's operators as text and JSON: their kind, progress and result. */
 import type { PlacementOperator } from '../../../client/index.js';
-import { sayStep, stepFromWire } from '../../../proto/operator-steps.js';
+import { describeStep, stepFromWire } from '../../../proto/operator-steps.js';
 import { OPERATOR_KINDS, OPERATOR_RESULTS } from '../../../proto/placement-names.js';
 import type { Colours } from '../../output/colour.js';
 import type { Json } from '../../output/json.js';
@@ -19,7 +19,7 @@ export const subjectOf = (operator: PlacementOperator): string =>
 export const stepsOf = ({ steps }: PlacementOperator): string[] =>
   (steps ?? []).map((wire) => {
     const step = stepFromWire(wire);
-    return step === undefined ? 'a step of a later version' : sayStep(step);
+    return step === undefined ? 'a step of a later version' : describeStep(step);
   });
 
 /** Describes the current step, such as `step 2 of 3: the replica on n4 is catching up`. */
@@ -59,7 +59,7 @@ export function operatorJson(operator: PlacementOperator): { readonly [name: str
  * @param more Whether there are more operators than were counted.
  * @returns One line, or an empty string if no operator is in progress.
  */
-export function sayUnderWay(operators: number, more: boolean): string {
+export function describeRunningOperators(operators: number, more: boolean): string {
   if (operators === 0) return '';
   const count = more ? `over ${operators} operators` : plural(operators, 'operator');
   return `${count} in progress: railkv operator list\n`;

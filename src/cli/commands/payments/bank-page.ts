@@ -4,7 +4,7 @@ import { RailkvError } from '../../../proto/errors.js';
 /** The timeout of a request to the page. A slow card or a lost response is not an error, because the order records the outcome. */
 const ANSWER_MS = 15_000;
 
-export type Paid =
+export type PagePaymentResult =
   /** The bank accepted the card, or did not respond. */
   | { readonly outcome: 'taken' }
   | { readonly outcome: 'declined'; readonly why: string }
@@ -12,7 +12,7 @@ export type Paid =
   | { readonly outcome: 'elsewhere' };
 
 /** @throws RailkvError UNREACHABLE if the page cannot be fetched */
-export async function payOnPage(url: string, card: string): Promise<Paid> {
+export async function payOnPage(url: string, card: string): Promise<PagePaymentResult> {
   const headers = { accept: 'application/json' };
   const page = await fetchJson(url, { headers }).catch((cause: unknown) => {
     throw new RailkvError('UNREACHABLE', `the bank does not respond at ${url}`, { cause });

@@ -8,7 +8,7 @@ import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
-import { formatSpan, plural } from '../../output/quantities.js';
+import { formatElapsed, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 import { checkReference } from '../../references.js';
@@ -139,7 +139,7 @@ function listed({ orders, waiting, givenUp, unanswered = [] }: OwedList, invocat
         : renderTable(
             ['AGE', 'BUYER', right('AMOUNT'), 'STATE', 'ORDER', 'WHY'],
             rows.map(({ owed: { buyer, order, sinceMs }, amount, currency, what, failure = '' }) => [
-              formatSpan(Math.max(0, terminal.now() - sinceMs)),
+              formatElapsed(Math.max(0, terminal.now() - sinceMs)),
               buyer,
               formatAmount(amount, currency),
               what === 'failed' ? colours.red(what) : what,

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { PaymentDifference } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
-import { parseSpan } from '../../dates.js';
+import { parseDurationFlag } from '../../dates.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, clusterOptions } from '../../options.js';
@@ -47,7 +47,7 @@ async function reconcile(
   { last, dryRun: onlyLook = false, yes }: ReconcileValues,
   invocation: Invocation,
 ): Promise<Result> {
-  const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseSpan(last);
+  const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
   if (onlyLook || yes === true || !invocation.terminal.inIsTty || invocation.json)
     return shown(await compare({ sinceMs, onlyLook }, invocation), onlyLook, invocation);
   const found = await compare({ sinceMs, onlyLook: true }, invocation);

@@ -17,9 +17,9 @@ import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 import { describeVotes } from '../group/arithmetic.js';
-import { compareCopies } from './compare-copies.js';
+import { compareReplicaDigests } from './compare-copies.js';
 import { readPlan } from './plan-file.js';
-import { holdsOf, renderPlan } from './show-plan.js';
+import { describeContent, renderPlan } from './show-plan.js';
 import { type ClusterValues, type Surveyed, surveyCluster } from './survey-cluster.js';
 
 export interface ApplyValues extends ClusterValues {
@@ -43,7 +43,7 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
       },
     );
   invocation.note(renderPlan(plan, survey, invocation.asideColours));
-  if (values.yes !== true) await confirm(invocation, whatIsLost(plan));
+  if (values.yes !== true) await confirm(invocation, lossWarning(plan));
   const client = await invocation.client();
   const { giveUp, takeOver } = ordersOf(plan);
   const orders = [...giveUp, ...takeOver];
@@ -76,7 +76,7 @@ export async function applyPlan(invocation: Invocation, path: string, values: Ap
   };
 }
 
-export const whatIsLost = (plan: RecoveryPlan): string =>
+export const lossWarning = (plan: RecoveryPlan): string =>
   `${plan.lostNodes.join(', ')} will be permanently excluded from the cluster. ${worstOf(plan)}`;
 
 function worstOf({ groups }: RecoveryPlan): string {
@@ -130,7 +130,7 @@ export async function verifyPlan(
   const survey = await surveyCluster(invocation, values);
   const { problems, groups } = verifyRecovery(plan, survey);
   const client = await invocation.client();
-  const different = await compareCopies(
+  const different = await compareReplicaDigests(
     client,
     plan.groups.map(({ group }) => group),
     survey,
@@ -171,7 +171,7 @@ function renderVerified({ problems, groups }: Verified, survey: Surveyed, { colo
     [right('GROUP'), 'HOLDS', 'LEADER', right('EPOCH'), 'NOW'],
     groups.map(({ group, leader, voters, ackQuorum, recoveryEpoch }) => [
       String(group),
-      holdsOf(survey, group),
+      describeContent(survey, group),
       leader ?? colours.red('none'),
       String(recoveryEpoch),
       leader === undefined ? '-' : describeVotes({ voters, ackQuorum }),

@@ -16,7 +16,7 @@ interface ScannedReplica {
 }
 
 /** @returns one message for each group whose replicas differ or cannot be read */
-export async function compareCopies(
+export async function compareReplicaDigests(
   client: RailkvClient,
   groups: readonly number[],
   survey: Surveyed,

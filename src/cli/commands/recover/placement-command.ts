@@ -16,7 +16,7 @@ import { CommandFailed } from '../../output/errors.js';
 import { shellWord } from '../../output/shell-word.js';
 import { actAsOwner } from '../store/as-owner.js';
 import { storeDirectories } from '../store/store-directories.js';
-import { whatIsLost } from './apply-command.js';
+import { lossWarning } from './apply-command.js';
 import { lostNodesOf, planOrFail } from './plan-command.js';
 import { planJson, renderPlan } from './show-plan.js';
 
@@ -36,7 +36,7 @@ export async function recoverPlacement(invocation: Invocation, values: Placement
     if (plan.groups.length === 0)
       return { human: `${shown}nothing to recover: start the nodes\n`, json: planJson(plan) };
     invocation.note(shown);
-    if (values.yes !== true) await confirm(invocation, whatIsLost(plan));
+    if (values.yes !== true) await confirm(invocation, lossWarning(plan));
     await applyToStores(stores, plan);
     return {
       human: `${invocation.colours.green('done')} the placement driver was recovered from ${plan.groups[0]?.survivor.node ?? ''}\n`,

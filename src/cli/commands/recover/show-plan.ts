@@ -8,7 +8,7 @@ import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 
 /** Describes the data that a group holds, using the key range of the first surveyed replica that reports one. */
-export function holdsOf({ nodes }: Pick<Survey, 'nodes'>, group: number): string {
+export function describeContent({ nodes }: Pick<Survey, 'nodes'>, group: number): string {
   const known = nodes
     .flatMap(({ groups }) => groups)
     .find((each) => each.group === group && each.range.start.length > 0);
@@ -20,7 +20,7 @@ export function renderPlan(plan: RecoveryPlan, survey: Survey, colours: Colours)
     [right('GROUP'), 'HOLDS', 'SURVIVOR', 'LOG ENDS AT', 'DISCARDED', 'LOST', 'SALES'],
     plan.groups.map((group) => [
       String(group.group),
-      holdsOf(survey, group.group),
+      describeContent(survey, group.group),
       colours.bold(group.survivor.node),
       `term ${group.survivor.lastTerm}, index ${group.survivor.lastIndex}`,
       group.others.map(({ node, behind }) => `${node} (${behind} behind)`).join(' ') || '-',
@@ -55,7 +55,7 @@ function renderLed({ led = [], lostNodes }: RecoveryPlan, survey: Survey, colour
     .slice(0, LED_SHOWN)
     .map(
       ({ group, leader, voters, votersLeft, ackQuorum }) =>
-        `${colours.yellow('has a leader:')} group ${group} (${holdsOf(survey, group)}) is led by ${leader} with ${votersLeft} of ${plural(voters, 'voter')}, ack quorum ${ackQuorum}: it keeps selling and is left alone\n`,
+        `${colours.yellow('has a leader:')} group ${group} (${describeContent(survey, group)}) is led by ${leader} with ${votersLeft} of ${plural(voters, 'voter')}, ack quorum ${ackQuorum}: it keeps selling and is left alone\n`,
     );
   const more = led.length - LED_SHOWN;
   return [

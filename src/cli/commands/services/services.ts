@@ -8,10 +8,10 @@ import type { Env } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
 import { realEnv } from '../../../server/main/real-env.js';
-import { endWhenToldTo, SERVICES, serveUntilStopped } from '../../../server/main/serve-node.js';
+import { exitOnSignalDuring, SERVICES, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { listenForStop } from '../../../server/main/stop-signals.js';
 import { ServicesStartError } from '../../../services/main/enter-cluster.js';
-import { makersOf } from '../../../services/main/make-services.js';
+import { factoriesOf } from '../../../services/main/make-services.js';
 import { runServices } from '../../../services/main/run-services.js';
 import { TariffFiles } from '../../../services/main/tariff-files.js';
 import { FileError } from '../../../text/file-error.js';
@@ -140,7 +140,7 @@ async function serveWith(
       security: credentials.listen,
       version: host.version,
     },
-    makersOf({
+    factoriesOf({
       ...set,
       tariff: tariff && (() => tariff.current),
       notifications: {
@@ -153,7 +153,7 @@ async function serveWith(
   credentials.start();
   tariff?.start();
   try {
-    const running = await endWhenToldTo(started, signals);
+    const running = await exitOnSignalDuring(started, signals);
     const serving = serveUntilStopped(running, signals, SERVICES);
     onParentGone(() => serving.stop('the process that started these services is gone'));
     await serving.stopped;

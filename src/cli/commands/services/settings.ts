@@ -1,6 +1,6 @@
 /** Resolves the settings of a services process. Command-line options override the `services` section of the cluster file. */
 import { dirname, resolve } from 'node:path';
-import { isEverywhere, parseAddress } from '../../../edge/address.js';
+import { isWildcardHost, parseAddress } from '../../../edge/address.js';
 import type { ConfiguredServices } from '../../../server/config/services-section.js';
 import { addressProblem, queueProblem, servicesSchema } from '../../../server/config/services-section.js';
 import type { NotificationsOptions } from '../../../services/main/make-notifications.js';
@@ -28,7 +28,7 @@ export interface ServicesValues {
   readonly sandbox?: true;
 }
 
-export interface SetServices {
+export interface ServicesSettings {
   readonly only: ReadonlySet<ServiceName>;
   readonly clusterId: string | undefined;
   readonly client: string;
@@ -59,7 +59,7 @@ export function settingsOf(
   section: ConfiguredServices = UNSET,
   path: string,
   shippedTexts: string,
-): SetServices {
+): ServicesSettings {
   const place: PathResolver = (named) => named && resolve(dirname(path), named);
   const only = onlyOf(values.only);
   const fares = values.fares ?? place(section.fares);
@@ -98,7 +98,7 @@ function onlyOf(text: string | undefined): ReadonlySet<ServiceName> {
 
 /** Validates the address to which nodes redirect buyers. @throws UsageError if it is a wildcard address such as 0.0.0.0 */
 function advertised(client: string, named: string | undefined): string | undefined {
-  const isNowhere = (address: string): boolean => isEverywhere(parseAddress(address)?.host ?? '');
+  const isNowhere = (address: string): boolean => isWildcardHost(parseAddress(address)?.host ?? '');
   if (named === undefined ? !isNowhere(client) : !isNowhere(named)) return named;
   const port = client.slice(client.lastIndexOf(':') + 1);
   throw new UsageError(
@@ -133,7 +133,7 @@ function notificationsOf(
   { mail, messages: folder, webhookNetworks, retryPauseMax, queue: configuredQueue }: ConfiguredServices,
   place: PathResolver,
   shippedTexts: string,
-): SetServices['notifications'] {
+): ServicesSettings['notifications'] {
   const url = smtp ?? mail?.server;
   const from = mailFrom ?? mail?.from;
   if (url !== undefined && from === undefined)

@@ -13,7 +13,7 @@ import {
   SNAPSHOT_FILE_MARK,
 } from '../../../store/snapshot-file.js';
 import { StoreError } from '../../../store/store-error.js';
-import { damaged, fileOf, type SavedGroup } from './manifest.js';
+import { corruptSnapshot, fileOf, type SavedGroup } from './manifest.js';
 
 type Chunk = pb.SnapshotChunk.$Properties;
 
@@ -87,7 +87,7 @@ export async function verifyGroup(
   try {
     const { size } = statSync(path);
     if (size < saved.bytes)
-      throw damaged(
+      throw corruptSnapshot(
         `${path} is truncated: it has ${size} of ${saved.bytes} bytes, so the first missing byte is byte ${size}`,
       );
     const checked = checkedChunks(saved.group, readGroup(directory, saved));
@@ -101,13 +101,13 @@ export async function verifyGroup(
       const found = savedOf(meta, rows);
       const differs = (Object.keys(found) as (keyof typeof found)[]).find((key) => found[key] !== saved[key]);
       if (differs !== undefined || size !== saved.bytes)
-        throw damaged(`${path} does not match the manifest: its ${differs ?? 'length'} differs`);
+        throw corruptSnapshot(`${path} does not match the manifest: its ${differs ?? 'length'} differs`);
       return meta;
     }
   } catch (error) {
-    if (error instanceof StoreError && error.code === 'DAMAGED') throw damaged(error.message);
+    if (error instanceof StoreError && error.code === 'DAMAGED') throw corruptSnapshot(error.message);
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT')
-      throw damaged(`${path} is missing`);
+      throw corruptSnapshot(`${path} is missing`);
     throw error;
   }
 }

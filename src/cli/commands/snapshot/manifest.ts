@@ -54,7 +54,7 @@ export function writeManifest(directory: string, manifest: Manifest): void {
   renameSync(`${path}.new`, path);
 }
 
-export const damaged = (what: string): CommandFailed =>
+export const corruptSnapshot = (what: string): CommandFailed =>
   new CommandFailed('SNAPSHOT_DAMAGED', what, {
     next: 'use another copy of this snapshot, or a different snapshot; nothing was changed',
   });
@@ -74,11 +74,11 @@ export function readManifest(directory: string): Manifest {
   try {
     read = JSON.parse(readFileSync(path, 'utf8')) as Partial<ManifestFile>;
   } catch (error) {
-    throw damaged(`${path} cannot be read: ${describe(error)}`);
+    throw corruptSnapshot(`${path} cannot be read: ${describe(error)}`);
   }
   const { railkvSnapshot: format, manifest, sha256 } = read;
   if (typeof format !== 'number' || manifest === undefined)
-    throw damaged(`${path} is not a snapshot manifest`);
+    throw corruptSnapshot(`${path} is not a snapshot manifest`);
   if (format > MANIFEST_FORMAT)
     throw new CommandFailed(
       'NEWER_FORMAT',
@@ -87,6 +87,7 @@ export function readManifest(directory: string): Manifest {
         next: 'use the newer railkv that saved it',
       },
     );
-  if (sha256 !== checksum(manifest)) throw damaged(`${path} is corrupt or was edited: checksum mismatch`);
+  if (sha256 !== checksum(manifest))
+    throw corruptSnapshot(`${path} is corrupt or was edited: checksum mismatch`);
   return manifest;
 }

@@ -21,7 +21,7 @@ import { startProgress } from '../../output/progress.js';
 import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { readClusterFile } from '../start/cluster-file.js';
-import { empty } from '../start/create-nodes.js';
+import { emptyDirectory } from '../start/create-nodes.js';
 import { markInitialising, unfinishedIn, unmarkInitialising } from '../start/half-made.js';
 import { holdsAnything } from '../start/node-directories.js';
 import { chunksOf, type VerifiedSnapshot, verifyDirectory } from './verify.js';
@@ -71,7 +71,7 @@ export async function restoreSnapshot(
   const plan = planRestore(ofNode(config.nodes[0]?.id ?? ''), snapshot.metas, snapshot.placementRows);
   mkdirSync(data, { recursive: true });
   await markInitialising(data, 'restore', nodes);
-  for (const id of halfMade) empty(directoryOf(id));
+  for (const id of halfMade) emptyDirectory(directoryOf(id));
   markRestored(data, snapshot.manifest.clusterId, clusterId);
   unmarkSamplePending(data); // An earlier cluster in this directory may have left the marker.
   const total = config.nodes.reduce((sum, { id }) => sum + groupsOn(plan, id).length, 0);

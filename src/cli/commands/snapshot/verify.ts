@@ -7,7 +7,7 @@ import { startProgress } from '../../output/progress.js';
 import { formatBytes, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import { readGroup, verifyGroup } from './group-file.js';
-import { damaged, type Manifest, readManifest, type SavedGroup } from './manifest.js';
+import { corruptSnapshot, type Manifest, readManifest, type SavedGroup } from './manifest.js';
 
 export interface VerifiedSnapshot {
   readonly manifest: Manifest;
@@ -20,7 +20,7 @@ export interface VerifiedSnapshot {
 
 export const chunksOf = (directory: string, { savedGroups }: VerifiedSnapshot, group: number) => {
   const saved = savedGroups.get(group);
-  if (saved === undefined) throw damaged(`the manifest lists no group ${group}`);
+  if (saved === undefined) throw corruptSnapshot(`the manifest lists no group ${group}`);
   return readGroup(directory, saved);
 };
 
@@ -61,15 +61,16 @@ export function checkRanges(
   const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   for (const { group, range } of placed) {
     const saved = savedGroups.get(group);
-    if (saved === undefined) throw damaged(`group ${group} is missing, which leaves a gap in the key space`);
+    if (saved === undefined)
+      throw corruptSnapshot(`group ${group} is missing, which leaves a gap in the key space`);
     if (group !== 0 && (saved.rangeStart !== hex(range.start) || saved.rangeEnd !== hex(range.end)))
-      throw damaged(
+      throw corruptSnapshot(
         `the key range of group ${group} differs from the one that the placement driver assigns to it`,
       );
   }
   const placedIds = new Set(placed.map(({ group }) => group));
   const extra = [...savedGroups.keys()].find((group) => !placedIds.has(group));
-  if (extra !== undefined) throw damaged(`group ${extra} is unknown to the placement driver`);
+  if (extra !== undefined) throw corruptSnapshot(`group ${extra} is unknown to the placement driver`);
 }
 
 export async function verifySnapshot(invocation: Invocation, directory: string): Promise<Result> {

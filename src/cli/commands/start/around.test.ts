@@ -7,7 +7,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { markRestored } from '../../data-directory.js';
 import { fakeClient } from '../../testing/fakes.js';
 import { sampleCluster } from '../../testing/samples.js';
-import { Around } from './around.js';
+import { Sidecars } from './around.js';
 import type { ClusterFile } from './cluster-file.js';
 
 let directory: string;
@@ -16,8 +16,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-function aroundOf(config: object): Around {
-  return new Around({
+function aroundOf(config: object): Sidecars {
+  return new Sidecars({
     file: {
       path: join(directory, 'cluster.yaml'),
       config,
@@ -75,7 +75,7 @@ it('turns on notifications for a new cluster, but keeps the sales mode of one th
 
 it('starts although the cluster is too busy to respond, and reports that the services may be unavailable', async () => {
   const describe = () => Promise.reject(new RailkvError('DEADLINE_EXCEEDED', 'nothing was done in time'));
-  const around = new Around({
+  const around = new Sidecars({
     file: {} as ClusterFile,
     main: 'main.js',
     fares: 'fares',

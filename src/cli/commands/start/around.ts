@@ -14,14 +14,14 @@ import type { ClusterFile } from './cluster-file.js';
 import { describeExit, type NodeProcess, spawnRailkv } from './node-process.js';
 import { Supervisor } from './supervisor.js';
 
-/** The part of `Around` that the start sequence uses. */
-export interface AroundStore {
+/** The part of `Sidecars` that the start sequence uses. */
+export interface SidecarRunner {
   /** Starts the sidecars and waits until the services accept orders. @returns lines for the start screen */
   start(client: RailkvClient, isFirst: boolean): Promise<readonly string[]>;
   stop(): Promise<void>;
 }
 
-export interface AroundOptions {
+export interface SidecarOptions {
   readonly file: ClusterFile;
   /** The path of the CLI's entry script. */
   readonly main: string;
@@ -39,12 +39,12 @@ const STOP_TIMEOUT_MS = 15_000;
 /** The prefix of the notifications that the services print on standard error with --console. */
 const MESSAGE = 'message to ';
 
-export class Around implements AroundStore {
+export class Sidecars implements SidecarRunner {
   readonly #running: Supervisor[] = [];
   readonly #deaths = new Map<string, string>();
   #isShown = false;
 
-  constructor(private readonly options: AroundOptions) {}
+  constructor(private readonly options: SidecarOptions) {}
 
   async start(client: RailkvClient, isFirst: boolean): Promise<readonly string[]> {
     try {

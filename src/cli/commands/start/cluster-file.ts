@@ -8,14 +8,14 @@ import {
 } from '../../../server/config/cluster-config.js';
 import { ConfigError } from '../../../server/config/config-error.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
-import { type Places, placesOf } from '../../data-directory.js';
+import { type ClusterPaths, clusterPathsOf } from '../../data-directory.js';
 import { DEFAULT_CONFIG } from '../../seeds.js';
 import { UsageError } from '../../usage-error.js';
 
 export interface ClusterFile {
   readonly path: string;
   readonly config: ClusterConfig;
-  readonly places: Places;
+  readonly places: ClusterPaths;
 }
 
 /**
@@ -27,7 +27,7 @@ export function readClusterFile(option: string | undefined): ClusterFile {
   const shown = option ?? DEFAULT_CONFIG;
   try {
     const config = parseClusterConfig(readTextFile(shown), shown);
-    return { path, config, places: placesOf(path, config.dataDirectory) };
+    return { path, config, places: clusterPathsOf(path, config.dataDirectory) };
   } catch (error) {
     if (error instanceof TextFileError)
       throw new UsageError(

@@ -11,7 +11,7 @@ import { realEnv } from '../../../server/main/real-env.js';
 import { nodeConfig } from '../../../server/main/run-node.js';
 import { RailNode } from '../../../server/node.js';
 import { LevelDisk, OWNER_ONLY } from '../../../store/level/level-disk.js';
-import type { Places } from '../../data-directory.js';
+import type { ClusterPaths } from '../../data-directory.js';
 import { CommandFailed } from '../../output/errors.js';
 import type { ClusterFile } from './cluster-file.js';
 import { markInitialising, unfinishedIn, unmarkInitialising } from './half-made.js';
@@ -35,7 +35,7 @@ export async function createNodes(
   const clusterId = `${config.cluster.name}-${randomBytes(4).toString('hex')}`;
   for (const id of nodes) {
     const directory = places.directoryOf(id);
-    if (halfMade.includes(id)) empty(directory);
+    if (halfMade.includes(id)) emptyDirectory(directory);
     mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
     await RailNode.init({
       config: nodeConfig({ config, nodeId: id, directory, clusterId, version, environment: process.env }),
@@ -50,7 +50,7 @@ export async function createNodes(
 
 /** Checks that the nodes' directories may be created. @returns the nodes that an interrupted `init` left incomplete */
 async function checkPlace(
-  { data, directoryOf }: Places,
+  { data, directoryOf }: ClusterPaths,
   nodes: readonly string[],
 ): Promise<readonly string[]> {
   const unfinished = await unfinishedIn(data);
@@ -70,7 +70,7 @@ export const restoreUnfinished = (data: string): CommandFailed =>
   });
 
 /** Deletes the leftovers of an interrupted init or restore. The directory itself stays, because it may be a mount point. */
-export function empty(directory: string): void {
+export function emptyDirectory(directory: string): void {
   mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
   for (const name of readdirSync(directory)) {
     if (name !== 'lost+found') rmSync(join(directory, name), { recursive: true, force: true });

@@ -27,7 +27,7 @@ export function readFileJoin(values: JoinValues, file: ClusterFile, node: Config
   const seeds = values.join === undefined ? undefined : splitSeeds(values.join, '--join');
   return {
     data: file.places.directoryOf(id),
-    wishes: {
+    settings: {
       ...{ id, peer, client, http, labels, certs: undefined },
       ...{ logLevel: file.config.logLevel, clusterFile: file.path },
     },
@@ -58,7 +58,11 @@ export function newInFile({ config, places }: ClusterFile): readonly string[] {
 }
 
 /** The error for a node without a directory. Only the operator knows the cause, so it lists the next step for each possible one. */
-export function noDirectory({ config, places }: ClusterFile, id: string, cause: unknown): CommandFailed {
+export function missingDirectoryError(
+  { config, places }: ClusterFile,
+  id: string,
+  cause: unknown,
+): CommandFailed {
   const file = shellWord(config.file);
   const serve = `railkv serve --config ${file} --node`;
   const others = othersOf(config, id);

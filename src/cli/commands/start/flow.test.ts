@@ -11,7 +11,7 @@ import { coloursFor } from '../../output/colour.js';
 import { CommandFailed } from '../../output/errors.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleOffer } from '../../testing/samples.js';
-import type { AroundStore } from './around.js';
+import type { SidecarRunner } from './around.js';
 import { readClusterFile } from './cluster-file.js';
 import { startCluster } from './flow.js';
 import { markInitialising } from './half-made.js';
@@ -88,7 +88,7 @@ class Machine {
   }
 
   /** Services that note when they run. */
-  readonly around: AroundStore = {
+  readonly around: SidecarRunner = {
     start: async (_, isFirst) => {
       this.done.push(`services${isFirst ? ' of a new cluster' : ''}`);
       return ['orders are served on 127.0.0.1:7401'];
@@ -102,7 +102,7 @@ class Machine {
         file: readClusterFile(this.config),
         restart: over.restart ?? false,
         sample: over.sample ?? true,
-        patienceMs: 5_000,
+        readyTimeoutMs: 5_000,
       },
       {
         terminal: this.terminal,
@@ -137,7 +137,7 @@ class Machine {
           return settle();
         },
         signals: { asked: this.#asked, insisted: new Promise(() => {}), isAsked: () => this.#isAsked },
-        ...(over.services && { around: this.around }),
+        ...(over.services && { sidecars: this.around }),
       },
     );
   }

@@ -9,11 +9,11 @@ import type { StopSignals } from '../../../server/main/stop-signals.js';
 import { markSamplePending, pendingSample, unmarkSamplePending } from '../../data-directory.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import type { Colours } from '../../output/colour.js';
-import { CommandFailed, complaintOf, renderComplaint } from '../../output/errors.js';
+import { CommandFailed, errorReportOf, renderError } from '../../output/errors.js';
 import { shellWord } from '../../output/shell-word.js';
 import { nodeProblems, problemsOf } from '../../status/problems.js';
 import type { Terminal } from '../../terminal.js';
-import type { AroundStore } from './around.js';
+import type { SidecarRunner } from './around.js';
 import type { ClusterFile } from './cluster-file.js';
 import { newInFile, othersOf } from './file-node.js';
 import { unfinishedIn } from './half-made.js';
@@ -30,7 +30,7 @@ export interface StartOptions {
   readonly file: ClusterFile;
   readonly restart: boolean;
   readonly sample: boolean;
-  readonly patienceMs: number;
+  readonly readyTimeoutMs: number;
 }
 
 export interface StartMachine {
@@ -52,7 +52,7 @@ export interface StartMachine {
   readonly wait: (ms: number) => Promise<void>;
   readonly signals: Omit<StopSignals, 'release'>;
   /** The services and the sandbox bank. If absent, only the nodes run. */
-  readonly around?: AroundStore | undefined;
+  readonly sidecars?: SidecarRunner | undefined;
 }
 
 const STOP_TIMEOUT_MS = 30_000;
@@ -100,7 +100,7 @@ class Start {
       }
       await this.#present(readiness, startedMs);
     } catch (error) {
-      await this.#machine.around?.stop();
+      await this.#machine.sidecars?.stop();
       await this.#supervisor.stop(STOP_TIMEOUT_MS);
       throw error;
     }
@@ -135,7 +135,7 @@ class Start {
   }
 
   #waitUntilReady(): Promise<Readiness> {
-    const { file, patienceMs } = this.#options;
+    const { file, readyTimeoutMs: patienceMs } = this.#options;
     const { connect, nowMs, wait, signals } = this.#machine;
     let lastReported = '';
     return waitUntilReady({
@@ -150,8 +150,8 @@ class Start {
       },
       nowMs,
       wait,
-      patienceMs,
-      given: () => {
+      timeoutMs: patienceMs,
+      abortReason: () => {
         if (signals.isAsked()) return 'it was stopped';
         return this.#reasonToGiveUp();
       },
@@ -184,7 +184,7 @@ class Start {
     try {
       const { view, published } = await this.#withSample(readiness);
       const lines = await client.tickets.lines();
-      const services = await this.#machine.around?.start(client, this.#isFirst);
+      const services = await this.#machine.sidecars?.start(client, this.#isFirst);
       terminal.out(
         renderScreen(
           {
@@ -230,7 +230,7 @@ class Start {
       published = await this.#machine.publishSample(ready.client, firstDate);
       unmarkSamplePending(data);
     } catch (error) {
-      this.#warn(renderComplaint(complaintOf(error, true), this.#machine.colours));
+      this.#warn(renderError(errorReportOf(error, true), this.#machine.colours));
       return { view: ready.view, published: undefined };
     }
     const again = await this.#waitUntilReady();
@@ -264,7 +264,7 @@ class Start {
   async #stop(): Promise<ExitCode> {
     this.#say('stopping all nodes\n');
     void this.#machine.signals.insisted.then(() => this.#supervisor.kill());
-    await this.#machine.around?.stop();
+    await this.#machine.sidecars?.stop();
     const outcome = await this.#supervisor.stop(STOP_TIMEOUT_MS);
     this.#say(
       outcome === 'stopped'

@@ -14,14 +14,14 @@ import { holdsJoinedNode } from '../join/joined-node.js';
 
 const MARKS = '.initialising';
 
-export type Making = 'init' | 'restore';
+export type InitOperation = 'init' | 'restore';
 
 /**
  * Returns, by node id, the operation that began to create the node's directory and did not finish. The directory of any other
  * node is either complete or absent.
  */
-export async function unfinishedIn(data: string): Promise<ReadonlyMap<string, Making>> {
-  const found = new Map<string, Making>();
+export async function unfinishedIn(data: string): Promise<ReadonlyMap<string, InitOperation>> {
+  const found = new Map<string, InitOperation>();
   const text = readIfThere(join(data, MARKS)) ?? '';
   for (const [, by, named] of text.matchAll(/^(init|restore) was not finished(?:: (.+))?$/gm)) {
     // Older versions wrote no node id, so their marker may refer to any store in the directory.
@@ -32,7 +32,11 @@ export async function unfinishedIn(data: string): Promise<ReadonlyMap<string, Ma
 }
 
 /** Adds markers durably. Call it before creating any directory, so that a partial directory is never taken for a complete one. */
-export async function markInitialising(data: string, by: Making, nodes: readonly string[]): Promise<void> {
+export async function markInitialising(
+  data: string,
+  by: InitOperation,
+  nodes: readonly string[],
+): Promise<void> {
   const marks = await unfinishedIn(data);
   await writeMarks(data, [...marks, ...nodes.map((node) => [node, by] as const)]);
 }
@@ -46,7 +50,7 @@ export async function unmarkInitialising(data: string, nodes: readonly string[])
   );
 }
 
-async function writeMarks(data: string, marks: readonly (readonly [string, Making])[]): Promise<void> {
+async function writeMarks(data: string, marks: readonly (readonly [string, InitOperation])[]): Promise<void> {
   const path = join(data, MARKS);
   const lines = [...new Map(marks)].map(([node, by]) => `${by} was not finished: ${node}\n`);
   if (lines.length > 0) return writeDurably(path, lines.join(''));

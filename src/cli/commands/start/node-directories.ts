@@ -12,7 +12,7 @@ export interface NodePlace {
   readonly directory: string;
 }
 
-export type Found = 'new' | 'complete';
+export type DirectoryState = 'new' | 'complete';
 
 /** True if the directory exists and has content. An unused mount point, which holds only lost+found, counts as empty. */
 export function holdsAnything(directory: string): boolean {
@@ -28,7 +28,7 @@ export function holdsAnything(directory: string): boolean {
 export function inspectDirectories(
   nodes: readonly NodePlace[],
   exists: (directory: string) => boolean = holdsAnything,
-): Found {
+): DirectoryState {
   const missing = nodes.filter((node) => !exists(node.directory));
   if (missing.length === nodes.length) return 'new';
   if (missing.length === 0) return 'complete';

@@ -13,7 +13,7 @@ const address = (port: number): Address => ({
   use: 'client',
   host: '127.0.0.1',
   port,
-  chosen: 'here',
+  configuredIn: 'here',
 });
 
 async function refusal(work: Promise<void>): Promise<CommandFailed> {

@@ -15,12 +15,12 @@ export interface Address {
   readonly host: string;
   readonly port: number;
   /** Where the user can set a different address, such as "in the cluster file". It appears in error messages. */
-  readonly chosen: string;
+  readonly configuredIn: string;
 }
 
 /**
  * Returns the addresses that a node will listen on. It omits those with port 0, because the system then picks a free port.
- * @param chosen Gives `Address.chosen` for each use (peer, client or http).
+ * @param chosen Gives `Address.configuredIn` for each use (peer, client or http).
  */
 export function addressesOf(
   node: ListeningNode,
@@ -65,7 +65,7 @@ export async function checkPortsFree(
     if (code !== 'EADDRINUSE') {
       throw new CommandFailed('PORT_UNUSABLE', `${where}, ${what}, cannot be listened on: ${code}`, {
         exitCode,
-        next: `give the node another address ${address.chosen}`,
+        next: `give the node another address ${address.configuredIn}`,
         metadata: { address: where, node: address.node, code },
       });
     }
@@ -77,8 +77,8 @@ export async function checkPortsFree(
         exitCode,
         next:
           holder === undefined
-            ? `find the process that listens there (ss -ltnp 'sport = :${address.port}', or lsof -i :${address.port}) and stop it, or choose another port ${address.chosen}`
-            : `${/railkv|main\.js/.test(holder.command) ? `railkv is already running there: use it (railkv status), or ` : ''}stop it (kill ${holder.pid}), or choose another port ${address.chosen}`,
+            ? `find the process that listens there (ss -ltnp 'sport = :${address.port}', or lsof -i :${address.port}) and stop it, or choose another port ${address.configuredIn}`
+            : `${/railkv|main\.js/.test(holder.command) ? `railkv is already running there: use it (railkv status), or ` : ''}stop it (kill ${holder.pid}), or choose another port ${address.configuredIn}`,
         metadata: {
           address: where,
           node: address.node,

@@ -12,9 +12,9 @@ export interface ReadinessOptions {
   readonly onWaiting: (what: string) => void;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Returns a reason to abort the wait, or undefined to keep waiting. */
-  readonly given: () => string | undefined;
+  readonly abortReason: () => string | undefined;
 }
 
 export type Readiness =
@@ -26,11 +26,11 @@ const POLL_MS = 100;
 const FIRST_GROUPS = [0, 1] as const;
 
 export async function waitUntilReady(options: ReadinessOptions): Promise<Readiness> {
-  const deadline = options.nowMs() + options.patienceMs;
+  const deadline = options.nowMs() + options.timeoutMs;
   let client: RailkvClient | undefined;
   let missing = 'no node answers yet';
   for (;;) {
-    const given = options.given();
+    const given = options.abortReason();
     if (given !== undefined) missing = given;
     if (given !== undefined || options.nowMs() > deadline) break;
     try {

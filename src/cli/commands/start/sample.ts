@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import { CommandFailed } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
-import { formatSpan, plural } from '../../output/quantities.js';
+import { formatElapsed, plural } from '../../output/quantities.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
 import { publishTimetable } from '../../timetable/publish/publish.js';
@@ -57,7 +57,7 @@ export async function publishSample({
   const tally = await publishing.finally(() => progress.stop());
   check(tally, feed);
   const days = plan.dates;
-  return `sample timetable published: ${plural(tally.published + tally.alreadyThere, 'run')} on ${plural(tally.lines, 'line')}, ${days[0]?.date ?? ''} to ${days.at(-1)?.date ?? ''}, in ${formatSpan(tally.elapsedMs)}`;
+  return `sample timetable published: ${plural(tally.published + tally.alreadyThere, 'run')} on ${plural(tally.lines, 'line')}, ${days[0]?.date ?? ''} to ${days.at(-1)?.date ?? ''}, in ${formatElapsed(tally.elapsedMs)}`;
 }
 
 function check(tally: Tally, feed: string): void {

@@ -4,7 +4,7 @@
  */
 import type { ConfiguredNode } from '../../../server/config/cluster-config.js';
 import type { Colours } from '../../output/colour.js';
-import { formatSpan, plural } from '../../output/quantities.js';
+import { formatElapsed, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import type { ClusterView } from '../../status/cluster-view.js';
 import type { Problem } from '../../status/problems.js';
@@ -48,7 +48,7 @@ export function renderScreen(screen: Screen, colours: Colours): string {
     '\n  Try next, in another terminal:\n',
     ...screen.tryNext.map((command) => `    ${colours.cyan(command)}\n`),
     '\n',
-    `ready: ${plural(screen.pids.size, 'node')}, ${plural(view.groups.length, 'group')} with leaders in ${formatSpan(screen.elapsedMs)}; Ctrl-C stops all\n`,
+    `ready: ${plural(screen.pids.size, 'node')}, ${plural(view.groups.length, 'group')} with leaders in ${formatElapsed(screen.elapsedMs)}; Ctrl-C stops all\n`,
   ].join('');
 }
 

@@ -6,12 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { listenForStop } from '../../../server/main/stop-signals.js';
 import { type Cli, examples } from '../../cli.js';
-import { parseSpan } from '../../dates.js';
+import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
-import { Around } from './around.js';
+import { Sidecars } from './around.js';
 import { type ClusterFile, readClusterFile } from './cluster-file.js';
 import { createNodes } from './create-nodes.js';
 import { makeFirstClusterFile } from './first-cluster-file.js';
@@ -20,7 +20,7 @@ import { spawnServe } from './node-process.js';
 import { checkPortsFree, freePort } from './ports.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { operatorCertificate, operatorSecurity, secureCluster } from './secure-cluster.js';
-import { namingCluster } from './suggestions.js';
+import { clusterExport } from './suggestions.js';
 
 interface StartValues {
   readonly config?: string;
@@ -82,7 +82,7 @@ export function addStart(parent: Command, cli: Cli): void {
               file,
               restart: values.restart === true,
               sample: values.sample,
-              patienceMs: parseSpan(values.wait),
+              readyTimeoutMs: parseDurationFlag(values.wait),
             },
             {
               terminal,
@@ -90,7 +90,7 @@ export function addStart(parent: Command, cli: Cli): void {
               version: host.version,
               today,
               command: commandName(host),
-              prelude: [...namingCluster(values.config, given.config.nodes), ...preludeOf(file)],
+              prelude: [...clusterExport(values.config, given.config.nodes), ...preludeOf(file)],
               spawn: spawnServe(host.main),
               checkPorts: checkPortsFree,
               createNodes: (file, beforeLast) => createNodes(file, host.version, beforeLast),
@@ -100,7 +100,7 @@ export function addStart(parent: Command, cli: Cli): void {
               nowMs: () => performance.now(),
               wait,
               signals,
-              around: values.services ? aroundOf(file, host, terminal) : undefined,
+              sidecars: values.services ? sidecarsOf(file, host, terminal) : undefined,
             },
           );
           return { human: '', json: {}, exitCode };
@@ -111,11 +111,11 @@ export function addStart(parent: Command, cli: Cli): void {
     );
 }
 
-function aroundOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): Around {
+function sidecarsOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): Sidecars {
   const samples = join(packageRoot(main), 'examples');
   const fares = join(samples, 'sample-fares');
   const rules = join(samples, 'sample-rules.yaml');
-  return new Around({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
+  return new Sidecars({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
 }
 
 /** Returns the export that other commands need in order to connect to a secure cluster. */

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { namingCluster } from './suggestions.js';
+import { clusterExport } from './suggestions.js';
 
 const nodes = [{ client: '127.0.0.1:17201' }, { client: '127.0.0.1:17202' }];
 
 it('suggests an export when other commands would not find this cluster', () => {
-  expect(namingCluster('/srv/other.yaml', nodes)).toEqual([
+  expect(clusterExport('/srv/other.yaml', nodes)).toEqual([
     'export RAILKV_CLUSTER=127.0.0.1:17201,127.0.0.1:17202',
   ]);
-  expect(namingCluster('./cluster.yaml', nodes)).toEqual([]);
-  expect(namingCluster(undefined, nodes)).toEqual([]);
+  expect(clusterExport('./cluster.yaml', nodes)).toEqual([]);
+  expect(clusterExport(undefined, nodes)).toEqual([]);
 });

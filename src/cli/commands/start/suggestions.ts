@@ -27,7 +27,7 @@ export async function suggestCommands(
 }
 
 /** Returns the export that points other commands to this cluster, unless they find it through ./cluster.yaml anyway. */
-export function namingCluster(
+export function clusterExport(
   config: string | undefined,
   nodes: readonly { readonly client: string }[],
 ): string[] {

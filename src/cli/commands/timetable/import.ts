@@ -7,7 +7,7 @@ import { EXIT, type ExitCode } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
-import { outlineJson, renderOutline, sayNothing } from '../../timetable/publish/outline.js';
+import { nothingToPublish, outlineJson, renderOutline } from '../../timetable/publish/outline.js';
 import { publishTimetable } from '../../timetable/publish/publish.js';
 import { checkRailway } from '../../timetable/publish/same-railway.js';
 import { readSource, registrations } from '../../timetable/publish/source.js';
@@ -15,9 +15,9 @@ import {
   newTally,
   refusedRuns,
   renderTally,
-  sayLeft,
   type Tally,
   tallyJson,
+  unpublishedAdvice,
 } from '../../timetable/publish/tally.js';
 import type { TimetablePlan } from '../../timetable/timetable-plan.js';
 import { MODES, type Mode } from '../../timetable/transport-mode.js';
@@ -126,7 +126,7 @@ export function addImport(timetable: Command, cli: Cli): void {
           const past = isPast(plan, invocation);
           return {
             human: renderOutline(plan),
-            ...(plan.runCount === 0 ? sayNothing(plan) : past ? pastDatesWarning(plan) : {}),
+            ...(plan.runCount === 0 ? nothingToPublish(plan) : past ? pastDatesWarning(plan) : {}),
             json: { dryRun: true, allInThePast: past, feed: outlineJson(plan) },
             exitCode: plan.runCount === 0 ? EXIT.usage : EXIT.ok,
           };
@@ -135,7 +135,7 @@ export function addImport(timetable: Command, cli: Cli): void {
         if (plan.runCount === 0)
           return {
             human: '',
-            ...sayNothing(plan),
+            ...nothingToPublish(plan),
             json: { ...tallyJson(newTally()), allInThePast: false, feed: outlineJson(plan) },
             exitCode: EXIT.usage,
           };
@@ -206,7 +206,7 @@ const pastDatesWarning = ({ dates }: TimetablePlan) => ({
 });
 
 function result(plan: TimetablePlan, tally: Tally, past: boolean): Result {
-  const left = sayLeft(tally);
+  const left = unpublishedAdvice(tally);
   const warning = past ? pastDatesWarning(plan) : undefined;
   const next = [left.next, warning?.next].filter(Boolean).join('\n');
   return {

@@ -4,7 +4,7 @@ import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, isoIn } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { onMeantDate } from '../../meant-date.js';
+import { onLocalDate } from '../../meant-date.js';
 import { clusterOptions, parseCount, readOption, timezoneOption } from '../../options.js';
 import { timeOfDay } from '../../output/order.js';
 import { formatJourney, plural } from '../../output/quantities.js';
@@ -99,7 +99,7 @@ async function listRuns(client: RailkvClient, asked: RunsAsked, invocation: Invo
   const { date, answer } =
     asked.date === undefined
       ? { date: undefined, answer: await ask() }
-      : await onMeantDate(asked.date, invocation, ask, ({ runs: [run] }) => run && fromZone(run));
+      : await onLocalDate(asked.date, invocation, ask, ({ runs: [run] }) => run && fromZone(run));
   const { runs, more } = answer;
   const table = renderTable(
     ['TRAIN', 'DATE', 'FROM', 'DEPARTS', 'TO', 'ARRIVES', right('TAKES'), right('STOPS')],

@@ -3,7 +3,7 @@
 import type { HotName, NodeTraffic } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 
-export interface Look {
+export interface Sample {
   /** The counters of each node that responded, by node id. */
   readonly nodes: ReadonlyMap<string, NodeTraffic>;
   readonly silent: readonly string[];
@@ -42,7 +42,7 @@ const DONE = 'DONE';
 const FIRST_BUCKET_MS = 0.1;
 const BUCKET_GROWTH = 1.5;
 
-export function ratesBetween(before: Look, now: Look): Rates {
+export function ratesBetween(before: Sample, now: Sample): Rates {
   const spans = [...now.nodes.values()]
     .sort((a, b) => compareText(a.nodeId, b.nodeId))
     .map((node) => spanOf(before.nodes.get(node.nodeId), node));

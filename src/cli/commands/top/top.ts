@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type NodeTraffic, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { type Cli, examples } from '../../cli.js';
-import { isoIn, parseSpan } from '../../dates.js';
+import { isoIn, parseDurationFlag } from '../../dates.js';
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { throwWhereAllRefuse } from '../../status/caller-refused.js';
 import { UsageError } from '../../usage-error.js';
-import { type Look, type Rates, ratesBetween } from './rates.js';
+import { type Rates, ratesBetween, type Sample } from './rates.js';
 import { renderTop } from './screen.js';
 
 const NOTES = `Rates cover the time between two samples. Latencies are measured on the nodes and exclude the network. The busiest lines, trains
@@ -46,7 +46,7 @@ export function addTop(parent: Command, cli: Cli): void {
 }
 
 async function watch(invocation: Invocation, values: TopValues) {
-  const everyMs = parseSpan(values.every);
+  const everyMs = parseDurationFlag(values.every);
   if (everyMs < EVERY_MIN_MS)
     throw new UsageError(`--every ${values.every} is too short`, 'give at least --every 100ms');
   const samples =
@@ -74,7 +74,7 @@ async function watch(invocation: Invocation, values: TopValues) {
   return { human: '', json: undefined, exitCode: before.silent.length === 0 ? EXIT.ok : EXIT.attention };
 }
 
-async function sampleNodes(client: RailkvClient): Promise<Look> {
+async function sampleNodes(client: RailkvClient): Promise<Sample> {
   const nodes = await client.cluster.nodes({ timeoutMs: NODE_TIMEOUT_MS });
   const answers = await Promise.all(
     nodes.map(async ({ nodeId }): Promise<readonly [string, NodeTraffic | RailkvError]> => {

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Coach } from '../../../client/index.js';
 import { trainPattern } from './train-pattern.js';
 
-export interface TrainAsked {
+export interface LayoutQuery {
   readonly line: string;
   /** The feed's route_id, or an empty string if there is none. */
   readonly route: string;
@@ -17,7 +17,7 @@ export interface SeatLayouts {
   /** The layouts by name, in file order. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
   /** Returns the layout of the first matching rule, or undefined if no rule matches. */
-  layoutOf(train: TrainAsked): SeatLayout | undefined;
+  layoutOf(train: LayoutQuery): SeatLayout | undefined;
 }
 
 export interface SeatLayout {
@@ -127,7 +127,7 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
     Object.entries(file.layouts).map(([name, value]) => [name, seatLayout(name, value)]),
   );
   const rules = file.rules.map((value) => ({ ...value, patterns: value.trains?.map(trainPattern) }));
-  const layoutOf = ({ line, route, train }: TrainAsked): SeatLayout | undefined => {
+  const layoutOf = ({ line, route, train }: LayoutQuery): SeatLayout | undefined => {
     const fits = rules.find(
       (value) =>
         (value.lines?.includes(line) ?? true) &&

@@ -34,7 +34,7 @@ export function renderOutline(plan: TimetablePlan): string {
 }
 
 /** Returns the error and the next step for a feed whose runs were all rejected. */
-export function sayNothing(plan: TimetablePlan): Pick<Result, 'aside' | 'next'> {
+export function nothingToPublish(plan: TimetablePlan): Pick<Result, 'aside' | 'next'> {
   const [most] = plan.refused;
   const next =
     most?.reason === 'NO_LAYOUT'

@@ -10,7 +10,7 @@ import { isAlike } from '../../../proto/station-names.js';
 import { numbersOf } from '../../../proto/train-names.js';
 import type { PlannedRun } from '../timetable-plan.js';
 
-export class PresentRuns {
+export class PublishedRuns {
   readonly #byName = new Map<string, RunSummary>();
   /** The published runs by date and train number. A train with several numbers is listed under each. */
   readonly #byNumber = new Map<string, Set<RunSummary>>();
@@ -93,7 +93,7 @@ export class PresentRuns {
   #exactMatch(plan: PlannedRun): RunSummary | undefined {
     const there = this.#byName.get(nameOf(plan.run));
     if (there !== undefined) return there;
-    const same = this.#withSameNumber(plan).filter((other) => looksLike(other, plan));
+    const same = this.#withSameNumber(plan).filter((other) => hasSameSchedule(other, plan));
     const onLine = same.filter(({ run }) => run.line === plan.run.line);
     const isBetween = (other: RunSummary): boolean => hasSameTermini(other, plan);
     // Compare the termini too, because two trains with one number may run in opposite directions at the same times.
@@ -122,7 +122,7 @@ const minutesApart = (there: RunSummary, { dayStartMs, stops: [first] }: RunPlan
   Math.abs(there.departureMs - dayStartMs - 1_000 * (first?.departureS ?? 0)) / 60_000;
 
 /** True if a published run has the plan's departure, arrival and number of stops. A run summary has no seats to compare. */
-export function looksLike(there: RunSummary, plan: RunPlan): boolean {
+export function hasSameSchedule(there: RunSummary, plan: RunPlan): boolean {
   const first = plan.stops[0];
   const last = plan.stops.at(-1);
   return (
@@ -136,7 +136,7 @@ export function looksLike(there: RunSummary, plan: RunPlan): boolean {
  * True if the published run forbids boarding or alighting at as many stops as the plan does. A run that was published without
  * these restrictions sells journeys that passengers are not allowed to make.
  */
-export function isAsClosed({ closedStops = 0 }: RunSummary, { stops }: RunPlan): boolean {
+export function hasSameClosedStops({ closedStops = 0 }: RunSummary, { stops }: RunPlan): boolean {
   return closedStops === stops.filter((stop) => stop.boarding === 'none' || stop.alighting === 'none').length;
 }
 

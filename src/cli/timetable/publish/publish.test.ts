@@ -10,7 +10,7 @@ import {
 import { each, fakeClient } from '../../testing/fakes.js';
 import { samplePlan } from '../../testing/samples.js';
 import { LINES_PER_BATCH, type PublishOptions, publicationId, publishTimetable } from './publish.js';
-import { refusedRuns, renderTally, sayLeft } from './tally.js';
+import { refusedRuns, renderTally, unpublishedAdvice } from './tally.js';
 
 const lineOf = (line: string) => ({ line, name: line, stations: [{ code: 'VNP', name: '北京南' }] });
 const summaryOf = (plan: RunPlan) => ({
@@ -87,7 +87,7 @@ async function publish(
       return Promise.resolve();
     },
     onProgress: (done) => void progress.push(done),
-    patienceMs: 5_000,
+    giveUpAfterMs: 5_000,
   });
   return { tally, progress, time };
 }
@@ -258,7 +258,9 @@ describe('an import', () => {
     const { tally } = await publish(['jinghu'], [kept!], there, { whole });
     expect(tally.cancelled.map(({ train }) => train)).toEqual(['G7', 'G2']);
     expect(renderTally(tally)).toContain('2 runs on sale that this timetable does not have on that date:');
-    expect(sayLeft(tally).next).toContain('railkv sale close --line jinghu --train G2 --date 2026-12-01');
+    expect(unpublishedAdvice(tally).next).toContain(
+      'railkv sale close --line jinghu --train G2 --date 2026-12-01',
+    );
     expect((await publish(['jinghu'], [kept!], there)).tally.cancelled).toEqual([]);
   });
 
@@ -344,10 +346,10 @@ describe('an import', () => {
     });
     expect(tally).toMatchObject({ published: 0, left: 2 });
     expect(time).toBeGreaterThan(5_000);
-    expect(sayLeft(tally).aside).toContain(
+    expect(unpublishedAdvice(tally).aside).toContain(
       'error: 2 runs left: the cluster stopped responding: nobody answers',
     );
-    expect(sayLeft(tally).next).toContain('run the same import again');
+    expect(unpublishedAdvice(tally).next).toContain('run the same import again');
   });
 
   it('does not try each of thousands of runs once it has given up', async () => {

@@ -14,11 +14,11 @@ import {
   type RunSummary,
 } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
-import { ALSO_MAX } from '../../../proto/station-names.js';
+import { ALTERNATIVE_NAMES_MAX } from '../../../proto/station-names.js';
 import { inParallel } from '../../in-parallel.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
-import { isAsClosed, looksLike, nameOf, PresentRuns } from './present-runs.js';
-import type { Former } from './same-railway.js';
+import { hasSameClosedStops, hasSameSchedule, nameOf, PublishedRuns } from './present-runs.js';
+import type { FormerNames } from './same-railway.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
@@ -45,7 +45,7 @@ export interface PublishOptions {
    */
   readonly whole?: Pick<TimetablePlan, 'dates' | 'idleLines' | 'leavesOut'>;
   /** Runs before anything is changed, and throws if the lines must not be registered. */
-  readonly check?: () => Promise<Former>;
+  readonly check?: () => Promise<FormerNames>;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly onProgress: (done: number, note: string) => void;
@@ -54,7 +54,7 @@ export interface PublishOptions {
    * nothing else triggers a progress update while the cluster does not respond.
    */
   readonly everySecond?: (tick: () => void) => () => void;
-  readonly patienceMs?: number;
+  readonly giveUpAfterMs?: number;
 }
 
 /** @throws RailkvError when the lines cannot be registered */
@@ -74,7 +74,7 @@ class Publication {
 
   constructor(options: PublishOptions) {
     this.#options = options;
-    this.#giveUpAfterMs = options.patienceMs ?? GIVE_UP_AFTER_MS;
+    this.#giveUpAfterMs = options.giveUpAfterMs ?? GIVE_UP_AFTER_MS;
     this.#answeredMs = options.nowMs();
   }
 
@@ -107,7 +107,7 @@ class Publication {
     return this.#options.nowMs() - this.#answeredMs > this.#giveUpAfterMs;
   }
 
-  async #registerLines(formerNames: Former['names'] = new Map()): Promise<void> {
+  async #registerLines(formerNames: FormerNames['names'] = new Map()): Promise<void> {
     const { client } = this.#options;
     const lines = this.#options.lines.map((line) => ({
       ...line,
@@ -115,7 +115,7 @@ class Publication {
         const former = formerNames.get(station.code);
         return former === undefined
           ? station
-          : { ...station, also: [former, ...(station.also ?? [])].slice(0, ALSO_MAX) };
+          : { ...station, also: [former, ...(station.also ?? [])].slice(0, ALTERNATIVE_NAMES_MAX) };
       }),
     }));
     for (let at = 0; at < lines.length; at += LINES_PER_BATCH) {
@@ -128,9 +128,9 @@ class Publication {
   }
 
   /** Fetches the summaries of the runs that are already published on these lines. */
-  async #listPresent(lines: Iterable<string>): Promise<PresentRuns> {
+  async #listPresent(lines: Iterable<string>): Promise<PublishedRuns> {
     const { client } = this.#options;
-    const present = new PresentRuns();
+    const present = new PublishedRuns();
     const list = async (line: string): Promise<void> => {
       for await (const summary of client.tickets.runs(line, { read: 'linearizable' })) present.add(summary);
     };
@@ -148,7 +148,7 @@ class Publication {
   }
 
   /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
-  async #findCancelled(present: PresentRuns, lines: readonly string[]): Promise<void> {
+  async #findCancelled(present: PublishedRuns, lines: readonly string[]): Promise<void> {
     const { client, whole, nowMs } = this.#options;
     if (whole === undefined || this.#tally.left > 0) return;
     const dates = new Set(whole.dates.map(({ date }) => date));
@@ -164,12 +164,12 @@ class Publication {
     this.#tally.cancelled.sort((a, b) => compareText(nameOf(a), nameOf(b)));
   }
 
-  async #publishRuns(present: PresentRuns): Promise<void> {
+  async #publishRuns(present: PublishedRuns): Promise<void> {
     this.#answeredMs = this.#options.nowMs();
     await inParallel(this.#options.runs(), RUNS_IN_FLIGHT, async (plan) => {
       const there = present.find(plan);
       if (there === undefined) await this.#publish(plan);
-      else if (looksLike(there, plan) && isAsClosed(there, plan)) this.#tally.alreadyThere += 1;
+      else if (hasSameSchedule(there, plan) && hasSameClosedStops(there, plan)) this.#tally.alreadyThere += 1;
       else this.#tally.otherPlan.push(nameOf(there.run));
       if (this.#tally.left > 0) return;
       this.#done += 1;

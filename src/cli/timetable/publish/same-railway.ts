@@ -29,14 +29,14 @@ export interface RailwayOptions {
 }
 
 /** The earlier line ids and station names under which the cluster may know this railway. */
-export interface Former {
+export interface FormerNames {
   /** Lines in the cluster that are not in the timetable but call at its stations. Some may be its lines under earlier ids. */
   readonly lines: readonly string[];
   /** The current name of each station that the timetable renames, by code. It is kept as an alias, because people still type it. */
   readonly names: ReadonlyMap<string, string>;
 }
 
-const NOTHING: Former = { lines: [], names: new Map() };
+const NOTHING: FormerNames = { lines: [], names: new Map() };
 
 /**
  * @throws CommandFailed OTHER_RAILWAY, which lists the conflicting ids
@@ -46,7 +46,7 @@ export async function checkRailway(
   client: RailkvClient,
   lines: readonly LineRegistration[],
   { railway, isRenamed = false }: RailwayOptions = {},
-): Promise<Former> {
+): Promise<FormerNames> {
   const known = new Map((await client.tickets.lines()).map(({ line, name }) => [line, name]));
   if (known.size === 0) return NOTHING;
   const stations = new Map(lines.flatMap((line) => line.stations.map((station) => [station.code, station])));

@@ -1,7 +1,7 @@
 /** Counts and renders the results of an import, with one example run for each rejection reason. */
 import type { RunKey } from '../../../client/index.js';
 import type { Json } from '../../output/json.js';
-import { formatSpan, plural } from '../../output/quantities.js';
+import { formatElapsed, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { nameOf } from './present-runs.js';
 
@@ -98,7 +98,7 @@ export function renderTally(tally: Tally): string {
   return [
     `${plural(tally.lines, 'line')} (${tally.created} new)\n`,
     `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
-    ` in ${formatSpan(tally.elapsedMs)}${rate}\n`,
+    ` in ${formatElapsed(tally.elapsedMs)}${rate}\n`,
     ...refusals,
     renderRuns('already published with a different plan, and left unchanged', tally.otherPlan),
     renderRuns('on sale that this timetable does not have on that date', tally.cancelled.map(nameOf)),
@@ -117,7 +117,7 @@ const closeSales = (runs: readonly RunKey[]): string =>
   ].join('\n');
 
 /** Returns the warnings and the next step for runs that differ, were cancelled, or remain to be published. */
-export function sayLeft({ otherPlan, cancelled, left, leftBecause }: Tally): {
+export function unpublishedAdvice({ otherPlan, cancelled, left, leftBecause }: Tally): {
   readonly aside: string;
   readonly next?: string;
 } {

@@ -7,7 +7,7 @@ import type { Sender } from '../../../store/tickets/command-entry.js';
 import type { Reply } from '../../node-api.js';
 
 /** The sender of a batch of commands, with its deadline and its reply callback. */
-export interface Asker extends Sender {
+export interface Requester extends Sender {
   /** On the monotonic clock. */
   readonly deadlineMs: number;
   readonly reply: Reply;
@@ -25,7 +25,7 @@ export class CommandPart {
   /** True if the request id was sent before, so that the command may already have run. */
   readonly maybeDone: boolean[] = [];
 
-  constructor(readonly asker: Asker) {}
+  constructor(readonly requester: Requester) {}
 
   add(
     command: Uint8Array,
@@ -87,7 +87,7 @@ export class Share {
       else if (answer.refusal?.reason === 'EPOCH_STALE') outcomes.push({ sequence, failure: stale() });
       else outcomes.push({ sequence, answer });
     }
-    this.part.asker.reply(outcomes);
+    this.part.requester.reply(outcomes);
   }
 
   fail(failure: pb.Failure.$Properties): void {
@@ -96,7 +96,7 @@ export class Share {
     const outcomes: pb.Outcome.$Properties[] = [];
     for (let i = this.from; i < this.to; i += 1)
       outcomes.push({ sequence: this.part.sequences[i] ?? 0, failure });
-    this.part.asker.reply(outcomes);
+    this.part.requester.reply(outcomes);
   }
 }
 

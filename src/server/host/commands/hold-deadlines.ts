@@ -6,7 +6,7 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DeadlineHeap } from './deadline-heap.js';
-import { NOBODY } from './proposals.js';
+import { NO_WAITER } from './proposals.js';
 
 /**
  * The delay before a retry if the wall clock was suspect or the group could not accept an entry. It is measured on the monotonic
@@ -53,7 +53,7 @@ export class HoldDeadlines {
     const replica = this.node.host.get(group);
     if (replica === undefined || !replica.isLeader) return;
     const wait = this.node.liveness.clockSuspect() || replica.inFlight.unapplied > 0;
-    const proposed = !wait && replica.propose(replica.machine.expireEntry(wallMs), NOBODY) === 'ok';
+    const proposed = !wait && replica.propose(replica.machine.expireEntry(wallMs), NO_WAITER) === 'ok';
     if (!proposed) this.#ordered.set(group, nowMs + RETRY_MS);
   }
 }

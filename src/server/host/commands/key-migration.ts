@@ -5,7 +5,7 @@
 import { LEVEL_OF } from '../../../proto/versions.js';
 import type { NodeView } from '../node-view.js';
 import type { Gates } from './gates.js';
-import { NOBODY, type TicketReplica } from './proposals.js';
+import { NO_WAITER, type TicketReplica } from './proposals.js';
 
 export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
   readonly roster: { led(): Iterable<TicketReplica> };
@@ -42,6 +42,6 @@ export class KeyMigration {
       this.#isStepPending = false;
     };
     const step = machine.migrationEntry(Math.floor(env.clock.wallMs()));
-    this.#isStepPending = replica.propose(step, { ...NOBODY, answered: ended, unknown: ended }) === 'ok';
+    this.#isStepPending = replica.propose(step, { ...NO_WAITER, answered: ended, unknown: ended }) === 'ok';
   }
 }

@@ -12,7 +12,7 @@ import type { GroupId } from '../../../raft/ids.js';
 const KEPT_MS = 10 * 60_000;
 const KEPT_MAX = 1_024;
 
-export class EndedChanges {
+export class CompletedChanges {
   /** The completion time of each request, oldest first. */
   readonly #ended = new Map<string, number>();
 

@@ -77,7 +77,7 @@ const splitAt = (key: Uint8Array | null | undefined, child: number | null | unde
 });
 
 /** Returns the node that must have a replica after the change, if any. */
-export function broughtTo(change: GroupChange): string | undefined {
+export function targetNode(change: GroupChange): string | undefined {
   if (change.kind === 'moveReplica') return change.to;
   return change.kind === 'addReplica' || change.kind === 'catchUp' ? change.node : undefined;
 }
@@ -103,7 +103,7 @@ export function contradicts(person: GroupChange, placement: GroupChange): boolea
     return person.node !== placement.node;
   if (person.kind === 'setAckQuorum' && placement.kind === 'setAckQuorum')
     return person.ackQuorum !== placement.ackQuorum;
-  return meet(takenFrom(person), broughtTo(placement)) || meet(broughtTo(person), takenFrom(placement));
+  return meet(takenFrom(person), targetNode(placement)) || meet(targetNode(person), takenFrom(placement));
 }
 
 const meet = (a: string | undefined, b: string | undefined): boolean => a !== undefined && a === b;

@@ -19,17 +19,10 @@ import type { PeerVersions } from '../peers/peer-versions.js';
 import { encodeMemberContext, type HostedReplica } from '../replica/hosted-replica.js';
 import { beginningAt } from '../replica/siblings.js';
 import { encodeSplitEntry } from '../replica/split-order.js';
-import { EndedChanges } from './ended-changes.js';
-import { broughtTo, type GroupChange, namedNodes } from './group-change.js';
-import {
-  byMajority,
-  type LeaderPicture,
-  planChange,
-  type Step,
-  type Votes,
-  votesAfter,
-} from './plan-change.js';
-import type { SplitPicture } from './plan-split.js';
+import { CompletedChanges } from './ended-changes.js';
+import { type GroupChange, namedNodes, targetNode } from './group-change.js';
+import { byMajority, type LeaderView, planChange, type Step, type Votes, votesAfter } from './plan-change.js';
+import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {
   readonly versions: PeerVersions;
@@ -48,7 +41,7 @@ export interface ChangeProgress {
 /** The origin of a change. An administrator (`person`) takes precedence over the placement driver. */
 export type ChangeBy = 'person' | 'placement';
 
-export interface Asking {
+export interface ChangeOptions {
   /** Only report what would be done. */
   readonly dryRun: boolean;
   /** The default is `person`. */
@@ -82,10 +75,10 @@ export class GroupChanges {
   readonly #open = new Map<GroupId, ActiveChange>();
   /** The number of voters after an administrator's change, which the placement driver is to adopt as the group's target. */
   readonly #wanted = new Map<GroupId, number>();
-  readonly #carriedOut: EndedChanges;
+  readonly #carriedOut: CompletedChanges;
 
   constructor(private readonly node: ChangingNode) {
-    this.#carriedOut = new EndedChanges(node.env.clock);
+    this.#carriedOut = new CompletedChanges(node.env.clock);
   }
 
   get size(): number {
@@ -96,7 +89,7 @@ export class GroupChanges {
    * Returns the target of the leadership transfer in progress, which the placement driver may not know yet, or 0 if there is
    * none.
    */
-  wish(replica: HostedReplica): ReplicaId {
+  requestedLeader(replica: HostedReplica): ReplicaId {
     const open = this.#open.get(replica.group);
     if (open?.change.kind !== 'transferLeader') return 0;
     const { node } = open.change;
@@ -107,7 +100,7 @@ export class GroupChanges {
   }
 
   /** Returns the split key if the group is waiting for the placement driver to assign an id to its child. */
-  splitWish({ group, meta }: HostedReplica): Uint8Array | undefined {
+  requestedSplitKey({ group, meta }: HostedReplica): Uint8Array | undefined {
     const change = this.#open.get(group)?.change;
     if (change?.kind !== 'splitGroup' || change.child !== 0) return undefined;
     const { range } = meta;
@@ -147,7 +140,7 @@ export class GroupChanges {
   ask(
     replica: HostedReplica,
     asked: GroupChange,
-    { dryRun, by = 'person', asker = '' }: Asking,
+    { dryRun, by = 'person', asker = '' }: ChangeOptions,
   ): ChangeProgress {
     const { group } = replica;
     const picture = this.#leaderView(replica, asked);
@@ -211,7 +204,7 @@ export class GroupChanges {
   #cancelIfStuck(replica: HostedReplica, key: string): void {
     const open = this.#open.get(replica.group);
     if (open === undefined || open.key === key) return;
-    const node = open.change.kind === 'transferLeader' ? open.change.node : broughtTo(open.change);
+    const node = open.change.kind === 'transferLeader' ? open.change.node : targetNode(open.change);
     if (node === undefined || this.node.liveness.isHeard(node)) return;
     if (replica.meta.configuration.votersOutgoing.length > 0) return;
     this.#open.delete(replica.group);
@@ -306,7 +299,7 @@ export class GroupChanges {
     if (replica.propose(entry, waiter) !== 'ok') open.ordered = false;
   }
 
-  #splitView({ group, meta }: HostedReplica, key: Uint8Array): SplitPicture {
+  #splitView({ group, meta }: HostedReplica, key: Uint8Array): SplitView {
     const { view, versions, host } = this.node;
     const placed = view.group(group);
     const reserved = placed && reservedChild(placed, key);
@@ -331,7 +324,7 @@ export class GroupChanges {
     };
   }
 
-  #leaderView(replica: HostedReplica, change: GroupChange): LeaderPicture {
+  #leaderView(replica: HostedReplica, change: GroupChange): LeaderView {
     const { group, meta, raft } = replica;
     const { view, liveness } = this.node;
     const progress = raft.progress.map(

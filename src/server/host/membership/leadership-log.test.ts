@@ -15,7 +15,7 @@ function begin() {
     leadership.note({ group, id: 1, isLeader: true, closed: false, members: MEMBERS, raft, ...rest });
   };
   const told = (): unknown[] => {
-    leadership.tell();
+    leadership.flush();
     return lines.splice(0);
   };
   return { note, told };

@@ -35,7 +35,7 @@ export class LeadershipLog {
   }
 
   /** Logs the changes since the last call. Called at every tick. */
-  tell(): void {
+  flush(): void {
     for (const [why, lost] of this.#lost)
       this.env.log.info({ why, terms: Object.fromEntries(lost) }, 'leadership lost');
     if (this.#gained.size > 0)

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { PlacedNode } from '../../../shard/descriptor.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { leaveWithoutTheGone } from './leave-joint.js';
+import { leaveJointWithoutLostNodes } from './leave-joint.js';
 
 const NODES: Readonly<Record<string, Pick<PlacedNode, 'health' | 'state'>>> = {
   live: { health: 'up', state: 'active' },
@@ -35,7 +35,7 @@ function joint(change: { readonly outgoing?: readonly number[]; readonly isCurre
         gone.push([...names, 'no member'].filter((_, at) => isGone(at + 1))),
     },
   } as unknown as HostedReplica;
-  leaveWithoutTheGone([replica], view);
+  leaveJointWithoutLostNodes([replica], view);
   return { gone, stirred };
 }
 

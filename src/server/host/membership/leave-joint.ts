@@ -10,7 +10,7 @@ import { lostIn } from '../../../shard/recoveries.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
 /** Checks the groups that this node leads. Called about once a second. */
-export function leaveWithoutTheGone(replicas: Iterable<HostedReplica>, view: PlacementView): void {
+export function leaveJointWithoutLostNodes(replicas: Iterable<HostedReplica>, view: PlacementView): void {
   const isGone = (name: string): boolean => {
     const node = view.node(name);
     return (

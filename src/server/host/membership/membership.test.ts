@@ -37,7 +37,7 @@ it('a replica that a split is creating right now gets no tombstone', async () =>
     schedule: (operation, complete) => {
       if (!told && operation.kind === 'write' && operation.target === 'state') {
         told = true;
-        membership.told([{ group: 3, replicaId: 1 }]);
+        membership.onRemovalNotices([{ group: 3, replicaId: 1 }]);
       }
       PROMPT_HOOKS.schedule(operation, complete);
     },

@@ -77,7 +77,7 @@ export class Membership {
   // --- a new replica ---
 
   /** Handles a message for a replica that is not running on this node, and creates the replica if that is safe. */
-  spokenTo(group: GroupId, { to, type }: Message, fromNode: string): void {
+  onMessageForAbsentReplica(group: GroupId, { to, type }: Message, fromNode: string): void {
     const leads = type === 'app' || type === 'heartbeat' || type === 'snap';
     if (!leads && type !== 'preVote' && type !== 'vote') return;
     const { store, installs, node } = this;
@@ -134,12 +134,12 @@ export class Membership {
   changed(replica: HostedReplica, gone: readonly Member[]): void {
     if (gone.length === 0 || !replica.isLeader) return;
     const tell = (): void => {
-      for (const { node, replica: id } of gone) this.tell(replica, id, node);
+      for (const { node, replica: id } of gone) this.notifyRemoved(replica, id, node);
     };
     replica.propose(NOTHING, { answered: tell, unknown() {}, expire() {} });
   }
 
-  tell(replica: HostedReplica, id: ReplicaId, node: string): void {
+  notifyRemoved(replica: HostedReplica, id: ReplicaId, node: string): void {
     if (!mayForget(replica, id)) return;
     const name = { group: replica.group, replicaId: id };
     if (node === this.node.config.nodeId) this.remove(replica.group, id);
@@ -147,7 +147,7 @@ export class Membership {
   }
 
   /** Answers another node that asks whether its replicas are still members. Only the removed ones are reported. */
-  asked(fromNode: string, names: readonly pb.ReplicaName.$Properties[]): void {
+  onMembershipQuery(fromNode: string, names: readonly pb.ReplicaName.$Properties[]): void {
     const removed = names.filter(({ group, replicaId }) => {
       const replica = this.node.host.get(group ?? 0);
       return replica !== undefined && mayForget(replica, replicaId ?? 0);
@@ -158,12 +158,12 @@ export class Membership {
       });
   }
 
-  told(names: readonly pb.ReplicaName.$Properties[]): void {
+  onRemovalNotices(names: readonly pb.ReplicaName.$Properties[]): void {
     for (const { group, replicaId } of names) this.remove(group ?? 0, replicaId ?? 0);
   }
 
   /** Asks other nodes whether the leaderless and the corrupt local replicas are still members. Called about once a second. */
-  ask(nowMs: number): void {
+  queryMembership(nowMs: number): void {
     const questions = new Map<string, pb.ReplicaName.$Properties[]>();
     const put = (group: GroupId, replica: ReplicaId, nodes: Iterable<string>): void => {
       for (const node of new Set(nodes)) {
@@ -230,7 +230,8 @@ export class Membership {
     if (this.node.host.get(group) !== undefined || this.#removing.has(group) || this.#damaged.has(group))
       return;
     // Skip a replica that a split is creating right now. It will ask by itself whether it is a member.
-    if (!this.#stopped && !this.store.isBeingBorn(group)) this.#startDeletion(group, undefined, replica);
+    if (!this.#stopped && !this.store.isSplitChildPending(group))
+      this.#startDeletion(group, undefined, replica);
   }
 
   async #delete(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): Promise<void> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../store/group-meta.js';
 import type { GroupChange } from './group-change.js';
-import { type LeaderPicture, planChange } from './plan-change.js';
+import { type LeaderView, planChange } from './plan-change.js';
 
 const LAST = 1_000;
 interface Copy {
@@ -13,7 +13,7 @@ interface Copy {
 }
 
 /** Copies on n1, n2 and so on, with replica ids in that order; n1 leads. */
-function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderPicture {
+function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
   const members: Member[] = copies.map(({ learner = false }, at) => ({
     replica: at + 1,
     node: `n${at + 1}`,

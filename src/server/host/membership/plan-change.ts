@@ -13,11 +13,11 @@ import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
 import type { Member } from '../../../store/group-meta.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
-import { broughtTo, type GroupChange, namedNodes } from './group-change.js';
-import { planSplit, type SplitPicture } from './plan-split.js';
+import { type GroupChange, namedNodes, targetNode } from './group-change.js';
+import { planSplit, type SplitView } from './plan-split.js';
 
 /** The leader's view of its group, which is the planner's input. */
-export interface LeaderPicture {
+export interface LeaderView {
   readonly group: number;
   readonly leader: ReplicaId;
   readonly configuration: Configuration;
@@ -38,7 +38,7 @@ export interface LeaderPicture {
   /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */
   readonly nextReplica: ReplicaId;
   /** Present only if the change is a split. */
-  readonly split: SplitPicture | undefined;
+  readonly split: SplitView | undefined;
 }
 
 export interface Votes {
@@ -70,13 +70,13 @@ export type Step =
 const refuse = (reason: Reason, message: string): Refused => ({ kind: 'refused', reason, message });
 const wait = (doing: string): Step => ({ kind: 'wait', doing });
 
-export function planChange(picture: LeaderPicture, change: GroupChange): Step {
+export function planChange(picture: LeaderView, change: GroupChange): Step {
   const unknown = namedNodes(change).find(
     (node) => picture.unknown.has(node) && memberOn(picture, node) === undefined,
   );
   if (unknown !== undefined)
     return refuse('NODE_NOT_FOUND', `the cluster has no node ${unknown}: railkv status lists them`);
-  const to = broughtTo(change);
+  const to = targetNode(change);
   if (to !== undefined && picture.removed.has(to))
     return refuse(
       'NODE_REMOVED',
@@ -103,7 +103,7 @@ export function planChange(picture: LeaderPicture, change: GroupChange): Step {
   }
 }
 
-function describeJoint({ configuration, members, heard }: LeaderPicture): string {
+function describeJoint({ configuration, members, heard }: LeaderView): string {
   const { voters, ackQuorum } = configuration;
   const text = `the group is in a joint configuration until ${ackQuorum} of the new voters have the change on disk`;
   const away = members
@@ -115,7 +115,7 @@ function describeJoint({ configuration, members, heard }: LeaderPicture): string
 }
 
 /** Returns the number of voters and the ack quorum after the change. It does not check that the change is valid. */
-export function votesAfter(picture: LeaderPicture, change: GroupChange): Votes {
+export function votesAfter(picture: LeaderView, change: GroupChange): Votes {
   const voters = new Set(
     picture.members
       .filter(({ replica }) => picture.configuration.voters.includes(replica))
@@ -143,7 +143,7 @@ export function votesAfter(picture: LeaderPicture, change: GroupChange): Votes {
 }
 
 /** Adapts a change for group 0, whose ack quorum is always a majority of its voters. */
-export function byMajority(picture: LeaderPicture, change: GroupChange): GroupChange | Refused {
+export function byMajority(picture: LeaderView, change: GroupChange): GroupChange | Refused {
   if (change.kind === 'transferLeader' || change.kind === 'catchUp') return change;
   if (change.kind === 'splitGroup')
     return refuse('SPLIT_IMPOSSIBLE', 'the placement driver is never split: name a group that carries lines');
@@ -157,16 +157,16 @@ export function byMajority(picture: LeaderPicture, change: GroupChange): GroupCh
   return { ...change, ackQuorum: majority };
 }
 
-const memberOn = (picture: LeaderPicture, node: string): Member | undefined =>
+const memberOn = (picture: LeaderView, node: string): Member | undefined =>
   picture.members.find((member) => member.node === node);
 
-const isVoter = (picture: LeaderPicture, member: Member | undefined): boolean =>
+const isVoter = (picture: LeaderView, member: Member | undefined): boolean =>
   member !== undefined && picture.configuration.voters.includes(member.replica);
 
 type Decision = Omit<Extract<Step, { kind: 'propose' }>, 'kind'>;
 
 /** Plans a change of the voters or the ack quorum, after checking that it is valid and leaves enough working voters. */
-function decide(picture: LeaderPicture, decision: Decision): Step {
+function decide(picture: LeaderView, decision: Decision): Step {
   const { configuration, members, group } = picture;
   const voters = new Set(configuration.voters);
   for (const { type, replica } of decision.changes) {
@@ -214,7 +214,7 @@ function decide(picture: LeaderPicture, decision: Decision): Step {
  * @returns a `wait` step, or undefined if the change may proceed
  */
 function enoughCaughtUp(
-  picture: LeaderPicture,
+  picture: LeaderView,
   { changes }: Decision,
   voters: readonly ReplicaId[],
   ackQuorum: number,
@@ -234,7 +234,7 @@ function enoughCaughtUp(
 }
 
 /** @returns a readable reason why a replica is not caught up, or undefined if it is */
-function lagOf(picture: LeaderPicture, { replica, node }: Member): string | undefined {
+function lagOf(picture: LeaderView, { replica, node }: Member): string | undefined {
   if (replica === picture.leader) return undefined;
   if (!picture.heard.has(node)) return `${node} does not respond`;
   if (picture.damaged.has(node)) return `the replica on ${node} is damaged`;
@@ -246,7 +246,7 @@ function lagOf(picture: LeaderPicture, { replica, node }: Member): string | unde
 }
 
 /** Returns the next step towards an up-to-date replica on `node`, or the member itself once it has caught up. */
-function bring(picture: LeaderPicture, node: string): Step | Member {
+function bring(picture: LeaderView, node: string): Step | Member {
   const member = memberOn(picture, node);
   if (member === undefined) {
     if (!picture.heard.has(node))
@@ -264,7 +264,7 @@ function bring(picture: LeaderPicture, node: string): Step | Member {
   return lag === undefined ? member : wait(lag);
 }
 
-function catchUp(picture: LeaderPicture, node: string): Step {
+function catchUp(picture: LeaderView, node: string): Step {
   const member = memberOn(picture, node);
   if (member === undefined)
     return refuse('NOT_A_MEMBER', `node ${node} no longer has a replica of group ${picture.group}`);
@@ -272,7 +272,7 @@ function catchUp(picture: LeaderPicture, node: string): Step {
   return 'kind' in brought ? brought : { kind: 'done' };
 }
 
-function add(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'addReplica' }>): Step {
+function add(picture: LeaderView, change: Extract<GroupChange, { kind: 'addReplica' }>): Step {
   const { node, ackQuorum } = change;
   const member = memberOn(picture, node);
   if (isVoter(picture, member)) {
@@ -292,7 +292,7 @@ function add(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'addRe
 }
 
 function promotion(
-  picture: LeaderPicture,
+  picture: LeaderView,
   member: Member | undefined,
   ackQuorum: number,
   node: string,
@@ -306,7 +306,7 @@ function promotion(
   };
 }
 
-function remove(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
+function remove(picture: LeaderView, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
   const { node, ackQuorum } = change;
   const member = memberOn(picture, node);
   if (member === undefined) return { kind: 'done' };
@@ -322,7 +322,7 @@ function remove(picture: LeaderPicture, change: Extract<GroupChange, { kind: 're
   return handOver(picture, member) ?? step;
 }
 
-function move(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'moveReplica' }>): Step {
+function move(picture: LeaderView, change: Extract<GroupChange, { kind: 'moveReplica' }>): Step {
   const { from, to, ackQuorum } = change;
   const old = memberOn(picture, from);
   const fresh = memberOn(picture, to);
@@ -367,7 +367,7 @@ function move(picture: LeaderPicture, change: Extract<GroupChange, { kind: 'move
 }
 
 /** Transfers the leadership before the leader is removed, if another voter can take it. This avoids waiting for an election. */
-function handOver(picture: LeaderPicture, leaving: Member): Step | undefined {
+function handOver(picture: LeaderView, leaving: Member): Step | undefined {
   if (leaving.replica !== picture.leader) return undefined;
   const others = picture.members.filter(
     (member) =>
@@ -386,7 +386,7 @@ function handOver(picture: LeaderPicture, leaving: Member): Step | undefined {
     : wait(`${leaving.node} leads, and no other voter is ready to take over yet`);
 }
 
-function transfer(picture: LeaderPicture, node: string): Step {
+function transfer(picture: LeaderView, node: string): Step {
   const member = memberOn(picture, node);
   if (member === undefined || !isVoter(picture, member))
     return refuse(
@@ -406,14 +406,14 @@ function transfer(picture: LeaderPicture, node: string): Step {
 }
 
 /** Waits until the target has nearly caught up, because the group sells nothing until the new leader has applied its whole log. */
-function takeOver(picture: LeaderPicture, next: Member, doing: string): Step {
+function takeOver(picture: LeaderView, next: Member, doing: string): Step {
   if (toApply(picture, next) > CAUGHT_UP_ENTRIES)
     return wait(`${next.node} takes over once it has caught up`);
   return { kind: 'transferLeader', to: next.replica, doing };
 }
 
 /** Estimates how many entries of the leader's log a member has yet to apply. */
-function toApply({ progress, lastIndex }: LeaderPicture, { replica }: Member): number {
+function toApply({ progress, lastIndex }: LeaderView, { replica }: Member): number {
   const { match = 0, unapplied = 0 } = progress.get(replica) ?? {};
   return lastIndex - match + unapplied;
 }

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { boundaryKey } from '../../../proto/boundary.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
-import { planSplit, SPLITS_AT_ONCE_MAX, type SplitPicture } from './plan-split.js';
+import { planSplit, SPLIT_CONCURRENCY, type SplitView } from './plan-split.js';
 
 const CHILD = 9;
 const AT = trainKey('jinghu', 'G5');
 
 /** Group 2 holds jinghu, placement knows it and has reserved a number, nothing else is under way. */
-const picture = (over: Partial<SplitPicture> = {}): SplitPicture => ({
+const picture = (over: Partial<SplitView> = {}): SplitView => ({
   range: { start: lineKey('jinghu'), end: prefixEnd(lineKey('jinghu')) },
   rangeVersion: 1,
   placed: { rangeVersion: 1, reserved: CHILD },
@@ -20,7 +20,7 @@ const picture = (over: Partial<SplitPicture> = {}): SplitPicture => ({
   splitting: 0,
   ...over,
 });
-const plan = (over: Partial<SplitPicture> = {}, key: Uint8Array = AT) =>
+const plan = (over: Partial<SplitView> = {}, key: Uint8Array = AT) =>
   planSplit(2, picture(over), key, 0, GROUPS_MAX);
 
 describe('a split', () => {
@@ -29,10 +29,10 @@ describe('a split', () => {
   });
 
   it('waits only while its node is running the maximum number of splits', () => {
-    expect(plan({ splitting: SPLITS_AT_ONCE_MAX - 1 }).kind).toBe('splitGroup');
-    expect(plan({ splitting: SPLITS_AT_ONCE_MAX })).toEqual({
+    expect(plan({ splitting: SPLIT_CONCURRENCY - 1 }).kind).toBe('splitGroup');
+    expect(plan({ splitting: SPLIT_CONCURRENCY })).toEqual({
       kind: 'wait',
-      doing: `this node is already splitting ${SPLITS_AT_ONCE_MAX} other groups, which is the maximum`,
+      doing: `this node is already splitting ${SPLIT_CONCURRENCY} other groups, which is the maximum`,
     });
   });
 

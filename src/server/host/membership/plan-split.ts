@@ -11,7 +11,7 @@ import type { KeyRange } from '../../../proto/range-map.js';
 import { isDate } from '../../../store/tickets/field-rules.js';
 import type { Refused, Step } from './plan-change.js';
 
-export interface SplitPicture {
+export interface SplitView {
   readonly range: KeyRange;
   readonly rangeVersion: number;
   /** The placement driver's record of the group, or undefined if it does not know the group yet. */
@@ -31,7 +31,7 @@ export interface SplitPicture {
 }
 
 /** The most concurrent splits on one node, because each writes all of its group's changed rows and empties its cache. */
-export const SPLITS_AT_ONCE_MAX = 4;
+export const SPLIT_CONCURRENCY = 4;
 
 const refuse = (message: string): Refused => ({ kind: 'refused', reason: 'SPLIT_KEY_INVALID', message });
 const wait = (doing: string): Step => ({ kind: 'wait', doing });
@@ -39,7 +39,7 @@ const wait = (doing: string): Step => ({ kind: 'wait', doing });
 /** @param child the id that the placement driver assigned to the new group, or 0 if an id still has to be requested */
 export function planSplit(
   group: number,
-  picture: SplitPicture,
+  picture: SplitView,
   key: Uint8Array,
   child: number,
   groupsMax: number,
@@ -69,7 +69,7 @@ export function planSplit(
       message: `the cluster already has ${picture.groups} groups, which is the maximum`,
     };
   if (picture.migrating) return wait(`group ${group} is migrating its plain keys to the new storage format`);
-  if (picture.splitting >= SPLITS_AT_ONCE_MAX)
+  if (picture.splitting >= SPLIT_CONCURRENCY)
     return wait(`this node is already splitting ${picture.splitting} other groups, which is the maximum`);
   const given = child === 0 ? placed.reserved : child;
   if (given === undefined) return wait('waiting for the placement driver to assign an id to the new group');

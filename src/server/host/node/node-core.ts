@@ -17,14 +17,14 @@ import { LeadershipLog } from '../membership/leadership-log.js';
 import { Membership } from '../membership/membership.js';
 import { Splits } from '../membership/splits.js';
 import type { NodeConfig } from '../node-config.js';
-import { HandingOut } from '../owed/handing-out.js';
+import { OutboxDispatcher } from '../owed/handing-out.js';
 import { Neighbours } from '../peers/neighbours.js';
 import { PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
 import { NodeReports } from '../placement/node-reports.js';
 import { PlacementAgent } from '../placement/placement-agent.js';
 import { PlacementDriving } from '../placement/placement-driving.js';
-import { PlacementHearing } from '../placement/placement-hearing.js';
+import { ReceivedReports } from '../placement/placement-hearing.js';
 import type { PlacementReplica } from '../placement/placement-proposals.js';
 import { StepOrders } from '../placement/step-orders.js';
 import { GroupHost } from '../replica/group-host.js';
@@ -34,9 +34,9 @@ import { SnapshotExports } from '../state/snapshot-exports.js';
 import { SnapshotInstalls } from '../state/snapshot-installs.js';
 import { CachePressure } from './cache-pressure.js';
 import { DiskSpace } from './disk-space.js';
-import { type NodeFigures, nodeFigures } from './node-figures.js';
+import { type NodeStats, nodeStats } from './node-figures.js';
 import { NodeTicker } from './node-ticker.js';
-import { Roster } from './roster.js';
+import { ReplicaRegistry } from './roster.js';
 
 export interface NodeCoreParts {
   readonly config: NodeConfig;
@@ -64,7 +64,7 @@ export class NodeCore {
   /** The local replica of group 0, if this node has one. */
   placement: PlacementReplica | undefined;
 
-  readonly roster = new Roster(this);
+  readonly roster = new ReplicaRegistry(this);
   readonly damaged = this.roster.damaged;
   readonly host: GroupHost;
 
@@ -75,7 +75,7 @@ export class NodeCore {
   readonly gates: Gates;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
-  readonly handingOut: HandingOut;
+  readonly handingOut: OutboxDispatcher;
 
   readonly checkpoints: Checkpoints;
   readonly exports: SnapshotExports;
@@ -90,7 +90,7 @@ export class NodeCore {
   readonly leadershipLog: LeadershipLog;
 
   readonly agent: PlacementAgent;
-  readonly hearing: PlacementHearing;
+  readonly hearing: ReceivedReports;
   readonly orders: StepOrders;
   readonly reports: NodeReports;
   readonly driving: PlacementDriving;
@@ -107,14 +107,14 @@ export class NodeCore {
     this.#startedMs = env.clock.monotonicMs();
 
     this.versions = new PeerVersions(config, env, transport);
-    this.liveness = new PeerLiveness(config, env.clock, store.peerLives);
+    this.liveness = new PeerLiveness(config, env.clock, store.peerBootIds);
     this.neighbours = new Neighbours(this, transport, memory);
     this.host = new GroupHost(this, store.log, this.versions);
 
     this.gates = new Gates(this);
     this.deadlines = new HoldDeadlines(this);
     this.keyMigration = new KeyMigration(this);
-    this.handingOut = new HandingOut(this);
+    this.handingOut = new OutboxDispatcher(this);
 
     this.checkpoints = new Checkpoints(this);
     this.exports = new SnapshotExports(this, this.checkpoints);
@@ -129,7 +129,7 @@ export class NodeCore {
     this.leadershipLog = new LeadershipLog(env);
 
     this.agent = new PlacementAgent(this, store, transport);
-    this.hearing = new PlacementHearing(this);
+    this.hearing = new ReceivedReports(this);
     this.orders = new StepOrders(this);
     this.reports = new NodeReports(this, this.versions);
     this.driving = new PlacementDriving(this);
@@ -150,8 +150,8 @@ export class NodeCore {
     return undefined;
   }
 
-  figures(): NodeFigures {
-    return nodeFigures(this);
+  figures(): NodeStats {
+    return nodeStats(this);
   }
 
   get uptimeMs(): number {

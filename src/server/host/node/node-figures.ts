@@ -3,7 +3,7 @@ import { countOf, type OwedKind, sinceMsOf, sumOf } from '../../../store/tickets
 import { owedTally } from '../../../store/tickets/owed-reads.js';
 import type { NodeCore } from './node-core.js';
 
-export interface NodeFigures {
+export interface NodeStats {
   readonly groupsHosted: number;
   readonly groupsLed: number;
   readonly groupsAsleep: number;
@@ -35,7 +35,7 @@ export interface NodeFigures {
   readonly followers: number;
 }
 
-export function nodeFigures(core: NodeCore): NodeFigures {
+export function nodeStats(core: NodeCore): NodeStats {
   let groupsLed = 0;
   let groupsAsleep = 0;
   let queuedCommands = 0;
@@ -70,13 +70,13 @@ export function nodeFigures(core: NodeCore): NodeFigures {
     logDiskBytes: logBytes,
     stateDiskBytes: stateBytes,
     reclaimedBytes,
-    ...owedFigures(core),
+    ...outboxStats(core),
     followers: core.handingOut.followers.all.size,
   };
 }
 
 /** Sums the outbox statistics of the groups that this node leads. */
-export function owedFigures({ roster, env }: NodeCore): OwedFigures {
+export function outboxStats({ roster, env }: NodeCore): OwedFigures {
   const total = sumOf([...roster.led()].map(({ machine }) => owedTally(machine)));
   const waitedMs = (kind: OwedKind): number => {
     const sinceMs = sinceMsOf(total, kind);
@@ -93,6 +93,6 @@ export function owedFigures({ roster, env }: NodeCore): OwedFigures {
 }
 
 type OwedFigures = Pick<
-  NodeFigures,
+  NodeStats,
   'owedMoney' | 'owedMessages' | 'owedFailedMoney' | 'owedUntold' | 'owedMoneyMs' | 'owedMessagesMs'
 >;

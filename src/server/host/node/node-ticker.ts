@@ -4,8 +4,8 @@
  */
 import type { Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
-import { leaveWithoutTheGone } from '../membership/leave-joint.js';
-import { Patience } from '../peers/patience.js';
+import { leaveJointWithoutLostNodes } from '../membership/leave-joint.js';
+import { AdaptiveTimeout } from '../peers/patience.js';
 import { deposeWithout, replaceLeadersOn, wakeGroupsOf } from '../replica/waking.js';
 import type { NodeCore } from './node-core.js';
 
@@ -21,11 +21,11 @@ export class NodeTicker {
   #nextSweepMs = 0;
   #nextSpreadMs: number;
   #sequence = 0;
-  readonly #diskTimeout: Patience;
+  readonly #diskTimeout: AdaptiveTimeout;
 
   constructor(private readonly core: NodeCore) {
     const { tickMs, electionTicks } = core.config.limits;
-    this.#diskTimeout = new Patience(tickMs * electionTicks);
+    this.#diskTimeout = new AdaptiveTimeout(tickMs * electionTicks);
     this.#nextSpreadMs = core.env.clock.monotonicMs() + SPREAD_MS;
   }
 
@@ -65,12 +65,12 @@ export class NodeTicker {
     for (const node of liveness.lasting()) replaceLeadersOn(host.replicas(), node, liveness);
     deposeWithout(host.replicas(), liveness.lost());
     deadlines.tick(host.awake);
-    this.#diskTimeout.saw(host.log.stalledMs, nowMs);
+    this.#diskTimeout.recordDelay(host.log.stalledMs, nowMs);
     host.tick(this.#diskTimeout.factor);
     this.core.keyMigration.tick();
     this.core.cache.trim();
     this.core.checkpoints.limitDirtyRows();
-    leadershipLog.tell();
+    leadershipLog.flush();
     digests.tick();
     changes.tick();
     orders.tick();
@@ -103,8 +103,8 @@ export class NodeTicker {
     const { store, liveness, digests, membership, checkpoints, leadership, disk, handingOut } = this.core;
     digests.sweep();
     handingOut.sweep();
-    membership.ask(nowMs);
-    leaveWithoutTheGone(this.core.host.replicas(), this.core.view);
+    membership.queryMembership(nowMs);
+    leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
     this.core.keyMigration.sweep();
     checkpoints.sweep();
     checkpoints.scrubStep();

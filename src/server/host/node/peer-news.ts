@@ -27,7 +27,7 @@ export function peerHandlers(core: NodeCore): PeerHandlers {
       incarnation: store.incarnation,
       life: life ?? 0,
       pastLives,
-      ...core.versions.said(),
+      ...core.versions.helloFields(),
       recoveries: recoveriesToWire(neighbours.recoveries.map((each) => ({ ...each, lostNodes: [] }))),
       toNodeId: toNode,
       peerAddress: neighbours.ownAddress,
@@ -103,8 +103,8 @@ function takeFrame(
   const sentMs = liveness.sentAfterMs(fromNode);
   for (const message of messages ?? []) takeMessage(core, fromNode, sentMs, message);
   if (frame.digests && frame.digests.length > 0) digests.received(fromNode, frame.digests);
-  if (amIMember && amIMember.length > 0) membership.asked(fromNode, amIMember);
-  if (removed && removed.length > 0) membership.told(removed);
+  if (amIMember && amIMember.length > 0) membership.onMembershipQuery(fromNode, amIMember);
+  if (removed && removed.length > 0) membership.onRemovalNotices(removed);
   if (frame.nodeReport || frame.figures?.length || frame.reports?.length) core.hearing.take(fromNode, frame);
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
 }
@@ -140,12 +140,12 @@ function takeMessage(
   const replica = host.get(group);
   if (replica === undefined || replica.closed || replica.id !== message.to) {
     if (!isPlacement(group)) core.agent.nudge();
-    membership.spokenTo(group, message, fromNode);
+    membership.onMessageForAbsentReplica(group, message, fromNode);
     return;
   }
   const sender = replica.members.get(message.from)?.node;
   if (sender === undefined && replica.isRemoved(message.from)) {
-    membership.tell(replica, message.from, fromNode);
+    membership.notifyRemoved(replica, message.from, fromNode);
   } else if (message.type === 'snap') {
     if (!core.installs.offered(replica, message, fromNode)) replica.receive(message, sentMs);
   } else if (sender === fromNode) {

@@ -24,7 +24,7 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { Replica } from '../replica/replica.js';
 import type { NodeCore } from './node-core.js';
 
-export class Roster {
+export class ReplicaRegistry {
   /** The groups whose local replica has halted permanently, with the reason. */
   readonly damaged = new Map<GroupId, string>();
   /** Groups that a recovery from lost quorum has closed and will reopen. No other part may create a replica of them meanwhile. */

@@ -23,8 +23,8 @@ export interface InFlightTask {
 /** A consumer's credit is capped at this value, because the node has to keep a record of every task in flight. */
 const CREDIT_MAX = 1_000;
 
-export class Follower {
-  room = 0;
+export class Consumer {
+  credit = 0;
   leaving = false;
   readonly #inFlight = new Map<number, InFlightTask>();
   #lastNumber = 0;
@@ -37,29 +37,29 @@ export class Follower {
     private readonly send: (order: pb.OwedOrder.$Properties) => void,
   ) {}
 
-  offer(room: number): void {
-    this.room = Math.min(CREDIT_MAX, this.room + room);
+  grantCredit(room: number): void {
+    this.credit = Math.min(CREDIT_MAX, this.credit + room);
   }
 
-  follows(kind: Kind): boolean {
+  subscribesTo(kind: Kind): boolean {
     return !this.leaving && this.kinds.has(kind);
   }
 
-  takes(kind: Kind): boolean {
-    return this.room > 0 && this.follows(kind);
+  canTake(kind: Kind): boolean {
+    return this.credit > 0 && this.subscribesTo(kind);
   }
 
   /** True if the unused credit is at least the number of tasks in flight. Retries require this, so half is left for new tasks. */
   get isHalfFree(): boolean {
-    return this.room >= this.#inFlight.size;
+    return this.credit >= this.#inFlight.size;
   }
 
   /**
    * Sends a task, which uses one unit of credit. @returns a function that revokes the task, so that a late acknowledgement is
    * ignored
    */
-  give(order: pb.OwedOrder.$Properties, task: InFlightTask): () => void {
-    this.room -= 1;
+  dispatch(order: pb.OwedOrder.$Properties, task: InFlightTask): () => void {
+    this.credit -= 1;
     this.#lastNumber += 1;
     const number = this.#lastNumber;
     this.#inFlight.set(number, task);
@@ -82,28 +82,28 @@ export class Follower {
   }
 }
 
-export class Followers {
-  readonly all = new Set<Follower>();
+export class Consumers {
+  readonly all = new Set<Consumer>();
 
   /**
-   * @param goneMs when a consumer last disconnected without notice, in milliseconds since the epoch. That consumer may have
+   * @param lastDisconnectMs when a consumer last disconnected without notice, in milliseconds since the epoch. That consumer may have
    *   processed any task that was pending then, whichever node dispatched it, so such tasks are marked as possible redeliveries.
    *   The initial value is the node's start time, because earlier disconnections are unknown.
    */
-  constructor(public goneMs: number) {}
+  constructor(public lastDisconnectMs: number) {}
 
   /** The distinct addresses at which the consumers serve buyers. */
   get addresses(): string[] {
     return [...new Set([...this.all].map(({ address }) => address))].filter((each) => each !== '').sort();
   }
 
-  hasRoom(kind: Kind): boolean {
-    for (const follower of this.all) if (follower.takes(kind)) return true;
+  hasCredit(kind: Kind): boolean {
+    for (const follower of this.all) if (follower.canTake(kind)) return true;
     return false;
   }
 
-  hasRoomToTryAgain(kind: Kind): boolean {
-    for (const follower of this.all) if (follower.takes(kind) && follower.isHalfFree) return true;
+  hasRetryCredit(kind: Kind): boolean {
+    for (const follower of this.all) if (follower.canTake(kind) && follower.isHalfFree) return true;
     return false;
   }
 
@@ -113,12 +113,12 @@ export class Followers {
    * @param tried a consumer that did not acknowledge this task. It is chosen only if there is no other subscriber.
    * @returns undefined if no eligible consumer has credit
    */
-  choose(kind: Kind, order: string, tried?: Follower): Follower | undefined {
-    const others = [...this.all].filter((follower) => follower !== tried && follower.follows(kind));
-    let best: Follower | undefined;
+  choose(kind: Kind, order: string, tried?: Consumer): Consumer | undefined {
+    const others = [...this.all].filter((follower) => follower !== tried && follower.subscribesTo(kind));
+    let best: Consumer | undefined;
     let bestRank = -1;
     for (const follower of others.length === 0 ? this.all : others) {
-      if (!follower.takes(kind)) continue;
+      if (!follower.canTake(kind)) continue;
       const rank = hash(`${follower.name}\0${order}`);
       if (rank > bestRank) [best, bestRank] = [follower, rank];
     }

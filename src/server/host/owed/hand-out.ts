@@ -22,10 +22,10 @@ import {
 import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
 import type { TicketReplica } from '../commands/proposals.js';
 import { haltIfUnreadable } from '../replica/unreadable.js';
-import type { Follower, Followers, Kind } from './followers.js';
+import type { Consumer, Consumers, Kind } from './followers.js';
 
 /** The time that a consumer has to acknowledge a task, and the interval between retry passes. */
-export const AGAIN_MS = 60_000;
+export const REDELIVERY_MS = 60_000;
 /** The delay before redelivery after a stream breaks, because the consumer may reconnect and still be working on the task. */
 const LOST_MS = 1_000;
 /** The most tasks that a group dispatches before other groups get their turn. */
@@ -36,12 +36,12 @@ const LISTED_RUNS_MAX = 2;
 const WIRE: Readonly<Record<Kind, number>> = { money: 1, messages: 2 };
 
 /** Why a turn ended. */
-export type Rest = 'nothing to do' | 'no room' | 'turn over';
+export type TurnResult = 'nothing to do' | 'no room' | 'turn over';
 
 interface Delivery {
   readonly run: BucketId;
   readonly key: RowKey;
-  readonly follower: Follower;
+  readonly follower: Consumer;
   readonly revoke: () => void;
   /** When the task is revoked unless it has been acknowledged, on the monotonic clock. */
   untilMs: number;
@@ -52,10 +52,10 @@ interface Delivery {
 interface Returned {
   readonly run: BucketId;
   readonly key: RowKey;
-  readonly tried?: Follower;
+  readonly tried?: Consumer;
 }
 
-export class HandOut {
+export class GroupDispatcher {
   #machine: TicketMachine | undefined;
   /** The cursor for new tasks: every pending task up to this change number has been dispatched at least once. */
   #cursor = 0;
@@ -72,16 +72,16 @@ export class HandOut {
   constructor(
     readonly kind: Kind,
     readonly replica: TicketReplica,
-    private readonly followers: Followers,
+    private readonly followers: Consumers,
     private readonly clock: Pick<Clock, 'monotonicMs'>,
     /** Asks the owner to call `advance`, because there may be more tasks to dispatch. */
-    private readonly schedule: (handOut: HandOut) => void,
+    private readonly schedule: (handOut: GroupDispatcher) => void,
   ) {
-    this.#nextPassMs = clock.monotonicMs() + AGAIN_MS;
+    this.#nextPassMs = clock.monotonicMs() + REDELIVERY_MS;
   }
 
   /** Dispatches tasks until none is due, the consumers have no credit, or the turn is over. */
-  advance(): Rest {
+  advance(): TurnResult {
     try {
       return this.#advance();
     } catch (error) {
@@ -90,7 +90,7 @@ export class HandOut {
     }
   }
 
-  #advance(): Rest {
+  #advance(): TurnResult {
     const { replica, kind, followers } = this;
     if (!replica.isCurrentLeader || replica.divergence !== undefined) {
       this.end();
@@ -101,7 +101,7 @@ export class HandOut {
     if (this.#machine !== replica.machine) this.#reset(replica.machine);
     const { answerable } = replica.raft;
     for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
-      if (!followers.hasRoom(kind)) return 'no room';
+      if (!followers.hasCredit(kind)) return 'no room';
       if (!this.#dispatchReturned(answerable) && !this.#dispatchNew(answerable)) {
         this.#list();
         const rest = this.#retry(answerable);
@@ -172,11 +172,11 @@ export class HandOut {
   }
 
   /** Continues the retry pass over tasks that are still pending after a delivery. It leaves half of the credit for new tasks. */
-  #retry(answerable: LogIndex): Rest {
+  #retry(answerable: LogIndex): TurnResult {
     const nowMs = this.clock.monotonicMs();
     if (this.#pass === undefined) {
       if (nowMs < this.#nextPassMs) return 'nothing to do';
-      this.#nextPassMs = nowMs + AGAIN_MS;
+      this.#nextPassMs = nowMs + REDELIVERY_MS;
       this.#pass = { at: 0, until: this.#cursorAtLastPass };
       this.#cursorAtLastPass = this.#cursor;
     }
@@ -187,7 +187,7 @@ export class HandOut {
         this.#pass = undefined;
         return 'nothing to do';
       }
-      if (!this.followers.hasRoomToTryAgain(this.kind)) return 'no room';
+      if (!this.followers.hasRetryCredit(this.kind)) return 'no room';
       pass.at = owed.number;
       if (owed.index <= answerable && !this.#inFlight.has(nameOf(owed))) this.#dispatch(owed);
     }
@@ -199,17 +199,17 @@ export class HandOut {
   }
 
   /** @returns false if no eligible consumer has credit */
-  #dispatch(owed: OwedOrder, tried?: Follower): boolean {
+  #dispatch(owed: OwedOrder, tried?: Consumer): boolean {
     const name = nameOf(owed);
     const follower = this.followers.choose(this.kind, name, tried);
     if (follower === undefined) return false;
     const { run, key, buyer, order, sinceMs } = owed;
-    const again = tried !== undefined || sinceMs <= this.followers.goneMs;
-    const revoke = follower.give(
+    const again = tried !== undefined || sinceMs <= this.followers.lastDisconnectMs;
+    const revoke = follower.dispatch(
       { kind: WIRE[this.kind], buyer, order, sinceMs, again },
       { done: () => this.#done(name), lost: (orderly) => this.#lost(name, orderly) },
     );
-    const untilMs = this.clock.monotonicMs() + AGAIN_MS;
+    const untilMs = this.clock.monotonicMs() + REDELIVERY_MS;
     this.#inFlight.set(name, { run, key, follower, revoke, untilMs, hasChanged: false });
     return true;
   }
@@ -247,7 +247,7 @@ export class HandOut {
     if (this.#isListing || machine === undefined) return;
     const nowMs = this.clock.monotonicMs();
     for (const [run, ms] of this.#listedMs) {
-      if (ms + AGAIN_MS > nowMs) break;
+      if (ms + REDELIVERY_MS > nowMs) break;
       this.#listedMs.delete(run);
     }
     const runs: BucketId[] = [];

@@ -7,8 +7,8 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { Proposals } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { Follower, Followers, type Kind } from './followers.js';
-import { HandOut } from './hand-out.js';
+import { Consumer, Consumers, type Kind } from './followers.js';
+import { GroupDispatcher } from './hand-out.js';
 
 const KINDS: readonly Kind[] = ['money', 'messages'];
 const KIND_OF_WIRE: ReadonlyMap<number | null | undefined, Kind> = new Map([
@@ -16,26 +16,26 @@ const KIND_OF_WIRE: ReadonlyMap<number | null | undefined, Kind> = new Map([
   [2, 'messages'],
 ]);
 
-export interface OwingNode extends NodeView {
+export interface OutboxNode extends NodeView {
   readonly roster: { tickets(group: GroupId): Pick<Proposals, 'replica'> | undefined };
 }
 
-export class HandingOut {
-  readonly followers: Followers;
-  readonly #groups = new Map<GroupId, readonly HandOut[]>();
+export class OutboxDispatcher {
+  readonly followers: Consumers;
+  readonly #groups = new Map<GroupId, readonly GroupDispatcher[]>();
   /** The dispatchers that may have work, in round-robin order. */
-  readonly #runnable = new Set<HandOut>();
+  readonly #runnable = new Set<GroupDispatcher>();
   /** The dispatchers that are waiting for a consumer to grant credit. */
-  readonly #waiting = new Set<HandOut>();
+  readonly #waiting = new Set<GroupDispatcher>();
   #isRunScheduled = false;
 
-  constructor(private readonly node: OwingNode) {
-    this.followers = new Followers(node.env.clock.wallMs());
+  constructor(private readonly node: OutboxNode) {
+    this.followers = new Consumers(node.env.clock.wallMs());
   }
 
   /** Opens the stream of one consumer. @param send is never called synchronously from the stream's `take` */
-  follow(send: (batch: pb.OwedBatch.$Properties) => void): FollowedStream {
-    return new FollowedStream(this, this.node.env.clock, send);
+  follow(send: (batch: pb.OwedBatch.$Properties) => void): ConsumerStream {
+    return new ConsumerStream(this, this.node.env.clock, send);
   }
 
   /** Called when a replica has applied entries, or has gained or lost the leadership. */
@@ -45,7 +45,7 @@ export class HandingOut {
   }
 
   /** Returns a group's dispatchers, and creates them on first use. Discards them if the replica was replaced or is not the leader. */
-  #dispatchersOf(group: GroupId): readonly HandOut[] {
+  #dispatchersOf(group: GroupId): readonly GroupDispatcher[] {
     const known = this.#groups.get(group);
     const replica = this.node.roster.tickets(group)?.replica;
     if (known !== undefined && replica?.isLeader === true && known[0]?.replica === replica) return known;
@@ -54,19 +54,19 @@ export class HandingOut {
     if (replica?.isLeader !== true) return [];
     const { clock } = this.node.env;
     const made = KINDS.map(
-      (kind) => new HandOut(kind, replica, this.followers, clock, (each) => this.#schedule(each)),
+      (kind) => new GroupDispatcher(kind, replica, this.followers, clock, (each) => this.#schedule(each)),
     );
     this.#groups.set(group, made);
     return made;
   }
 
-  #forget(handOut: HandOut): void {
+  #forget(handOut: GroupDispatcher): void {
     handOut.end();
     this.#runnable.delete(handOut);
     this.#waiting.delete(handOut);
   }
 
-  #schedule(handOut: HandOut): void {
+  #schedule(handOut: GroupDispatcher): void {
     this.#runnable.add(handOut);
     if (this.#isRunScheduled) return;
     this.#isRunScheduled = true;
@@ -87,7 +87,7 @@ export class HandingOut {
     }
   }
 
-  joined(follower: Follower): void {
+  joined(follower: Consumer): void {
     this.followers.all.add(follower);
     this.node.env.log.info(
       { follower: follower.name, address: follower.address },
@@ -97,13 +97,13 @@ export class HandingOut {
   }
 
   /** Called when a consumer has granted more credit. */
-  offered(): void {
+  creditGranted(): void {
     for (const handOut of this.#waiting) this.#schedule(handOut);
   }
 
-  left(follower: Follower): void {
+  left(follower: Consumer): void {
     this.followers.all.delete(follower);
-    if (!follower.leaving) this.followers.goneMs = this.node.env.clock.wallMs();
+    if (!follower.leaving) this.followers.lastDisconnectMs = this.node.env.clock.wallMs();
     follower.end();
     if (this.followers.all.size > 0) return;
     for (const handOuts of this.#groups.values()) for (const handOut of handOuts) this.#forget(handOut);
@@ -120,13 +120,13 @@ export class HandingOut {
 }
 
 /** The stream of one consumer. It handles the consumer's messages, and batches the tasks of one event-loop turn into one message. */
-class FollowedStream {
-  #follower: Follower | undefined;
+class ConsumerStream {
+  #follower: Consumer | undefined;
   #batch: pb.OwedOrder.$Properties[] = [];
   #ended = false;
 
   constructor(
-    private readonly handingOut: HandingOut,
+    private readonly handingOut: OutboxDispatcher,
     private readonly clock: { soon(callback: () => void): void },
     private readonly send: (batch: pb.OwedBatch.$Properties) => void,
   ) {}
@@ -136,16 +136,16 @@ class FollowedStream {
     let follower = this.#follower;
     if (follower === undefined) {
       const known = kinds.flatMap((kind) => KIND_OF_WIRE.get(kind) ?? []);
-      follower = new Follower(name, address, new Set(known), (order) => this.#enqueue(order));
+      follower = new Consumer(name, address, new Set(known), (order) => this.#enqueue(order));
       this.#follower = follower;
-      follower.offer(room);
+      follower.grantCredit(room);
       this.handingOut.joined(follower);
       return;
     }
     follower.leaving ||= leaving;
     follower.done(done);
-    follower.offer(room);
-    if (room > 0) this.handingOut.offered();
+    follower.grantCredit(room);
+    if (room > 0) this.handingOut.creditGranted();
   }
 
   #enqueue(order: pb.OwedOrder.$Properties): void {
@@ -165,4 +165,4 @@ class FollowedStream {
   }
 }
 
-export type { FollowedStream };
+export type { ConsumerStream };

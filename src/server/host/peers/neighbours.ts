@@ -12,12 +12,12 @@ import { mergeRecoveries, type Recovery, recoveriesFromWire } from '../../../sha
 import type { NodeStore } from '../../../store/node-store.js';
 import type { HelloRefusal, PeerAddress, PeerTransport } from '../../peer-transport.js';
 import { recoveriesOf, refuseApart, refuseLost } from '../../recovery/lost-nodes.js';
-import { carriersOf } from '../carriers.js';
+import { nodesHosting } from '../carriers.js';
 import type { ClusterMemory } from '../cluster-memory.js';
 import type { NodeAddress } from '../node-config.js';
 import type { NodeView } from '../node-view.js';
 import { listensAt, PeerAddresses } from './peer-addresses.js';
-import type { Lives, PeerLiveness } from './peer-liveness.js';
+import type { BootHistory, PeerLiveness } from './peer-liveness.js';
 import type { PeerVersions } from './peer-versions.js';
 
 export interface NeighbouringNode extends NodeView {
@@ -154,7 +154,7 @@ export class Neighbours {
     if (refusal !== undefined) return refusal;
     return (
       versions.check(hello, view) ??
-      this.#addresses.twice(hello, liveness.isHeard(nodeId)) ??
+      this.#addresses.checkDuplicate(hello, liveness.isHeard(nodeId)) ??
       liveness.greet(nodeId, livesOf(hello)) ??
       this.#welcome(hello)
     );
@@ -183,7 +183,7 @@ export class Neighbours {
   /** True if this node has to pull the state of group 0, but can reach none of the nodes known to host it. */
   get #isLost(): boolean {
     const { agent, liveness } = this.node;
-    return agent.asks && !carriersOf(this.node, PLACEMENT_GROUP).some((node) => liveness.isHeard(node));
+    return agent.asks && !nodesHosting(this.node, PLACEMENT_GROUP).some((node) => liveness.isHeard(node));
   }
 
   #noteStranger(nodeId: string, address: string): void {
@@ -195,7 +195,7 @@ export class Neighbours {
   }
 }
 
-const livesOf = ({ incarnation, life, pastLives }: pb.Hello.$Properties): Lives => ({
+const livesOf = ({ incarnation, life, pastLives }: pb.Hello.$Properties): BootHistory => ({
   incarnation: incarnation ?? 0,
   life: life ?? 0,
   past: pastLives ?? [],

@@ -13,7 +13,7 @@ const HALF_LIFE_MS = 10_000;
 /** A delay of more than this many election timeouts was an outage. It is ignored, because it does not indicate the normal speed. */
 const OUTAGE_TIMEOUTS = 10;
 
-export class Patience {
+export class AdaptiveTimeout {
   /** At least 1. It changes only when a delay is recorded, so it stays the same while the peer is silent. */
   factor = 1;
   #seenMs = 0;
@@ -22,7 +22,7 @@ export class Patience {
   constructor(private readonly timeoutMs: number) {}
 
   /** Records an observed delay. @param nowMs the monotonic time */
-  saw(delayMs: number, nowMs: number): void {
+  recordDelay(delayMs: number, nowMs: number): void {
     const remembered = this.factor * 0.5 ** ((nowMs - this.#seenMs) / HALF_LIFE_MS);
     const timeouts = delayMs / this.timeoutMs;
     const needed = timeouts > OUTAGE_TIMEOUTS ? 1 : ROUND_TRIPS_PER_TIMEOUT * timeouts;

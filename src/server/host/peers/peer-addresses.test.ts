@@ -31,7 +31,7 @@ describe('a copy of a disk that is started elsewhere', () => {
   it('is rejected while the original node is reachable', () => {
     const addresses = new PeerAddresses();
     addresses.note(hello('a:1', 4));
-    const refusal = addresses.twice(hello('b:1', 5), true);
+    const refusal = addresses.checkDuplicate(hello('b:1', 5), true);
     expect(refusal?.reason).toBe('HEARD_ELSEWHERE');
     expect(refusal?.message).toContain('n2 is reachable at a:1');
   });
@@ -39,9 +39,9 @@ describe('a copy of a disk that is started elsewhere', () => {
   it('is accepted as the moved node once the old address is unresponsive', () => {
     const addresses = new PeerAddresses();
     addresses.note(hello('a:1', 4));
-    expect(addresses.twice(hello('b:1', 5), false)).toBeUndefined();
-    expect(addresses.twice(hello('a:1', 5), true)).toBeUndefined(); // started again, quickly
-    expect(new PeerAddresses().twice(hello('b:1', 5), true)).toBeUndefined();
+    expect(addresses.checkDuplicate(hello('b:1', 5), false)).toBeUndefined();
+    expect(addresses.checkDuplicate(hello('a:1', 5), true)).toBeUndefined(); // started again, quickly
+    expect(new PeerAddresses().checkDuplicate(hello('b:1', 5), true)).toBeUndefined();
   });
 });
 

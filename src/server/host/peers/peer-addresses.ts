@@ -38,7 +38,7 @@ export class PeerAddresses {
    * the node's disk, and accepting it would lock the real node out of the cluster.
    * @param isHeard whether the node is currently reachable
    */
-  twice(hello: pb.Hello.$Properties, isHeard: boolean): HelloRefusal | undefined {
+  checkDuplicate(hello: pb.Hello.$Properties, isHeard: boolean): HelloRefusal | undefined {
     const nodeId = hello.nodeId ?? '';
     const before = this.#advertised.get(nodeId);
     const address = hello.peerAddress ?? '';

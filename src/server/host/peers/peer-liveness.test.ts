@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PeerLife } from '../../../store/peer-lives.js';
+import type { PeerBootId } from '../../../store/peer-lives.js';
 import { HOST_LIMITS } from '../node-config.js';
 import { PeerLiveness } from './peer-liveness.js';
 
@@ -7,11 +7,11 @@ const beat = (wallMs = 0) => ({ wallMs });
 
 /** What is on disk, at once. */
 function memory() {
-  const lives = new Map<string, PeerLife>();
+  const lives = new Map<string, PeerBootId>();
   const durable = new Set<string>();
   return {
     of: (node: string) => lives.get(node),
-    note: (node: string, life: PeerLife) => {
+    note: (node: string, life: PeerBootId) => {
       lives.set(node, life);
       durable.add(`${node} ${life.incarnation}`);
     },

@@ -7,10 +7,10 @@
  */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
-import type { PeerLife, PeerLives } from '../../../store/peer-lives.js';
+import type { PeerBootId, PeerBootIds } from '../../../store/peer-lives.js';
 import type { HelloRefusal } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
-import { Patience } from './patience.js';
+import { AdaptiveTimeout } from './patience.js';
 
 interface Peer {
   heardMs: number | undefined;
@@ -29,7 +29,7 @@ interface Peer {
   /** The round-trip time that the peer's last heartbeat showed. */
   tripMs: number;
   /** The adaptive timeout for this peer, based on its round-trip times. */
-  patience: Patience;
+  patience: AdaptiveTimeout;
   /** When a round trip last took less than an election timeout. */
   inTimeMs: number;
   /** True if the peer reports that at least one of its own peers responds quickly. */
@@ -61,10 +61,10 @@ export interface Heartbeat {
   readonly echoMs?: number | undefined;
 }
 
-export type PeerNews = 'heardAgain' | 'newIncarnation' | undefined;
+export type PeerEvent = 'heardAgain' | 'newIncarnation' | undefined;
 
 /** The identity in a Hello: the sender's incarnation and boot id, and the earlier boot ids of its data directory, newest first. */
-export interface Lives extends PeerLife {
+export interface BootHistory extends PeerBootId {
   readonly past: readonly number[];
 }
 
@@ -99,7 +99,7 @@ export class PeerLiveness {
     { nodeId, limits }: Pick<NodeConfig, 'nodeId' | 'limits'>,
     private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
     /** The durable record of the last accepted boot id of each peer. */
-    private readonly lives: Pick<PeerLives, 'of' | 'note' | 'isDurable'>,
+    private readonly lives: Pick<PeerBootIds, 'of' | 'note' | 'isDurable'>,
   ) {
     this.#nodeId = nodeId;
     this.#silenceMs = limits.tickMs * limits.electionTicks;
@@ -121,7 +121,7 @@ export class PeerLiveness {
    * Comparing incarnations is not enough, because an old disk image reaches a higher incarnation if it is started often enough.
    * @returns a refusal if the peer's data directory is an old copy
    */
-  greet(nodeId: string, lives: Lives): HelloRefusal | undefined {
+  greet(nodeId: string, lives: BootHistory): HelloRefusal | undefined {
     const { incarnation, life } = lives;
     const known = this.lives.of(nodeId);
     const why = known && whyOld(known, lives);
@@ -132,23 +132,23 @@ export class PeerLiveness {
           `node ${nodeId} presents incarnation ${incarnation}, ${why}: its data directory is an ` +
           'old copy and has forgotten votes and sales. Restore the newest data directory, or remove the node and join it as a new one',
       };
-    this.lives.note(nodeId, { incarnation, life });
+    this.lives.record(nodeId, { incarnation, life });
     return undefined;
   }
 
   /** Records that a frame arrived from a peer. @returns whether the peer has restarted or has become reachable again */
-  heard(nodeId: string, incarnation: number, heartbeat?: Heartbeat): PeerNews {
+  heard(nodeId: string, incarnation: number, heartbeat?: Heartbeat): PeerEvent {
     const nowMs = this.clock.monotonicMs();
     const peer = this.#peer(nodeId);
     if (incarnation < peer.incarnation) return undefined;
-    const news: PeerNews =
+    const news: PeerEvent =
       peer.incarnation !== incarnation ? 'newIncarnation' : peer.silent ? 'heardAgain' : undefined;
     if (peer.incarnation !== incarnation) {
       peer.samples.length = 0;
       peer.sentMs = undefined;
       peer.echoMs = Number.NEGATIVE_INFINITY;
       peer.tripMs = 0;
-      peer.patience = new Patience(this.#silenceMs);
+      peer.patience = new AdaptiveTimeout(this.#silenceMs);
     }
     peer.incarnation = incarnation;
     peer.heardMs = nowMs;
@@ -177,7 +177,7 @@ export class PeerLiveness {
     const tripMs = Number.isFinite(peer.echoMs) ? nowMs - peer.echoMs - this.#echoHeldMs : 0;
     const waitedMs = Math.max(tripMs, peer.tripMs);
     peer.tripMs = tripMs;
-    peer.patience.saw(isNew ? waitedMs : 0, nowMs);
+    peer.patience.recordDelay(isNew ? waitedMs : 0, nowMs);
     if (waitedMs < this.#silenceMs) peer.inTimeMs = nowMs;
   }
 
@@ -394,7 +394,7 @@ export class PeerLiveness {
         lasting: false,
         sentMs: undefined,
         echoMs: Number.NEGATIVE_INFINITY,
-        patience: new Patience(this.#silenceMs),
+        patience: new AdaptiveTimeout(this.#silenceMs),
         tripMs: 0,
         inTimeMs: 0,
         quick: false,
@@ -407,7 +407,7 @@ export class PeerLiveness {
   }
 }
 
-function whyOld(known: PeerLife, { incarnation, life, past }: Lives): string | undefined {
+function whyOld(known: PeerBootId, { incarnation, life, past }: BootHistory): string | undefined {
   const { incarnation: heard } = known;
   if (incarnation < heard) return `but ${heard} was already seen`;
   if (incarnation === heard) return life === known.life ? undefined : 'which another process had before';

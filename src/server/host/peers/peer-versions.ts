@@ -8,12 +8,12 @@ import { endProcess } from '../../../env/end-process.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import { levelFromWire } from '../../../proto/versions.js';
-import type { SaidVersion } from '../../../shard/cluster-level.js';
+import type { ReportedVersion } from '../../../shard/cluster-level.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HelloRefusal, PeerTransport } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
 
-interface PeerVersion extends SaidVersion {
+interface PeerVersion extends ReportedVersion {
   /** The highest protocol version that both nodes support. */
   readonly protocol: number;
 }
@@ -28,7 +28,7 @@ export class PeerVersions {
   ) {}
 
   /** Returns the version fields of this node's Hello. */
-  said(): Pick<pb.Hello.$Properties, 'protocolMin' | 'protocolMax' | 'level' | 'version'> {
+  helloFields(): Pick<pb.Hello.$Properties, 'protocolMin' | 'protocolMax' | 'level' | 'version'> {
     return { ...this.config.versions, version: this.config.version };
   }
 
@@ -126,7 +126,7 @@ export class PeerVersions {
     return `${what} needs the cluster to be at level ${level}, and it is at level ${view.level}: ${remedy}`;
   }
 
-  #of(node: string): SaidVersion | undefined {
+  #of(node: string): ReportedVersion | undefined {
     const { nodeId, version, versions } = this.config;
     return node === nodeId ? { level: versions.level, version } : this.#peers.get(node);
   }

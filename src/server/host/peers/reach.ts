@@ -8,7 +8,7 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
  * @param waitMs the longest time to wait
  * @throws RailkvError READ_TOO_OLD if the index has not been applied in that time
  */
-export function reach(
+export function waitForApplied(
   replica: Pick<HostedReplica, 'group' | 'applied' | 'whenApplied'>,
   index: LogIndex,
   waitMs: number,

@@ -9,20 +9,20 @@ import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import type { GroupId, ReplicaId } from '../../../raft/ids.js';
 import {
-  isNews,
+  hasChanges,
   type LeaderReport,
   REPORTS_PER_ENTRY_MAX,
   reportToWire,
 } from '../../../shard/group-report.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { carriersOf } from '../carriers.js';
+import { nodesHosting } from '../carriers.js';
 import type { Proposals } from '../commands/proposals.js';
 import type { GroupChanges } from '../membership/group-changes.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { lastSplitOf } from '../replica/split-order.js';
 import { nodeReport, type ReportedNode } from './node-health.js';
-import type { PlacementHearing, Said } from './placement-hearing.js';
+import type { ReceivedReports, ReportFrame } from './placement-hearing.js';
 import type { StepAnswer } from './step-orders.js';
 
 export interface ReportingNode extends ReportedNode {
@@ -30,7 +30,7 @@ export interface ReportingNode extends ReportedNode {
   readonly changes: GroupChanges;
   readonly orders: { answer(group: GroupId): StepAnswer | undefined };
   /** Receives the reports locally, in case this node hosts group 0 itself. */
-  readonly hearing: PlacementHearing;
+  readonly hearing: ReceivedReports;
 }
 
 const SAMPLE_MS = 1_000;
@@ -81,7 +81,7 @@ export class NodeReports {
   tick(nowMs: number): void {
     const due = nowMs >= this.#nextSampleMs;
     if (!due && this.#changed.size === 0) return;
-    const listeners = carriersOf(this.node, PLACEMENT_GROUP);
+    const listeners = nodesHosting(this.node, PLACEMENT_GROUP);
     const recipients = listeners.join(' ');
     const whole = nowMs >= this.#nextFullReportMs || recipients !== this.#recipients;
     this.#recipients = recipients;
@@ -97,7 +97,7 @@ export class NodeReports {
       this.#send(listeners, { figures: figures.slice(at, at + FIGURES_PER_FRAME) });
   }
 
-  #send(listeners: readonly string[], frame: Said): void {
+  #send(listeners: readonly string[], frame: ReportFrame): void {
     this.node.hearing.take(this.node.config.nodeId, frame);
     for (const node of listeners) this.peers.send(node, frame);
   }
@@ -156,13 +156,13 @@ export class NodeReports {
       ackQuorum: meta.configuration.ackQuorum,
       leader: id,
       term,
-      preferred: changes.wish(replica),
+      preferred: changes.requestedLeader(replica),
       wanted: changes.wanted(replica, held?.wantedReplicas ?? 0),
       range: meta.range,
       born: lastSplitOf(meta),
-      splitKey: changes.splitWish(replica),
+      splitKey: changes.requestedSplitKey(replica),
     };
-    return held === undefined || isNews(held, led) ? reportToWire(led, held) : undefined;
+    return held === undefined || hasChanges(held, led) ? reportToWire(led, held) : undefined;
   }
 
   #measure(replica: HostedReplica, known: Known | undefined, elapsedMs: number): Known {

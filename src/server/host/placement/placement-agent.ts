@@ -18,7 +18,7 @@ import type { PlacementView } from '../../../shard/placement-view.js';
 import type { GroupSeed } from '../../../store/group-meta.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { carriersOf } from '../carriers.js';
+import { nodesHosting } from '../carriers.js';
 import { firstMeta } from '../new-group.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { PlacementNode } from './placement-proposals.js';
@@ -103,7 +103,7 @@ export class PlacementAgent {
       return;
     }
     const { config, env } = this.node;
-    const placementNodes = carriersOf(this.node, PLACEMENT_GROUP);
+    const placementNodes = nodesHosting(this.node, PLACEMENT_GROUP);
     const nodes = first === undefined ? placementNodes : [first, ...placementNodes];
     const node = nodes[turn % Math.max(1, nodes.length)];
     if (node === undefined) return;

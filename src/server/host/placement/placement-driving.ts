@@ -8,7 +8,7 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import { reconcile } from '../../../shard/after-recovery.js';
-import type { Hearing } from '../../../shard/driver/hearing.js';
+import type { LatestReports } from '../../../shard/driver/hearing.js';
 import { type DriverTurn, PlacementDriver } from '../../../shard/driver/placement-driver.js';
 import type { PlacementAnswer } from '../../../shard/placement-answer.js';
 import type { NodeStore } from '../../../store/node-store.js';
@@ -17,7 +17,7 @@ import type { PeerVersions } from '../peers/peer-versions.js';
 import { type PlacementNode, type PlacementReplica, proposePlacement } from './placement-proposals.js';
 
 export interface DrivingNode extends PlacementNode {
-  readonly hearing: Hearing;
+  readonly hearing: LatestReports;
   readonly versions: PeerVersions;
   readonly store: Pick<NodeStore, 'recoveries'>;
   readonly orders: { take(orders: readonly pb.StepOrder.$Properties[]): void };
@@ -54,7 +54,7 @@ export class PlacementDriving {
     const { placement } = this.node;
     const leads = placement?.isCurrentLeader === true && placement.machine.bootstrapped;
     const term = leads ? placement.term : undefined;
-    if (this.#term !== term) this.driver.rest();
+    if (this.#term !== term) this.driver.reset();
     this.#term = term;
     if (placement === undefined || term === undefined) return;
     const { commands, orders } = decides

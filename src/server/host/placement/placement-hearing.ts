@@ -8,23 +8,23 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { PlacementNode } from './placement-proposals.js';
 import { ReportEntries } from './report-entries.js';
 
-export type Said = Pick<pb.PeerFrame.$Properties, 'nodeReport' | 'figures' | 'reports'>;
+export type ReportFrame = Pick<pb.PeerFrame.$Properties, 'nodeReport' | 'figures' | 'reports'>;
 
-export interface HeardNode {
+export interface ReceivedNodeReport {
   readonly report: pb.NodeReport.$Properties;
   readonly atMs: number;
 }
 
-export interface HeardGroup {
+export interface ReceivedGroupStats {
   /** The node of the leader that sent the statistics. */
   readonly node: string;
   readonly figures: pb.GroupFigures.$Properties;
   readonly atMs: number;
 }
 
-export class PlacementHearing {
-  readonly #nodes = new Map<string, HeardNode>();
-  readonly #groups = new Map<GroupId, HeardGroup>();
+export class ReceivedReports {
+  readonly #nodes = new Map<string, ReceivedNodeReport>();
+  readonly #groups = new Map<GroupId, ReceivedGroupStats>();
   /** The groups with new statistics since the last call of `takeNews`. */
   #news = new Set<GroupId>();
 
@@ -34,7 +34,7 @@ export class PlacementHearing {
     this.#entries = new ReportEntries(core);
   }
 
-  take(fromNode: string, { nodeReport, figures: groupFigures, reports }: Said): void {
+  take(fromNode: string, { nodeReport, figures: groupFigures, reports }: ReportFrame): void {
     const atMs = this.core.env.clock.monotonicMs();
     if (nodeReport) this.#nodes.set(fromNode, { report: nodeReport, atMs });
     if (reports && reports.length > 0) this.#entries.take(reports);
@@ -48,15 +48,15 @@ export class PlacementHearing {
     }
   }
 
-  node(id: string): HeardNode | undefined {
+  node(id: string): ReceivedNodeReport | undefined {
     return this.#nodes.get(id);
   }
 
-  group(id: GroupId): HeardGroup | undefined {
+  group(id: GroupId): ReceivedGroupStats | undefined {
     return this.#groups.get(id);
   }
 
-  get groups(): ReadonlyMap<GroupId, HeardGroup> {
+  get groups(): ReadonlyMap<GroupId, ReceivedGroupStats> {
     return this.#groups;
   }
 

@@ -68,9 +68,9 @@ export class Appender {
   }
 
   /** Loads the entries for which the log returned 'unavailable', because they are needed for a follower or for applying. */
-  fetchWished(): void {
+  fetchMissingEntries(): void {
     const { replica } = this;
-    const { wish } = replica.log;
+    const { wantedRange: wish } = replica.log;
     if (wish === undefined || this.#fetching) return;
     this.#fetching = true;
     replica.log.fetch(wish.low, wish.high, FETCH_BYTES).then(

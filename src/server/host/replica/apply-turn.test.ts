@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ApplyTurn, PUT_OFF_MAX, TURN_TICKS } from './apply-turn.js';
+import { ApplyTurn, DEFERRED_MAX, TURN_TICKS } from './apply-turn.js';
 
 function behindItsTurn(phase: number): ApplyTurn {
   const turn = new ApplyTurn(phase);
@@ -9,7 +9,7 @@ function behindItsTurn(phase: number): ApplyTurn {
 
 it('a turn comes early when the limit of deferred bytes is reached', () => {
   const turn = behindItsTurn(0);
-  const half = { type: 'normal', term: 1, index: 1, data: new Uint8Array(PUT_OFF_MAX.bytes / 2) } as const;
+  const half = { type: 'normal', term: 1, index: 1, data: new Uint8Array(DEFERRED_MAX.bytes / 2) } as const;
   turn.committed(half);
   expect(turn.isDue).toBe(false);
   turn.committed(half);

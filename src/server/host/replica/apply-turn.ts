@@ -14,7 +14,7 @@ export const TURN_TICKS = 5;
  * The most that may be deferred. With the rows in memory, this much takes only milliseconds to apply. That matters because a new
  * leader has to apply it before it can sell, and all other groups wait meanwhile.
  */
-export const PUT_OFF_MAX = { entries: 32, bytes: 128 * 1_024 } as const;
+export const DEFERRED_MAX = { entries: 32, bytes: 128 * 1_024 } as const;
 
 export class ApplyTurn {
   /** True if entries should be applied now. It stays true until all committed entries have been applied. */
@@ -36,7 +36,7 @@ export class ApplyTurn {
   committed(entry: Entry): void {
     this.#entries += 1;
     this.#bytes += entry.data.length;
-    const isFull = this.#entries >= PUT_OFF_MAX.entries || this.#bytes >= PUT_OFF_MAX.bytes;
+    const isFull = this.#entries >= DEFERRED_MAX.entries || this.#bytes >= DEFERRED_MAX.bytes;
     if (isFull || changesGroup(entry)) this.isDue = true;
   }
 

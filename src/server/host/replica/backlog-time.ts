@@ -4,14 +4,14 @@
  * stall.
  */
 import type { Clock } from '../../../env/env.js';
-import { PUT_OFF_MAX } from './apply-turn.js';
+import { DEFERRED_MAX } from './apply-turn.js';
 import type { HostedReplica } from './hosted-replica.js';
 
 export const BACKLOG_MS_MIN = 10;
 
 /** True if more entries are unapplied than a follower that keeps up would ever defer. */
 export const hasBacklog = ({ raft, applied }: HostedReplica): boolean =>
-  raft.commit - applied.index > PUT_OFF_MAX.entries;
+  raft.commit - applied.index > DEFERRED_MAX.entries;
 
 export class BacklogTime {
   /** The end of this turn's time budget. It is undefined until the first call of `isLeft` in the turn. */

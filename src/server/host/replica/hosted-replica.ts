@@ -63,7 +63,7 @@ export interface HostedReplica {
   tick(pace: Pace): void;
   /** Passes all input to the Raft core, then executes the core's output until there is none left. */
   pump(): void;
-  /** Does the work that no response waits for: see `StateMachine.meanwhile`. */
+  /** Does the work that no response waits for: see `StateMachine.doDeferredWork`. */
   meanwhile(): void;
   /** Wakes the replica if it is quiesced, resets its idle time, and schedules a pump. */
   stir(): void;

@@ -1,5 +1,5 @@
 /** Provides what an idle leader needs to know about the other replicas to decide whether its group may quiesce. */
-import type { Hearing } from '../../../raft/quiescence.js';
+import type { ReplicaLiveness } from '../../../raft/quiescence.js';
 import { CAUGHT_UP_ENTRIES } from './caught-up.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
@@ -9,17 +9,17 @@ import type { ReplicaNode } from './replica-host.js';
  * because the node's return wakes the group (waking.ts), as does any message. A replica that does not exist yet on a live node
  * does keep it awake, because that replica is created only when the leader contacts it.
  */
-export function hearingOf(
+export function livenessOf(
   { members, group }: HostedReplica,
   idleTicks: number,
   { liveness, config }: ReplicaNode,
-): Hearing {
+): ReplicaLiveness {
   return {
-    isSilent: (id) => {
+    isUnresponsive: (id) => {
       const node = members.get(id)?.node;
       return node === undefined || liveness.isAway(node, group);
     },
-    leavesSilent: idleTicks >= config.limits.quiesceDeadTicks,
+    mayLeaveUnresponsiveBehind: idleTicks >= config.limits.quiesceDeadTicks,
   };
 }
 
@@ -27,8 +27,8 @@ export function hearingOf(
  * True if a reachable member has a backlog. The leader must stay awake then, because it would otherwise not learn when the
  * backlog is applied, and so would not know which member can take over.
  */
-export function hearsOfBacklog({ backlogs }: HostedReplica, hearing: Hearing): boolean {
+export function hasReachableBacklog({ backlogs }: HostedReplica, hearing: ReplicaLiveness): boolean {
   for (const [id, unapplied] of backlogs)
-    if (unapplied > CAUGHT_UP_ENTRIES && !hearing.isSilent(id)) return true;
+    if (unapplied > CAUGHT_UP_ENTRIES && !hearing.isUnresponsive(id)) return true;
   return false;
 }

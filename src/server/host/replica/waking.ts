@@ -42,7 +42,7 @@ export function replaceLeadersOn(
     const at = successors.indexOf(replica.id);
     const place = ((at + group) % successors.length) + (hasBacklog(replica) ? successors.length : 0);
     if (at < 0) raft.forgetLeader();
-    else raft.succeed(1 + TURN_TICKS * place);
+    else raft.startFastFailover(1 + TURN_TICKS * place);
     replica.stir();
   }
 }

@@ -13,7 +13,7 @@ import { ROWS_FORMAT } from '../../../proto/versions.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import { type Digest, formatDigest } from '../../../store/digest.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { NOBODY } from '../commands/proposals.js';
+import { NO_WAITER } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DigestTally, type DigestVerdict } from './digest-tally.js';
@@ -119,7 +119,7 @@ export class Digests {
   #proposeDigestPoint(replica: HostedReplica): boolean {
     const wallMs = Math.floor(this.node.env.clock.wallMs());
     if (this.node.liveness.clockSuspect()) return false;
-    return replica.propose(replica.machine.expireEntry(wallMs, true), NOBODY) === 'ok';
+    return replica.propose(replica.machine.expireEntry(wallMs, true), NO_WAITER) === 'ok';
   }
 
   #comparisonOf(replica: HostedReplica): Compared {

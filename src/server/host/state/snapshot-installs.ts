@@ -16,7 +16,7 @@ import type { Message } from '../../../raft/message.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
 import type { Staged } from '../../../store/staging.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { carriersOf } from '../carriers.js';
+import { nodesHosting } from '../carriers.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type Chunk, SnapshotPull } from './snapshot-pull.js';
@@ -230,7 +230,7 @@ export class SnapshotInstalls {
     for (let attempts = 0; ; ) {
       if (replicaId < this.store.leastReplica(group)) return 'removed'; // a tombstone was written meanwhile
       if (host.get(group) !== undefined) return 'ended'; // a split created the replica meanwhile
-      const sources = [...preferredSources, ...carriersOf(this.node, group)];
+      const sources = [...preferredSources, ...nodesHosting(this.node, group)];
       const source = sources[attempts % sources.length];
       if (source !== undefined && !this.#isFull) {
         this.#update(group, { phase: 'transferring' });

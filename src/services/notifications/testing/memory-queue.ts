@@ -2,12 +2,12 @@
 import type { Following } from '../../../client/ledger-api.js';
 import type { Clock } from '../../../env/env.js';
 import {
-  AGAIN_MS,
+  DELIVERIES_MAX,
+  DUPLICATE_WINDOW_MS,
   type EventQueue,
   type QueuedEvent,
-  SAME_MS,
+  REDELIVERY_MS,
   type TakenEvent,
-  TIMES_MAX,
 } from '../event-queue.js';
 
 type Take = (event: TakenEvent) => Promise<void>;
@@ -30,7 +30,7 @@ export class MemoryQueue implements EventQueue {
     if (this.isAway) throw new Error('the queue is unavailable');
     const nowMs = this.clock.monotonicMs();
     const knownMs = this.#known.get(event.id);
-    if (knownMs !== undefined && nowMs - knownMs < SAME_MS) return false;
+    if (knownMs !== undefined && nowMs - knownMs < DUPLICATE_WINDOW_MS) return false;
     this.#known.set(event.id, nowMs);
     this.events.push(event);
     this.put(event.body);
@@ -54,8 +54,8 @@ export class MemoryQueue implements EventQueue {
       if (take === undefined) return;
       this.#consumers.push(...this.#consumers.splice(0, 1));
       take({ body, again: times > 1 }).catch(() => {
-        if (times === TIMES_MAX) return;
-        this.clock.after(AGAIN_MS, () => {
+        if (times === DELIVERIES_MAX) return;
+        this.clock.after(REDELIVERY_MS, () => {
           this.#waiting.push({ body, times: times + 1 });
           this.giveOut();
         });

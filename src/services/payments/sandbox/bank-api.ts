@@ -4,11 +4,11 @@
  */
 import { z } from 'zod';
 import type { Clock } from '../../../env/env.js';
-import type { HttpAnswer, HttpRequest } from '../../http-exchange.js';
+import type { HttpRequest, HttpResponse } from '../../http-exchange.js';
 import { type Bank, BankRefusal } from './bank.js';
 import type { Account } from './book.js';
 import { cardOf } from './cards.js';
-import { type Mood, SLOW_MS } from './mood.js';
+import { type FaultProfile, SLOW_MS } from './mood.js';
 import { payPage } from './page.js';
 
 /** Returned in place of a response to make the listener drop the connection. */
@@ -38,13 +38,13 @@ export class BankApi {
   constructor(
     private readonly bank: Bank,
     private readonly secret: string,
-    private readonly mood: Mood,
+    private readonly mood: FaultProfile,
     private readonly clock: Clock,
     /** Returns the bank's public base URL, without a trailing slash. */
     private readonly address: () => string,
   ) {}
 
-  async answer(request: HttpRequest): Promise<HttpAnswer | typeof CUT> {
+  async answer(request: HttpRequest): Promise<HttpResponse | typeof CUT> {
     const { pathname, searchParams } = new URL(request.url, 'http://bank');
     const [what, payment = '', step] = pathname.split('/').slice(1).map(decoded);
     try {
@@ -62,7 +62,7 @@ export class BankApi {
     }
   }
 
-  async #withFaults(answer: () => Promise<HttpAnswer>): Promise<HttpAnswer | typeof CUT> {
+  async #withFaults(answer: () => Promise<HttpResponse>): Promise<HttpResponse | typeof CUT> {
     const how = this.mood.call();
     if (how === 'busy') return json(503, { error: { code: 'BUSY', message: 'try again later' } });
     const answered = await answer();
@@ -74,7 +74,7 @@ export class BankApi {
     { method, body }: HttpRequest,
     [what, payment = '', step]: readonly (string | undefined)[],
     query: URLSearchParams,
-  ): Promise<HttpAnswer> {
+  ): Promise<HttpResponse> {
     switch (`${method} ${what}${payment === '' ? '' : '/ID'}${step === undefined ? '' : `/${step}`}`) {
       case 'POST payments':
         return this.#shown(await this.bank.open(parse(OPEN, body)));
@@ -103,7 +103,7 @@ export class BankApi {
   async #paymentPage(
     { method, headers, body }: HttpRequest,
     payment: string,
-  ): Promise<HttpAnswer | typeof CUT> {
+  ): Promise<HttpResponse | typeof CUT> {
     const wantsJson = headers['accept']?.includes('application/json') === true;
     if (method !== 'POST') {
       const account = await this.bank.get(payment);
@@ -124,7 +124,7 @@ export class BankApi {
     }
   }
 
-  #shown(account: Account): HttpAnswer {
+  #shown(account: Account): HttpResponse {
     return json(200, this.#seen(account));
   }
 
@@ -155,13 +155,13 @@ function decoded(part: string): string {
 
 const PRIVATE = { 'cache-control': 'no-store' };
 
-const json = (status: number, value: object): HttpAnswer => ({
+const json = (status: number, value: object): HttpResponse => ({
   status,
   headers: { 'content-type': 'application/json', ...PRIVATE },
   body: `${JSON.stringify(value)}\n`,
 });
 
-const html = (status: number, body: string): HttpAnswer => ({
+const html = (status: number, body: string): HttpResponse => ({
   status,
   headers: {
     'content-type': 'text/html; charset=utf-8',

@@ -6,7 +6,7 @@ import type { PaidOrder, ProviderPayment } from '../provider.js';
 import { BankInMemory, SECRET } from '../testing/bank-in-memory.js';
 import { KEY_LIFE_MS } from './bank.js';
 import { balanceOf } from './book.js';
-import { moodOf } from './mood.js';
+import { seededFaults } from './mood.js';
 
 const order: PaidOrder = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' };
 const HOUR_MS = 3_600_000;
@@ -126,7 +126,7 @@ describe('the sandbox bank', () => {
 
   it('injects the same faults for the same seed', () => {
     const draw = (seed: number): unknown[] => {
-      const mood = moodOf(seededRandom(seed), 0.5);
+      const mood = seededFaults(seededRandom(seed), 0.5);
       return Array.from({ length: 50 }, () => [mood.call(), mood.card(), mood.webhook()]);
     };
     expect(draw(7)).toEqual(draw(7));

@@ -16,7 +16,7 @@ export interface Journal {
   synced(): Promise<void>;
 }
 
-export interface Asked {
+export interface NewPayment {
   readonly order: PaidOrder;
   readonly amount: number;
   readonly currency: string;
@@ -58,7 +58,7 @@ export class Bank {
   /** Resumes after the ledger has been replayed: it resends undelivered webhooks and runs scheduled entries. */
   begin(listener: Listener): void {
     this.#listener = listener;
-    for (const [line, payment] of this.book.untold) listener(line, this.book.account(payment));
+    for (const [line, payment] of this.book.pendingWebhooks) listener(line, this.book.account(payment));
     this.#runScheduled();
   }
 
@@ -72,7 +72,7 @@ export class Bank {
     return this.env.clock.wallMs() + this.book.forwardMs;
   }
 
-  async open({ key, ...asked }: Asked): Promise<Account> {
+  async open({ key, ...asked }: NewPayment): Promise<Account> {
     const used = this.#used(key);
     if (used !== undefined) {
       const known = this.#account(used);
@@ -149,8 +149,8 @@ export class Bank {
   }
 
   /** Records that the merchant accepted a line's webhook. The write is not awaited, because a crash would only repeat the webhook. */
-  told(line: number): void {
-    if (this.book.untold.has(line)) this.#write({ kind: 'told', line });
+  webhookDelivered(line: number): void {
+    if (this.book.pendingWebhooks.has(line)) this.#write({ kind: 'told', line });
   }
 
   #charge(payment: string, name: string, card: Card): void {
@@ -238,7 +238,7 @@ export class Bank {
     const line: Line = { n: this.book.lines + 1, atMs: this.nowMs, entry, ...(of !== undefined && { of }) };
     this.book.apply(line);
     this.journal.append(writeLine(line));
-    const payment = this.book.untold.get(line.n);
+    const payment = this.book.pendingWebhooks.get(line.n);
     if (payment !== undefined)
       void this.journal.synced().then(() => this.#listener(line.n, this.book.account(payment)));
     return line;

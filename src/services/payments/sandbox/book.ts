@@ -84,7 +84,7 @@ export class Book {
   /** Scheduled entries, keyed by the number of the line that scheduled them. */
   readonly due = new Map<number, Due>();
   /** The lines whose webhook has not been accepted yet, each with its payment id. */
-  readonly untold = new Map<number, string>();
+  readonly pendingWebhooks = new Map<number, string>();
   forwardMs = 0;
   lines = 0;
 
@@ -93,11 +93,11 @@ export class Book {
     this.lines = n;
     if (of !== undefined) this.due.delete(of);
     if (entry.kind === 'clock') this.forwardMs += entry.forwardMs;
-    else if (entry.kind === 'told') this.untold.delete(entry.line);
+    else if (entry.kind === 'told') this.pendingWebhooks.delete(entry.line);
     else if (entry.kind === 'later') this.due.set(n, entry);
     else {
       this.accounts.set(entry.payment, this.#changed(entry, atMs));
-      if (HAS_WEBHOOK.has(entry.kind)) this.untold.set(n, entry.payment);
+      if (HAS_WEBHOOK.has(entry.kind)) this.pendingWebhooks.set(n, entry.payment);
     }
   }
 

@@ -2,7 +2,7 @@
 import type { Random } from '../../../env/env.js';
 import type { CardName } from './cards.js';
 
-export interface Mood {
+export interface FaultProfile {
   /** Draws the fault for a merchant call. `busy` rejects the call without effect, and `lost` executes it but drops the response. */
   call(): 'well' | 'slow' | 'busy' | 'lost';
   /** Draws the card that is used in place of `good`. */
@@ -11,14 +11,14 @@ export interface Mood {
   webhook(): readonly number[];
 }
 
-export const goodMood: Mood = { call: () => 'well', card: () => 'good', webhook: () => [0] };
+export const noFaults: FaultProfile = { call: () => 'well', card: () => 'good', webhook: () => [0] };
 
 /** The delay of a `slow` call. */
 export const SLOW_MS = 2_000;
 const WEBHOOK_LATE_MS = 5_000;
 
 /** @param share The fraction of calls, cards and webhooks that fail, from 0 to 1. */
-export function moodOf(random: Random, share: number): Mood {
+export function seededFaults(random: Random, share: number): FaultProfile {
   const drawn =
     <T>(well: T, wrong: readonly T[]) =>
     (): T =>

@@ -2,7 +2,7 @@
 import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { HttpAnswer, HttpSend } from '../../http-exchange.js';
+import type { HttpResponse, HttpSend } from '../../http-exchange.js';
 import type {
   PaidOrder,
   PaymentProvider,
@@ -93,7 +93,7 @@ export class SandboxProvider implements PaymentProvider {
   }
 
   /** @throws RailkvError SERVER_BUSY if the bank does not respond, or responds with a 5xx status. */
-  async #call(method: string, path: string, body?: object): Promise<HttpAnswer> {
+  async #call(method: string, path: string, body?: object): Promise<HttpResponse> {
     const headers = { authorization: `Bearer ${this.options.secret}`, 'content-type': 'application/json' };
     const url = `${this.options.address}/${path}`;
     const request = { method, url, headers, body: body === undefined ? '' : JSON.stringify(body) };
@@ -104,13 +104,13 @@ export class SandboxProvider implements PaymentProvider {
     throw new RailkvError('SERVER_BUSY', `the bank is temporarily unavailable: ${messageOf(answer)}`);
   }
 
-  #value(answer: HttpAnswer): unknown {
+  #value(answer: HttpResponse): unknown {
     if (answer.status === 200) return JSON.parse(answer.body);
     throw new Error(`the sandbox bank answered ${answer.status}: ${messageOf(answer)}`);
   }
 }
 
-function messageOf({ body }: HttpAnswer): string {
+function messageOf({ body }: HttpResponse): string {
   try {
     return (JSON.parse(body) as { error: { message: string } }).error.message;
   } catch {

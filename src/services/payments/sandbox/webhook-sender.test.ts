@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
-import type { HttpAnswer, HttpSend } from '../../http-exchange.js';
+import type { HttpResponse, HttpSend } from '../../http-exchange.js';
 import { SECRET } from '../testing/bank-in-memory.js';
 import type { Account } from './book.js';
-import { goodMood } from './mood.js';
+import { noFaults } from './mood.js';
 import { WebhookSender } from './webhook-sender.js';
 
-const OK: HttpAnswer = { status: 200, headers: {}, body: '' };
+const OK: HttpResponse = { status: 200, headers: {}, body: '' };
 
-function world(notify: readonly string[], answer: (url: string) => HttpAnswer) {
+function world(notify: readonly string[], answer: (url: string) => HttpResponse) {
   const clock = new VirtualClock();
   const posted: string[] = [];
   const delivered: number[] = [];
@@ -16,7 +16,7 @@ function world(notify: readonly string[], answer: (url: string) => HttpAnswer) {
     posted.push(url);
     return answer(url);
   };
-  const sender = new WebhookSender(send, SECRET, clock, goodMood, (line) => delivered.push(line));
+  const sender = new WebhookSender(send, SECRET, clock, noFaults, (line) => delivered.push(line));
   const account: Account = {
     id: 'pay_1',
     order: { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' },
@@ -30,7 +30,7 @@ function world(notify: readonly string[], answer: (url: string) => HttpAnswer) {
   };
   const tell = async (count: number): Promise<void> => {
     for (let line = 1; line <= count; line += 1) {
-      sender.tell(line, account);
+      sender.schedule(line, account);
       await clock.advance(1);
     }
   };

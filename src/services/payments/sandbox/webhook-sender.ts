@@ -4,7 +4,7 @@ import type { Clock } from '../../../env/env.js';
 import { type HttpSend, retryAfterMs } from '../../http-exchange.js';
 import type { Account } from './book.js';
 import { cardOf } from './cards.js';
-import type { Mood } from './mood.js';
+import type { FaultProfile } from './mood.js';
 import { signedWebhook } from './signature.js';
 
 const SECOND_MS = 1_000;
@@ -32,13 +32,13 @@ export class WebhookSender {
     private readonly send: HttpSend,
     private readonly secret: string,
     private readonly clock: Clock,
-    private readonly mood: Mood,
+    private readonly mood: FaultProfile,
     /** Called with the ledger line whose webhook was accepted. */
     private readonly delivered: (line: number) => void,
   ) {}
 
   /** Schedules the webhook for a ledger line. */
-  tell(line: number, account: Account): void {
+  schedule(line: number, account: Account): void {
     const isSilent = cardOf(account.card ?? '').silent === true && account.refunds.length === 0;
     if (isSilent || account.notify.length === 0) return;
     for (const delayMs of this.mood.webhook())

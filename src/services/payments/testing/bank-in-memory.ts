@@ -1,11 +1,11 @@
 /** A sandbox bank for tests that needs no disk or socket, together with a provider that calls it. */
 import type { Clock } from '../../../env/env.js';
 import { seededRandom } from '../../../env/testing/seeded-random.js';
-import type { HttpAnswer, HttpRequest, HttpSend } from '../../http-exchange.js';
+import type { HttpRequest, HttpResponse, HttpSend } from '../../http-exchange.js';
 import { Bank } from '../sandbox/bank.js';
 import { BankApi, CUT } from '../sandbox/bank-api.js';
 import { readLedger } from '../sandbox/ledger-lines.js';
-import { goodMood, type Mood } from '../sandbox/mood.js';
+import { type FaultProfile, noFaults } from '../sandbox/mood.js';
 import { SandboxProvider } from '../sandbox/sandbox-provider.js';
 import { WebhookSender } from '../sandbox/webhook-sender.js';
 
@@ -24,7 +24,7 @@ export class BankInMemory {
     private readonly clock: Clock,
     /** Receives the bank's webhooks. */
     private readonly shop: HttpSend = () => Promise.reject(new Error('no shop listens')),
-    private readonly mood: Mood = goodMood,
+    private readonly mood: FaultProfile = noFaults,
   ) {
     const send: HttpSend = (request) => this.call(request);
     const options = { address: 'http://bank', secret: SECRET, notify: ['http://shop/webhooks/sandbox'] };
@@ -38,7 +38,7 @@ export class BankInMemory {
     [this.bank, this.#api] = this.#started();
   }
 
-  async call(request: HttpRequest): Promise<HttpAnswer> {
+  async call(request: HttpRequest): Promise<HttpResponse> {
     const api = this.#api;
     const answer = await api.answer(request);
     if (answer === CUT || api !== this.#api) throw new Error('the connection ended');
@@ -46,7 +46,7 @@ export class BankInMemory {
   }
 
   /** Pays with a test card, as `railkv pay` does. */
-  async pay(payment: string, card = 'good'): Promise<HttpAnswer> {
+  async pay(payment: string, card = 'good'): Promise<HttpResponse> {
     const headers = { accept: 'application/json' };
     return await this.call({
       method: 'POST',
@@ -67,8 +67,10 @@ export class BankInMemory {
       synced: () => Promise.resolve(),
     };
     const bank = new Bank(book, journal, { clock: this.clock, random: seededRandom(book.lines + 1) });
-    const sender = new WebhookSender(this.shop, SECRET, this.clock, this.mood, (line) => bank.told(line));
-    bank.begin((line, account) => sender.tell(line, account));
+    const sender = new WebhookSender(this.shop, SECRET, this.clock, this.mood, (line) =>
+      bank.webhookDelivered(line),
+    );
+    bank.begin((line, account) => sender.schedule(line, account));
     return [bank, new BankApi(bank, SECRET, this.mood, this.clock, () => 'http://bank')];
   }
 }

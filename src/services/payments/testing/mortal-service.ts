@@ -6,7 +6,7 @@ import type { PaymentProvider } from '../provider.js';
 class Died extends Error {}
 
 /** Counts crash points in the wrapped APIs, and throws at the chosen one. */
-export class Mortality {
+export class CrashInjector {
   /** The number of crash points passed so far. Each call has two: before and after. */
   points = 0;
   /** The point at which to crash, or 0 for none. */
@@ -52,7 +52,7 @@ export class Mortality {
   }
 }
 
-export class MortalService extends Mortality {
+export class CrashingService extends CrashInjector {
   constructor(
     private readonly store: PaymentStore,
     private readonly provider: PaymentProvider,

@@ -49,7 +49,7 @@ export const publish = (
   },
 });
 
-export interface Wish {
+export interface PurchaseOptions {
   readonly from?: number;
   readonly to?: number;
   readonly class?: string;
@@ -60,7 +60,7 @@ export interface Wish {
   readonly run?: pb.RunKey.$Properties;
 }
 
-export const purchase = (wish: Wish = {}, more: Envelope = {}): pb.Command.$Properties => {
+export const purchase = (wish: PurchaseOptions = {}, more: Envelope = {}): pb.Command.$Properties => {
   const from = wish.from ?? 0;
   const to = wish.to ?? 3;
   const sent = envelope(more);

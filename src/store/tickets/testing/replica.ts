@@ -71,7 +71,10 @@ export class Replica {
   apply(data: Uint8Array): readonly pb.Answer.$Properties[] {
     this.load(() => this.machine.missing(data));
     this.index += 1;
-    return this.machine.apply({ group: this.group, index: this.index, term: 1, tells: this.tells }, data);
+    return this.machine.apply(
+      { group: this.group, index: this.index, term: 1, needsAnswers: this.tells },
+      data,
+    );
   }
 
   send(timeMs: number, ...sent: readonly Sent[]): readonly pb.Answer.$Properties[] {

@@ -1,13 +1,13 @@
 /** The HTTP listener of the sandbox bank. It converts Node's requests and responses to plain values. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { headersOf, readBody } from '../../../../edge/http/incoming-message.js';
-import type { HttpAnswer, HttpRequest } from '../../../http-exchange.js';
+import type { HttpRequest, HttpResponse } from '../../../http-exchange.js';
 import { CUT } from '../bank-api.js';
 
 const BODY_BYTES_MAX = 64 * 1_024;
 const REQUEST_MS_MAX = 10_000;
 
-type Answering = (request: HttpRequest) => Promise<HttpAnswer | typeof CUT>;
+type Answering = (request: HttpRequest) => Promise<HttpResponse | typeof CUT>;
 
 /** Starts listening, and returns the server and its bound port. With port 0 the system picks a free port. */
 export async function listen(

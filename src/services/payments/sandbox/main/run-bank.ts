@@ -6,7 +6,7 @@ import { seededRandom } from '../../../../env/testing/seeded-random.js';
 import { httpSend } from '../../../http/http-client.js';
 import { Bank } from '../bank.js';
 import { BankApi } from '../bank-api.js';
-import { goodMood, moodOf } from '../mood.js';
+import { noFaults, seededFaults } from '../mood.js';
 import { WebhookSender } from '../webhook-sender.js';
 import { listen } from './http-listener.js';
 import { LedgerFile } from './ledger-file.js';
@@ -67,14 +67,14 @@ export async function runBank(options: BankOptions, env: Omit<Env, 'log'>): Prom
   await checkAlone(options);
   const { book, journal } = await LedgerFile.open(directory, env);
   const bank = new Bank(book, journal, env);
-  const mood = trouble > 0 ? moodOf(seededRandom(seed), trouble) : goodMood;
+  const mood = trouble > 0 ? seededFaults(seededRandom(seed), trouble) : noFaults;
   let address = '';
   const api = new BankApi(bank, secret, mood, env.clock, () => address);
   const { server, port } = await listen(host, options.port, (request) => api.answer(request));
   address = `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
   await writeFile(join(directory, ADDRESS_FILE), address);
-  const sender = new WebhookSender(httpSend, secret, env.clock, mood, (line) => bank.told(line));
-  bank.begin((line, account) => sender.tell(line, account));
+  const sender = new WebhookSender(httpSend, secret, env.clock, mood, (line) => bank.webhookDelivered(line));
+  bank.begin((line, account) => sender.schedule(line, account));
   return {
     address,
     async stop() {
