@@ -3,8 +3,8 @@
 
 import protobuf from 'protobufjs';
 import type { RunKey } from '../../src/client/index.js';
-import { StringCache } from '../../src/proto/known-texts.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
+import { StringCache } from '../../src/proto/string-cache.js';
 import { raisePriority } from '../../src/server/main/thread-priority.js';
 import { type Call, GrpcConnection } from './grpc-connection.js';
 import { type Latencies, LatencyCounts } from './latencies.js';

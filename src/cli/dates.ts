@@ -1,8 +1,8 @@
 /** Parses dates (`2026-12-01`, `today`, `+28d`), times of day, time zones and durations on the command line. */
 
 import { addDays } from '../proto/dates.js';
-import { dateIn, isoIn, isTimezone, timeIn } from '../text/clocks.js';
 import { parseDuration } from '../text/quantities.js';
+import { dateIn, isoIn, isTimezone, timeIn } from '../text/time-zones.js';
 import { UsageError } from './usage-error.js';
 
 export { dateIn, isoIn, timeIn };

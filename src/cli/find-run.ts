@@ -5,7 +5,7 @@ import { compareText } from '../env/sorted.js';
 import { matchesTrainLoosely, matchingTrains } from '../proto/train-names.js';
 import { inParallel } from './in-parallel.js';
 import type { Invocation } from './invocation.js';
-import { onLocalDate } from './meant-date.js';
+import { onLocalDate } from './local-date.js';
 import { CommandFailed } from './output/errors.js';
 import { shellWord } from './output/shell-word.js';
 import { UsageError } from './usage-error.js';

@@ -5,7 +5,7 @@
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
 import { timeIn } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
-import { onLocalDate, zoneOfOffers } from './meant-date.js';
+import { onLocalDate, zoneOfOffers } from './local-date.js';
 import { CommandFailed } from './output/errors.js';
 import { nextOfOrder, orderJson, renderOrder } from './output/order.js';
 import { shellWord } from './output/shell-word.js';

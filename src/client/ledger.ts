@@ -3,7 +3,6 @@ import { RailkvError } from '../proto/errors.js';
 import { OWED } from '../proto/services.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import type { ClientContext } from './context.js';
-import { OutboxConsumer } from './following.js';
 import type {
   FollowOptions,
   HoldOptions,
@@ -21,7 +20,8 @@ import type {
 } from './ledger-api.js';
 import { amountOf, numberOf } from './money-results.js';
 import type { OrderCommands, OrderOptions } from './order-commands.js';
-import { mergeOutboxLists, OUTBOX_KINDS } from './owed-results.js';
+import { OutboxConsumer } from './outbox-consumer.js';
+import { mergeOutboxLists, OUTBOX_KINDS } from './outbox-results.js';
 import type { Placement } from './placement.js';
 import type { HoldRequest, Order } from './ticket-types.js';
 

@@ -5,7 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import { RailkvError } from './errors.js';
-import { KnownTexts } from './known-texts.js';
+import { KnownTexts } from './string-cache.js';
 
 /** A varint of up to 7 bytes holds 49 bits, so it can be summed in a double without rounding. */
 const EXACT_BYTES_MAX = 7;

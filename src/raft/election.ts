@@ -4,10 +4,10 @@
  */
 
 import { fail } from '../env/invariant.js';
-import { entriesBytes } from './byte-ledger.js';
 import { NO_REPLICA, type ReplicaId } from './ids.js';
 import type { Entry, Message } from './message.js';
 import * as outgoing from './outgoing.js';
+import { entriesBytes } from './outstanding-bytes.js';
 import type { Raft } from './raft.js';
 import { appendEntries, broadcastAppend } from './replication.js';
 import type { CampaignRefusal } from './trace.js';

@@ -7,9 +7,9 @@
  */
 
 import { fail } from '../env/invariant.js';
-import { entriesBytes, entryBytes, OutstandingBytes } from './byte-ledger.js';
 import type { LogIndex, Term } from './ids.js';
 import type { Entry, SnapshotMetadata } from './message.js';
+import { entriesBytes, entryBytes, OutstandingBytes } from './outstanding-bytes.js';
 import type { RaftStorage } from './storage.js';
 
 export interface EntryId {

@@ -4,9 +4,9 @@
  */
 
 import { fail } from '../env/invariant.js';
-import { entryBytes } from './byte-ledger.js';
 import type { LogIndex, Term } from './ids.js';
 import type { Configuration, Entry, HardState, SnapshotMetadata } from './message.js';
+import { entryBytes } from './outstanding-bytes.js';
 import type { AppendRequest } from './ready.js';
 import type { RaftStorage } from './storage.js';
 

@@ -10,7 +10,7 @@ import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
 import { compareEnds, isEmptyRange, overlaps } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
-import type { LatestReports } from './driver/hearing.js';
+import type { LatestReports } from './driver/reports.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';

@@ -23,7 +23,7 @@ import {
   type PlacementRefusal,
   refuse,
 } from './placement-check.js';
-import { stayingNodes } from './placement-copies.js';
+import { stayingNodes } from './placement-replicas.js';
 import type { PlacementState } from './placement-state.js';
 
 export interface EntryEnvelope {

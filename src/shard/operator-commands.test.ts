@@ -4,7 +4,7 @@ import { runKey } from '../proto/keys.js';
 import { OPERATOR_KINDS, type OperatorKind, salesToWire } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
-import { HISTORY_MAX } from './operator-book.js';
+import { HISTORY_MAX } from './operator-registry.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { settingsToRow } from './placement-settings.js';
 import { PlacementView } from './placement-view.js';

@@ -35,8 +35,8 @@ import {
   setNodeLabels,
   setNodeState,
 } from './node-commands.js';
-import type { OperatorRegistry } from './operator-book.js';
 import { endOperators, setSettings, startOperators, updateOperators } from './operator-commands.js';
+import type { OperatorRegistry } from './operator-registry.js';
 import { Loads, lineRange, placeGroup } from './place-group.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import {

@@ -18,7 +18,7 @@ import {
   type PlacedNode,
 } from './descriptor.js';
 import { operatorFromWire, operatorToWire, type PlacedOperator } from './operator.js';
-import { type OperatorCounters, OperatorRegistry } from './operator-book.js';
+import { type OperatorCounters, OperatorRegistry } from './operator-registry.js';
 import {
   COUNTERS_ROW,
   decodeHead,

@@ -1,6 +1,7 @@
 /** The content of a bucket's digest row: the sum of its rows' hashes, and the number of rows. An empty bucket has no digest row. */
+
+import { readU32, writeU32 } from './checksum.js';
 import { addDigest, type Digest, sameDigest, subtractDigest, ZERO_DIGEST } from './digest.js';
-import { readU32, writeU32 } from './sealed.js';
 
 export interface BucketDigest {
   readonly digest: Digest;

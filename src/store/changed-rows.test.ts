@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ChangedRows } from './changed-rows.js';
+import { verifyChecksum } from './checksum.js';
 import { fromLatin1, toLatin1 } from './latin1.js';
-import { verifyChecksum } from './sealed.js';
 
 /** Empty, small, around what shares a chunk, and larger than a chunk. */
 const length = fc.oneof(fc.nat(300), fc.integer({ min: 8_180, max: 8_200 }), fc.constantFrom(0, 70_000));

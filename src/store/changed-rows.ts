@@ -6,8 +6,8 @@
  * its chunk until the checkpoint and counts towards the dirty bytes that trigger it.
  */
 import type { RowKey } from './bucket.js';
+import { appendChecksumInPlace, CHECKSUM_BYTES } from './checksum.js';
 import type { Op } from './engine.js';
-import { appendChecksumInPlace, CHECKSUM_BYTES } from './sealed.js';
 
 /** Chunks start small and double up to this size, because an import changes a few small rows in each of thousands of buckets. */
 const CHUNK_BYTES_MAX = 64 * 1_024;

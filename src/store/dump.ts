@@ -1,6 +1,7 @@
 /** Dumps a data directory in readable form: each key, its decoded value, and whether its checksum is correct. */
 import type { GroupId } from '../raft/ids.js';
 import { decodeBucketDigest } from './bucket-digest.js';
+import { verifyChecksum } from './checksum.js';
 import { formatDigest } from './digest.js';
 import type { Disk } from './engine.js';
 import { decodeGroupMeta } from './group-meta.js';
@@ -31,7 +32,6 @@ import {
 } from './physical-key.js';
 import { decodeDamage, decodeRecovery, decodeTombstone } from './replica-records.js';
 import { scanAll } from './scan-all.js';
-import { verifyChecksum } from './sealed.js';
 import { decodeIntent } from './snapshot-install.js';
 
 export interface DumpedRow {

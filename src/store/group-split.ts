@@ -15,6 +15,7 @@ import {
   minusRow,
   plusRow,
 } from './bucket-digest.js';
+import { verifyChecksum, withChecksum } from './checksum.js';
 import { addDigest, type Digest, rowHash, sameDigest, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
 import type { GroupMeta, GroupSeed } from './group-meta.js';
@@ -30,7 +31,6 @@ import {
   rowKey,
   TABLE_DIGESTS,
 } from './physical-key.js';
-import { verifyChecksum, withChecksum } from './sealed.js';
 import { metaOp, type StateStore } from './state-store.js';
 import { StoreError } from './store-error.js';
 

@@ -10,6 +10,7 @@ import type { pb } from '../proto/index.js';
 import type { GroupId, LogIndex, Term } from '../raft/ids.js';
 import type { BucketId, PagedStore, RowKey, Rows } from './bucket.js';
 import type { BucketDigest } from './bucket-digest.js';
+import { withChecksum } from './checksum.js';
 import { addDigest, type Digest, subtractDigest } from './digest.js';
 import type { Engine, Op } from './engine.js';
 import { encodeGroupMeta, type GroupMeta } from './group-meta.js';
@@ -28,7 +29,6 @@ import {
 } from './physical-key.js';
 import { readBucket, storedDigest, storedValue } from './read-bucket.js';
 import { type BucketChanges, RowsView } from './rows-view.js';
-import { withChecksum } from './sealed.js';
 import { costOf, inSlices, WRITE_SLICE } from './slices.js';
 import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
 import { StoreError } from './store-error.js';

@@ -4,10 +4,10 @@ import { fail } from '../env/invariant.js';
 import type { BucketId, RowKey } from './bucket.js';
 import { type BucketDigest, EMPTY_BUCKET, encodeBucketDigest, minusRow, plusRow } from './bucket-digest.js';
 import { ChangedRows } from './changed-rows.js';
+import { withChecksum } from './checksum.js';
 import { type Digest, rowHash } from './digest.js';
 import type { Op } from './engine.js';
 import { isUndigested, rowKey } from './physical-key.js';
-import { withChecksum } from './sealed.js';
 
 export class LoadedBucket {
   readonly #hashes = new Map<RowKey, Digest>();

@@ -11,9 +11,9 @@
 import { crc32c } from '@node-rs/crc32';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
 import type { Entry, HardState } from '../raft/message.js';
+import { readU32, readU53, verifyChecksum, withChecksum, writeU32, writeU53 } from './checksum.js';
 import type { Digest } from './digest.js';
 import type { BoundedRange, Range } from './engine.js';
-import { readU32, readU53, verifyChecksum, withChecksum, writeU32, writeU53 } from './sealed.js';
 import { smallBytes } from './small-bytes.js';
 
 const TABLE_HEAD = 1;

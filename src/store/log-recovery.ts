@@ -8,6 +8,7 @@
  * - Each group's entries form a checksum chain. A broken chain damages only that replica.
  */
 import type { GroupId } from '../raft/ids.js';
+import { verifyChecksum } from './checksum.js';
 import { formatDigest, sameDigest } from './digest.js';
 import type { Engine, Pair } from './engine.js';
 import type { GroupLog } from './group-log.js';
@@ -27,7 +28,6 @@ import {
 } from './log-layout.js';
 import { RecordTable } from './record-table.js';
 import { scanAll } from './scan-all.js';
-import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 export interface RecoveredRecords {

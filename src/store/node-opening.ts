@@ -2,8 +2,9 @@
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
-import { withFatalReads } from './ending-reads.js';
 import type { Disk, Engine } from './engine.js';
+import { withFatalReads } from './fatal-reads.js';
+import { withFormatUpgrade } from './format-upgrade.js';
 import type { GroupMeta } from './group-meta.js';
 import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './identity.js';
 import type { StoreLimits } from './limits.js';
@@ -12,8 +13,7 @@ import { startLog } from './log-start.js';
 import { LogStore } from './log-store.js';
 import { type GroupFindings, judge, type RecoveredReplica } from './node-recovery.js';
 import type { NodeParts, OpenOptions } from './node-store.js';
-import { PeerBootIds } from './peer-lives.js';
-import { withFormatUpgrade } from './raising-format.js';
+import { PeerBootIds } from './peer-boot-ids.js';
 import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { giveUpReserveWhenFull, keepReserve } from './reserve.js';
 import { SLOTS_FILE, SlotFile } from './slot-file.js';

@@ -24,7 +24,7 @@ import { startLog } from './log-start.js';
 import type { LogStore } from './log-store.js';
 import { openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
-import { PeerBootIds } from './peer-lives.js';
+import { PeerBootIds } from './peer-boot-ids.js';
 import { Reclaimer } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { keepReserve } from './reserve.js';

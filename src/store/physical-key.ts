@@ -17,9 +17,9 @@ import { prefixEnd, SPACE_LINES, SPACE_PLAIN } from '../proto/keys.js';
 import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import type { BucketId, RowKey } from './bucket.js';
+import { readU53, writeU53 } from './checksum.js';
 import type { BoundedRange, Range } from './engine.js';
 import { fromLatin1, toLatin1 } from './latin1.js';
-import { readU53, writeU53 } from './sealed.js';
 import { smallBytes } from './small-bytes.js';
 
 const TABLE_META = 1;

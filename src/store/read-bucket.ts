@@ -2,12 +2,12 @@
 import type { GroupId } from '../raft/ids.js';
 import type { BucketId, RowKey, Rows } from './bucket.js';
 import { type BucketDigest, decodeBucketDigest, EMPTY_BUCKET, sameBucketDigest } from './bucket-digest.js';
+import { verifyChecksum } from './checksum.js';
 import { rowHash } from './digest.js';
 import type { Engine } from './engine.js';
 import { LoadedBucket } from './loaded-bucket.js';
 import { decodeRowKey, rowKey, type Span, TABLE_ROWS, tableRange } from './physical-key.js';
 import { scanAll } from './scan-all.js';
-import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 export interface BucketLocation {

@@ -3,10 +3,10 @@
  * digest in the head, which lets recovery detect that LevelDB lost a record.
  */
 import type { GroupId } from '../raft/ids.js';
+import { withChecksum } from './checksum.js';
 import { addDigest, type Digest, rowHash, subtractDigest, ZERO_DIGEST } from './digest.js';
 import type { Op } from './engine.js';
 import { type RecordKind, recordKey } from './log-layout.js';
-import { withChecksum } from './sealed.js';
 
 interface Row {
   readonly key: Uint8Array;

@@ -1,7 +1,7 @@
 /** Encodes the records stored beside a replica's log: tombstones, damage marks and recoveries from lost quorum. */
 import { pb } from '../proto/index.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
-import { readU53, writeU53 } from './sealed.js';
+import { readU53, writeU53 } from './checksum.js';
 
 export function encodeTombstone(leastReplica: ReplicaId): Uint8Array {
   const bytes = new Uint8Array(8);

@@ -4,9 +4,9 @@
  * rows.
  */
 import type { BucketId, RowKey } from './bucket.js';
+import { verifyChecksum } from './checksum.js';
 import type { EngineSnapshot } from './engine.js';
 import { decodeRowKey, rowKey } from './physical-key.js';
-import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 export type BucketChanges = ReadonlyMap<RowKey, Uint8Array | undefined>;

@@ -4,8 +4,8 @@
  */
 import { crc32c } from '@node-rs/crc32';
 import { fail } from '../env/invariant.js';
+import { readU32, readU53, writeU32, writeU53 } from './checksum.js';
 import type { Disk, SyncedFile } from './engine.js';
-import { readU32, readU53, writeU32, writeU53 } from './sealed.js';
 import { smallBytes } from './small-bytes.js';
 import { StoreError } from './store-error.js';
 

@@ -3,12 +3,12 @@ import { crc32c } from '@node-rs/crc32';
 import type { pb } from '../proto/index.js';
 import type { GroupId } from '../raft/ids.js';
 import type { SnapshotMetadata } from '../raft/message.js';
+import { verifyChecksum } from './checksum.js';
 import type { Engine, EngineSnapshot } from './engine.js';
 import { decodeGroupMeta, encodeConfiguration, encodeMembers, type GroupMeta } from './group-meta.js';
 import type { StoreLimits } from './limits.js';
 import { metaKey, ownedSpans, TABLE_DIGESTS, TABLE_ROWS, tableRange } from './physical-key.js';
 import { scanAll } from './scan-all.js';
-import { verifyChecksum } from './sealed.js';
 import { StateVerifier } from './state-verifier.js';
 import { StoreError } from './store-error.js';
 

@@ -9,6 +9,7 @@ import type { Env } from '../env/env.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import type { GroupId } from '../raft/ids.js';
+import { readU53, verifyChecksum, withChecksum, writeU53 } from './checksum.js';
 import type { Engine, Op, Pair } from './engine.js';
 import { decodeGroupMeta, encodeGroupMeta, type GroupMeta } from './group-meta.js';
 import type { StoreLimits } from './limits.js';
@@ -26,7 +27,6 @@ import {
 } from './physical-key.js';
 import type { Holding } from './reclaimer.js';
 import { scanAll } from './scan-all.js';
-import { readU53, verifyChecksum, withChecksum, writeU53 } from './sealed.js';
 import { StateVerifier } from './state-verifier.js';
 import { StoreError } from './store-error.js';
 

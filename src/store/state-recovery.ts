@@ -4,12 +4,12 @@
  */
 import type { GroupId } from '../raft/ids.js';
 import { decodeBucketDigest } from './bucket-digest.js';
+import { verifyChecksum } from './checksum.js';
 import { addDigest, formatDigest, sameDigest, ZERO_DIGEST } from './digest.js';
 import type { Engine } from './engine.js';
 import { decodeGroupMeta, type GroupMeta } from './group-meta.js';
 import { decodeMetaKey, METAS, ownedSpans, TABLE_DIGESTS, tableRange } from './physical-key.js';
 import { scanAll } from './scan-all.js';
-import { verifyChecksum } from './sealed.js';
 
 export interface RecoveredMeta {
   readonly group: GroupId;

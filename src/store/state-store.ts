@@ -7,6 +7,7 @@ import { die } from '../env/end-process.js';
 import { fail } from '../env/invariant.js';
 import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
+import { withChecksum } from './checksum.js';
 import { ZERO_DIGEST } from './digest.js';
 import type { Op, Pair } from './engine.js';
 import { encodeGroupMeta, type GroupMeta } from './group-meta.js';
@@ -25,7 +26,6 @@ import {
 } from './physical-key.js';
 import type { Holding } from './reclaimer.js';
 import { scanAll } from './scan-all.js';
-import { withChecksum } from './sealed.js';
 
 export class StateStore {
   readonly #live = new Map<GroupId, GroupMeta>();

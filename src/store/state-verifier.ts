@@ -10,9 +10,9 @@ import {
   plusRow,
   sameBucketDigest,
 } from './bucket-digest.js';
+import { verifyChecksum } from './checksum.js';
 import { addDigest, type Digest, formatDigest, rowHash, sameDigest, ZERO_DIGEST } from './digest.js';
 import { decodeDigestKey, decodeRowKey, isAppendOnly, owns, type Span } from './physical-key.js';
-import { verifyChecksum } from './sealed.js';
 import { StoreError } from './store-error.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

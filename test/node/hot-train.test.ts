@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
 import { Contacts } from '../../src/services/contacts.js';
+import type { Channel } from '../../src/services/notifications/channel.js';
 import { Notifications } from '../../src/services/notifications/notifications.js';
-import type { Channel } from '../../src/services/notifications/way.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';

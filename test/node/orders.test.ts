@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
 import { DEFAULT_RULES } from '../../src/services/orders/rules.js';
-import { CrashInjector } from '../../src/services/payments/testing/mortal-service.js';
+import { CrashInjector } from '../../src/services/payments/testing/crashing-service.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, flatFares, OrderServices } from '../sim/order-services.js';
 import { publish } from '../sim/sample-commands.js';

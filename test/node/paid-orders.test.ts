@@ -8,7 +8,7 @@ import { Reconciliation } from '../../src/services/payments/reconciliation.js';
 import { BankInMemory } from '../../src/services/payments/testing/bank-in-memory.js';
 import { disagreements } from '../../src/services/payments/testing/books-agree.js';
 import { CRASH_TABLE, type CrashName } from '../../src/services/payments/testing/crash-table.js';
-import { CrashingService } from '../../src/services/payments/testing/mortal-service.js';
+import { CrashingService } from '../../src/services/payments/testing/crashing-service.js';
 import type { Cluster } from '../sim/cluster.js';
 import { apply, planned } from '../sim/recover.js';
 import { connect, onSale, runOf, TRAINS } from '../sim/split-world.js';

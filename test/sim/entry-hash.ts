@@ -1,7 +1,7 @@
 /** One number for what an entry says: equal for the same entry in a message, in a log and at apply. */
 import { crc32c } from '@node-rs/crc32';
 import type { Entry } from '../../src/raft/message.js';
-import { writeU53 } from '../../src/store/sealed.js';
+import { writeU53 } from '../../src/store/checksum.js';
 
 const HEADER_BYTES = 9;
 

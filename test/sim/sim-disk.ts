@@ -1,10 +1,11 @@
 /** A node's disk in a simulation: the memory disk with latency, torn ends, errors and lies, and a reader of what each synced
  *  batch of the log made durable. What it does is set from outside; its chance is its own. */
+
+import { readU53, verifyChecksum } from '../../src/store/checksum.js';
 import type { Disk, Engine, Op } from '../../src/store/engine.js';
 import { decodeEntryKey, decodeGroupRecord, decodeRecordKey } from '../../src/store/log-layout.js';
 import { DiskError, type DiskOperation } from '../../src/store/memory/faults.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
-import { readU53, verifyChecksum } from '../../src/store/sealed.js';
 import { StoreError } from '../../src/store/store-error.js';
 import { entryHashOfRow } from './entry-hash.js';
 import type { SeededRandom } from './seeded-random.js';

@@ -11,8 +11,8 @@ import { CommandFailed } from '../output/errors.js';
 import { plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { hanging, renderTable, right } from '../output/table.js';
-import { describeVotes } from './group/arithmetic.js';
-import { leaderOf, nodesOf, partsOf, votersOf } from './group/route-words.js';
+import { describeVotes } from './group/fault-tolerance.js';
+import { leaderOf, nodesOf, partsOf, votersOf } from './group/route-format.js';
 
 export function addLine(parent: Command, cli: Cli): void {
   const line = parent

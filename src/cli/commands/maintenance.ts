@@ -6,7 +6,7 @@ import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import { plural } from '../output/quantities.js';
 import { watch } from './operator/follow.js';
-import { describeProgress, isOfNode, kindOf, subjectOf } from './operator/words.js';
+import { describeProgress, isOfNode, kindOf, subjectOf } from './operator/format.js';
 
 interface OnValues {
   readonly repairs?: true;

@@ -7,7 +7,7 @@ import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import type { Json } from '../output/json.js';
-import { DELIVERY_STATES } from '../output/order-story.js';
+import { DELIVERY_STATES } from '../output/order-history.js';
 import { plural } from '../output/quantities.js';
 import { shellWord } from '../output/shell-word.js';
 import { renderTable } from '../output/table.js';

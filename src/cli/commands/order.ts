@@ -24,7 +24,7 @@ import {
 import { hasOrderService } from '../orders/order-service.js';
 import { CommandFailed } from '../output/errors.js';
 import { orderJson } from '../output/order.js';
-import { renderHistory } from '../output/order-story.js';
+import { renderHistory } from '../output/order-history.js';
 import { shellWord } from '../output/shell-word.js';
 import { explainMissingPassenger, orderResult, settled } from '../purchase.js';
 import { checkReference } from '../references.js';

@@ -12,7 +12,7 @@ import { type Cli, examples } from '../cli.js';
 import { checkDate, dateIn, isoIn, timeIn } from '../dates.js';
 import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
-import { onLocalDate, zoneOfOffers } from '../meant-date.js';
+import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';

@@ -34,7 +34,7 @@ import { configOf, type JoinedNode, storeOf } from './join/joined-node.js';
 import { type ClusterFile, nodeOf, readClusterFile } from './start/cluster-file.js';
 import { restoreUnfinished } from './start/create-nodes.js';
 import { joinsByFile, missingDirectoryError, readFileJoin } from './start/file-node.js';
-import { unfinishedIn } from './start/half-made.js';
+import { unfinishedIn } from './start/init-marker.js';
 import { addressesOf, checkPortsFree } from './start/ports.js';
 
 interface ServeValues extends JoinValues {

@@ -18,14 +18,14 @@ import {
   replicaJson,
   viewCluster,
 } from '../status/cluster-view.js';
+import { stateOf } from '../status/node-format.js';
 import { nodeJson, renderNodes } from '../status/node-table.js';
-import { stateOf } from '../status/node-words.js';
-import { describeOutbox, outboxStatsOf } from '../status/owed.js';
+import { describeOutbox, outboxStatsOf } from '../status/outbox.js';
 import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../status/placement.js';
 import { needsAttention, type Problem, problemsOf } from '../status/problems.js';
 import { askUnseen } from '../status/unseen-groups.js';
 import { type WeakerGroup, weakerGroups } from '../status/weaker-groups.js';
-import { describeRunningOperators } from './operator/words.js';
+import { describeRunningOperators } from './operator/format.js';
 
 export function addStatus(parent: Command, cli: Cli): void {
   const command = parent

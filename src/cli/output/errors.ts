@@ -8,9 +8,9 @@ import { EXIT, type ExitCode, exitCodeOfReason } from '../exit-codes.js';
 import { OutputLost } from '../terminal.js';
 import { UsageError } from '../usage-error.js';
 import type { Colours } from './colour.js';
+import { escapeControlsInLines } from './escape.js';
 import { type Json, renderJson } from './json.js';
 import { NEXT_STEPS, nextStepOf, SYSTEM_NEXT_STEPS } from './next-steps.js';
-import { escapeControlsInLines } from './shown.js';
 
 /** An error in the form in which it is printed. */
 export interface ErrorReport {

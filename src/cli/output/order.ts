@@ -4,7 +4,7 @@ import { daysBetween } from '../../proto/dates.js';
 import { dateIn, isoIn, timeIn } from '../dates.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
-import { historyJson } from './order-story.js';
+import { historyJson } from './order-history.js';
 import { formatElapsed } from './quantities.js';
 import { shellWord } from './shell-word.js';
 import { renderTable, right } from './table.js';

@@ -1,5 +1,5 @@
 /** Quotes an argument of a suggested command, so that it is safe to paste into a shell. */
-import { escapeControls } from './shown.js';
+import { escapeControls } from './escape.js';
 
 const PLAIN = /^[\p{L}\p{M}\p{N}_@%+=:,./-]+$/u;
 

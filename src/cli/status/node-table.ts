@@ -5,7 +5,7 @@ import type { Json } from '../output/json.js';
 import { formatBytes, formatElapsed } from '../output/quantities.js';
 import { type Column, renderTable } from '../output/table.js';
 import { certificateDaysLeft, type NodeView } from './cluster-view.js';
-import { describeState, formatCertificateDays, healthOf, movingOf, stateOf } from './node-words.js';
+import { describeState, formatCertificateDays, healthOf, movingOf, stateOf } from './node-format.js';
 import type { PlacementStatus } from './placement.js';
 
 interface Row {

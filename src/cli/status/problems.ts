@@ -12,7 +12,7 @@ import {
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
-import { orderProblems } from './owed.js';
+import { orderProblems } from './outbox.js';
 
 export interface Problem {
   /** These values appear in JSON output and must not change. */

@@ -4,7 +4,7 @@
  * connection closes.
  */
 import { type ChannelOptions, Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
-import { Slab } from '../../env/places.js';
+import { Slab } from '../../env/slab.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { NOTHING_READ_METADATA } from '../../proto/nothing-read.js';
 import {

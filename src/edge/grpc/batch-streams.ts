@@ -14,7 +14,7 @@ import { failureOf } from '../failure.js';
 import { grpcStatus } from './call-status.js';
 import { resetStream, widenWindow } from './http2-stream.js';
 import type { HandlerParts } from './method-handlers.js';
-import { SendBuffer } from './outbox.js';
+import { SendBuffer } from './send-buffer.js';
 
 export interface StreamLimits {
   /** The maximum number of commands or queries in one message. */

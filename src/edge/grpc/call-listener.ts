@@ -11,8 +11,8 @@ import { CallContexts, type ContextLimits, callerFromMetadata } from './call-con
 import { Health } from './health.js';
 import { GrpcListener } from './listener.js';
 import { asBytes, type CallEnded, type HandlerParts } from './method-handlers.js';
-import { RequestTimeout } from './reading-limit.js';
 import { addReflection } from './reflection.js';
+import { RequestTimeout } from './request-timeout.js';
 import type { SecureIdentity } from './secure-identity.js';
 import type { GatePolicy } from './tls-gate.js';
 

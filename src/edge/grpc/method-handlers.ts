@@ -23,7 +23,7 @@ import { rpcRow } from '../identity/permissions.js';
 import type { CallContext, CallContexts } from './call-context.js';
 import { grpcStatus } from './call-status.js';
 import { releaseWhenClosed } from './http2-stream.js';
-import type { RequestTimeout } from './reading-limit.js';
+import type { RequestTimeout } from './request-timeout.js';
 
 /** Records a finished call in the metrics. `reason` is OK or the reason of the failure. */
 export type CallEnded = (path: string, reason: string, elapsedMs: number) => void;

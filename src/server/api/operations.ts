@@ -11,9 +11,9 @@ import { NODE_STATES, type NodeState, OPERATOR_RESULTS } from '../../proto/place
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
-import { groupImpacts, quorumImpact } from '../../shard/driver/arithmetic.js';
 import { explainGroup, readinessToWire } from '../../shard/driver/explain-group.js';
-import { placedNodeStatus, placedNodeStatuses } from '../../shard/driver/node-pictures.js';
+import { placedNodeStatus, placedNodeStatuses } from '../../shard/driver/node-status.js';
+import { groupImpacts, quorumImpact } from '../../shard/driver/quorum-impact.js';
 import { nodesOf, operatorToWire, type PlacedOperator } from '../../shard/operator.js';
 import type { PlacementMachine } from '../../shard/placement-machine.js';
 import { settingsToWire } from '../../shard/placement-settings.js';

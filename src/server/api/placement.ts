@@ -15,7 +15,7 @@ import type { NodeRef } from '../host/node/node-core.js';
 import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
 import { readAt } from './reads.js';
-import type { ResponseCache } from './shared-answers.js';
+import type { ResponseCache } from './response-cache.js';
 
 export class NodePlacementService implements PlacementService {
   constructor(

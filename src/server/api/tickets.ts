@@ -10,7 +10,7 @@ import type { NodeRef } from '../host/node/node-core.js';
 import type { Reply, TicketsService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
-import type { ResponseCache } from './shared-answers.js';
+import type { ResponseCache } from './response-cache.js';
 
 export class NodeTicketsService implements TicketsService {
   constructor(

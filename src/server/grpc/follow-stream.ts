@@ -2,7 +2,7 @@
 
 import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { OWED } from '../../proto/services.js';
-import { NO_MESSAGE } from '../relay/call-letters.js';
+import { NO_MESSAGE } from '../relay/call-messages.js';
 import type { Relay } from '../relay/relay.js';
 
 export const takeConsumers =

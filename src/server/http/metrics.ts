@@ -4,7 +4,7 @@
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { pb } from '../../proto/index.js';
-import type { NodeStats } from '../host/node/node-figures.js';
+import type { NodeStats } from '../host/node/node-stats.js';
 
 /** The values that are read during a scrape. An absent field is not exported. */
 export interface ScrapedFigures extends Partial<NodeStats> {

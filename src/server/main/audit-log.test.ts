@@ -15,7 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/until.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
-import { rateLimitRefusals } from '../../edge/identity/refusals.js';
+import { rateLimitRefusals } from '../../edge/identity/audit-rate-limit.js';
 import { AuditLog } from './audit-log.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'railkv-audit-'));

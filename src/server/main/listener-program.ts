@@ -7,7 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { Admission } from '../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { ListenError } from '../../edge/grpc/listener.js';
-import { rateLimitRefusals } from '../../edge/identity/refusals.js';
+import { rateLimitRefusals } from '../../edge/identity/audit-rate-limit.js';
 import type { Env, Logger } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { ClientServer } from '../grpc/client-server.js';
@@ -22,7 +22,7 @@ import type {
   ListenerSetup,
   LogLevel,
   ToListener,
-} from './listener-letters.js';
+} from './listener-messages.js';
 import { cryptoRandom, realClock } from './real-env.js';
 import { raisePriority } from './thread-priority.js';
 

@@ -7,7 +7,7 @@ import { nothingTaken, type Taken, takenInTurns } from '../relay/backpressure.js
 import { Mailbox, type Write } from '../relay/mailbox.js';
 import { type RelayedMethod, serveRelayedCalls } from '../relay/relayed-calls.js';
 import type { CredentialFiles } from './credential-files.js';
-import type { FromListener, ListenerReport, ListenerSetup, ToListener } from './listener-letters.js';
+import type { FromListener, ListenerReport, ListenerSetup, ToListener } from './listener-messages.js';
 
 export const LISTENER_PROGRAM = new URL('./listener-program.js', import.meta.url);
 

@@ -4,7 +4,7 @@ import { silentLogger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { ADMIN, CLIENT_SERVICES, TICKETS } from '../../proto/services.js';
 import type { Services } from '../node-api.js';
-import { NO_MESSAGE } from './call-letters.js';
+import { NO_MESSAGE } from './call-messages.js';
 import { serverStream } from './method-shapes.js';
 import { methodsOf } from './methods.js';
 import { Relay } from './relay.js';

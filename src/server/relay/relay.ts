@@ -1,11 +1,11 @@
 /** The listener thread's side of the relay, which forwards calls to the node's thread. The other side is relayed-calls.ts. */
 import type { CallContext } from '../../edge/grpc/call-context.js';
 import { fail } from '../../env/invariant.js';
-import { Slab } from '../../env/places.js';
+import { Slab } from '../../env/slab.js';
 import type { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { errorFromFailure } from '../../proto/status-details.js';
-import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-letters.js';
+import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-messages.js';
 import type { Mailbox, Write } from './mailbox.js';
 
 /** The callbacks for the results of a call. A response shares its memory with other responses, so copy it to keep it for long. */

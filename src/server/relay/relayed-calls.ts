@@ -7,7 +7,7 @@ import type { Logger } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
-import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-letters.js';
+import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-messages.js';
 import type { Mailbox, Write } from './mailbox.js';
 import type { OpenStream } from './relay.js';
 

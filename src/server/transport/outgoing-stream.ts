@@ -3,12 +3,12 @@
  * sides have exchanged a Hello. Frames that cannot be sent are dropped, because Raft retransmits.
  */
 import type { Client, ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
-import { SendBuffer } from '../../edge/grpc/outbox.js';
+import { SendBuffer } from '../../edge/grpc/send-buffer.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
 import type { HelloRefusal, PeerAddress, PeerHandlers } from '../peer-transport.js';
-import { refusalFromError } from './greeting.js';
+import { refusalFromError } from './handshake.js';
 import { peerClient, peerError } from './peer-channel.js';
 import type { PeerTls } from './peer-tls.js';
 

@@ -13,7 +13,7 @@ import type { pb } from '../../proto/index.js';
 import { PEER } from '../../proto/services.js';
 import { splitDelta } from '../../shard/placement-parts.js';
 import type { HelloRefusal, PeerHandlers } from '../peer-transport.js';
-import { errorFromRefusal, helloOf, protocolError } from './greeting.js';
+import { errorFromRefusal, helloOf, protocolError } from './handshake.js';
 import { PEER_KEEPALIVE, WINDOW_BYTES } from './peer-channel.js';
 import { checkShown, type PeerTls, peerGate } from './peer-tls.js';
 

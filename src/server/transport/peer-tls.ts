@@ -10,7 +10,7 @@ import type { TlsSource } from '../../edge/identity/tls-source.js';
 import type { RailkvError } from '../../proto/errors.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
 import type { HelloRefusal } from '../peer-transport.js';
-import { errorFromRefusal } from './greeting.js';
+import { errorFromRefusal } from './handshake.js';
 
 export interface PeerTls {
   readonly source: TlsSource;

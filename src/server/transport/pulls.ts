@@ -14,7 +14,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, PEER } from '../../proto/services.js';
 import { joinDelta } from '../../shard/placement-parts.js';
-import { helloMetadata } from './greeting.js';
+import { helloMetadata } from './handshake.js';
 import { peerError } from './peer-channel.js';
 
 /** A snapshot pull fails if no chunk arrives for this long. */

@@ -6,7 +6,7 @@ import { nodeEnv } from '../../client/grpc/node-env.js';
 import type { Contact } from '../contacts.js';
 import { messagesOf } from '../notifications/message.js';
 import { orderOf } from '../notifications/testing/fake-ledger.js';
-import { WebhookChannel } from '../notifications/webhook-way.js';
+import { WebhookChannel } from '../notifications/webhook-channel.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { webhookSend } from './webhook-client.js';
 

@@ -3,15 +3,15 @@ import type { RailkvClient } from '../../client/index.js';
 import type { Env } from '../../env/env.js';
 import { Contacts } from '../contacts.js';
 import { webhookSend } from '../http/webhook-client.js';
-import { ConsoleChannel } from '../notifications/console-way.js';
-import { MailChannel } from '../notifications/mail-way.js';
+import { ConsoleChannel } from '../notifications/console-channel.js';
+import { MailChannel } from '../notifications/mail-channel.js';
 import { Notifications } from '../notifications/notifications.js';
 import { QueuedOrders } from '../notifications/queued-orders.js';
 import type { Templates } from '../notifications/templates.js';
-import { WebhookChannel } from '../notifications/webhook-way.js';
+import { WebhookChannel } from '../notifications/webhook-channel.js';
 import { MailClient, type MailServer } from '../smtp/mail-client.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
-import { ServicesStartError } from './enter-cluster.js';
+import { ServicesStartError } from './connect-cluster.js';
 
 export interface NotificationsOptions {
   /** If absent, e-mail notifications stay pending until a mail server is configured. */

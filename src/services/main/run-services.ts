@@ -21,7 +21,7 @@ import type {
   TakesWebhooks,
   Worker,
 } from '../services.js';
-import { type ConnectClusterOptions, connectCluster } from './enter-cluster.js';
+import { type ConnectClusterOptions, connectCluster } from './connect-cluster.js';
 
 export const SERVICE_NAMES = ['orders', 'payments', 'notifications'] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];

@@ -3,8 +3,8 @@
  * Losing this state is safe, because the message is then just sent again under the same id.
  */
 import type { Clock, Random } from '../../env/env.js';
+import type { Failure } from './channel.js';
 import { pauseMs } from './schedule.js';
-import type { Failure } from './way.js';
 
 /** The maximum number of entries. The oldest is evicted first. */
 const KNOWN_MAX = 100_000;

@@ -3,9 +3,9 @@ import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Contact } from '../contacts.js';
 import type { HasMetrics, MetricSample } from '../services.js';
+import type { Channel, Failure } from './channel.js';
 import { Lanes } from './lanes.js';
 import type { Message } from './message.js';
-import type { Channel, Failure } from './way.js';
 
 export interface AttemptResult {
   /** Absent if the message was delivered. */

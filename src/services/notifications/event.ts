@@ -1,7 +1,7 @@
 /** The machine-readable form of a message: a CloudEvent 1.0 in JSON. docs/order-event.schema.json mirrors the schema in this file. */
 import { z } from 'zod';
 import type { OfferStop } from '../../client/index.js';
-import { isoIn } from '../../text/clocks.js';
+import { isoIn } from '../../text/time-zones.js';
 import { currencyOf, MESSAGE_KINDS, type Message } from './message.js';
 
 export const EVENT_CONTENT_TYPE = 'application/cloudevents+json; charset=utf-8';

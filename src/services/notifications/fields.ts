@@ -1,7 +1,7 @@
 /** The fields that message templates can use, formatted in the buyer's language and with times local to the station. */
 import { formatAmount } from '../../client/currency.js';
 import type { OfferStop } from '../../client/index.js';
-import { dateIn, timeIn } from '../../text/clocks.js';
+import { dateIn, timeIn } from '../../text/time-zones.js';
 import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
 import { currencyOf, type Message } from './message.js';

@@ -4,9 +4,9 @@ import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/testing/seeded-random.js';
 import type { Caller } from '../../proto/principal.js';
+import type { Channel, Failure } from './channel.js';
 import { Notifications } from './notifications.js';
 import { FakeLedger, orderOf } from './testing/fake-ledger.js';
-import type { Channel, Failure } from './way.js';
 
 const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const OPERATOR: Caller = { id: 'root', role: 'operator' };

@@ -10,11 +10,11 @@ import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contacts } from '../contacts.js';
 import type { HasMetrics, MetricSample, NotificationsService, Worker } from '../services.js';
+import type { Channel } from './channel.js';
 import { Delivery } from './delivery.js';
 import { type Message, messagesOf, parseMessageId } from './message.js';
+import { Notifier, type NotifierParts } from './notifier.js';
 import type { QueuedOrders } from './queued-orders.js';
-import { Notifier, type NotifierParts } from './teller.js';
-import type { Channel } from './way.js';
 
 const LIST_DEFAULT = 100;
 const LIST_MAX = 1_000;

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/testing/seeded-random.js';
+import type { Channel, Failure } from './channel.js';
 import { Delivery } from './delivery.js';
 import { eventSchema } from './event.js';
+import { Notifier } from './notifier.js';
 import { QueuedOrders } from './queued-orders.js';
-import { Notifier } from './teller.js';
 import { FakeLedger, orderOf, shortId } from './testing/fake-ledger.js';
 import { MemoryQueue } from './testing/memory-queue.js';
-import type { Channel, Failure } from './way.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;

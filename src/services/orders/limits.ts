@@ -1,7 +1,7 @@
 /** Enforces the per-buyer order limits: the number of unpaid orders, and the number of orders cancelled or expired today. */
 import type { Order } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
-import { dateIn } from '../../text/clocks.js';
+import { dateIn } from '../../text/time-zones.js';
 import type { ListedOrder, Page } from './buyer-orders.js';
 import type { Rules } from './rules.js';
 

@@ -3,7 +3,7 @@ import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import { dateIn } from '../../text/clocks.js';
+import { dateIn } from '../../text/time-zones.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
 import { freeUntil, type Quote, quoteRefund } from './refund-quote.js';
 import type { Rules } from './rules.js';

@@ -3,9 +3,9 @@
  * 12306, China Railway's booking system.
  */
 import { z } from 'zod';
-import { isTimezone } from '../../text/clocks.js';
 import { FileError } from '../../text/file-error.js';
 import { formatDuration, parseDuration } from '../../text/quantities.js';
+import { isTimezone } from '../../text/time-zones.js';
 import { parseYaml } from '../../text/yaml-file.js';
 
 /** These two limits are imposed by the store. */

@@ -6,7 +6,7 @@ import { seededRandom } from '../../env/testing/seeded-random.js';
 import type { HttpSend } from '../http-exchange.js';
 import { ProviderPayments } from './payments-service.js';
 import type { ProviderPayment } from './provider.js';
-import { seededFaults } from './sandbox/mood.js';
+import { seededFaults } from './sandbox/fault-profile.js';
 import { BankInMemory } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
 import { keysInMemory } from './testing/keys-in-memory.js';

@@ -1,8 +1,8 @@
 /** Sends e-mail through an SMTP server, over a small pool of persistent connections. */
 import { createTransport, type NodemailerError } from 'nodemailer';
 import { describe } from '../../env/describe.js';
-import type { Mail, Mailer } from '../notifications/mail-way.js';
-import type { Failure } from '../notifications/way.js';
+import type { Failure } from '../notifications/channel.js';
+import type { Mail, Mailer } from '../notifications/mail-channel.js';
 
 const CONNECTIONS_MAX = 10;
 const ANSWER_MS_MAX = 15_000;

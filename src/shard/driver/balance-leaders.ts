@@ -13,10 +13,10 @@ import { compareText } from '../../env/sorted.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
-import type { NodeEntry, SchedulerView } from './cluster-picture.js';
 import { tolerated, whyCannotStart } from './could-move.js';
+import type { NodeEntry, SchedulerView } from './scheduler-view.js';
 import { couldLead } from './steps.js';
-import type { Proposal } from './word.js';
+import type { Proposal } from './verdict.js';
 
 interface Hop {
   readonly from: string;

@@ -5,12 +5,12 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { NodeEntry, SchedulerView, ViewGroup } from './cluster-picture.js';
 import { tolerated, whyCannotStart } from './could-move.js';
 import { crowding } from './isolation.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { leads, relocation } from './steps.js';
 import { places, whyNotNow } from './target.js';
-import { type PlacementVerdict, type Proposal, wants } from './word.js';
+import { type PlacementVerdict, type Proposal, wants } from './verdict.js';
 
 /** Whether a group may be rebalanced: it is healthy, no change is in progress, and it is not backing off after a failure. */
 export type Movable = (group: ViewGroup) => boolean;

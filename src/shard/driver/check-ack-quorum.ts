@@ -3,8 +3,8 @@
  * the loss of one disk can lose acknowledged sales until enough voters have caught up.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
-import { fine, type PlacementVerdict, wants } from './word.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
+import { fine, type PlacementVerdict, wants } from './verdict.js';
 
 /** Returns "fine" while replicas are missing, so that the later checkers run and add them. */
 export function checkAckQuorum(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clusterOf, counts, crowd, voters } from '../testing/pictures.js';
+import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
 import { simGroup, simNode } from '../testing/sim-cluster.js';
 
 describe('draining', () => {

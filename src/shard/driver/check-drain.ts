@@ -3,10 +3,10 @@
  * nodes.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { leads, ledElsewhere, relocation, successor } from './steps.js';
 import { chooseTarget, couldTake } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits, wants } from './word.js';
+import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
 
 export function checkDrain(
   picture: SchedulerView,

@@ -8,10 +8,10 @@ import { checkAckQuorum } from './check-ack-quorum.js';
 import { checkDrain } from './check-drain.js';
 import { checkIsolation } from './check-isolation.js';
 import { checkRepair } from './check-repair.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { whyCannotStart } from './could-move.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { couldElect } from './steps.js';
-import { fine, type PlacementVerdict, waits } from './word.js';
+import { fine, type PlacementVerdict, waits } from './verdict.js';
 
 export interface CheckResult {
   readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'isolation';

@@ -3,11 +3,11 @@
  * isolation.
  */
 import type { PlacementSettings } from '../placement-settings.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { crowding, crowdingOf, sharesZone } from './isolation.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { relocation } from './steps.js';
 import { chooseTarget, couldTake, places } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits, wants } from './word.js';
+import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
 
 export function checkIsolation(
   picture: SchedulerView,

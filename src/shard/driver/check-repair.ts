@@ -5,11 +5,11 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { SchedulerView, ViewGroup, ViewMember } from './cluster-picture.js';
 import { crowding } from './isolation.js';
+import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
 import { leavingSteps, moveSteps } from './steps.js';
 import { chooseTarget, couldTake, places } from './target.js';
-import { blocked, fine, listed, type PlacementVerdict, waits, wants } from './word.js';
+import { blocked, fine, listed, type PlacementVerdict, waits, wants } from './verdict.js';
 
 export function checkRepair(
   picture: SchedulerView,

@@ -1,8 +1,8 @@
 /** Decides whether an operator may start, given maintenance mode and the limits on concurrent operators. */
 import { isAllowedInMaintenance } from '../operator-commands.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { SchedulerView } from './cluster-picture.js';
-import type { Proposal } from './word.js';
+import type { SchedulerView } from './scheduler-view.js';
+import type { Proposal } from './verdict.js';
 
 /** Returns the reason why the operator may not start now, or '' if it may. */
 export function whyCannotStart(

@@ -9,7 +9,7 @@ import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { PlacementView } from '../placement-view.js';
 import { lostIn } from '../recoveries.js';
-import type { LatestReports } from './hearing.js';
+import type { LatestReports } from './reports.js';
 
 export interface EmptiedParts {
   readonly view: Pick<PlacementView, 'group' | 'groups' | 'nodes' | 'recoveries'>;

@@ -9,15 +9,15 @@ import type { GroupId } from '../../raft/ids.js';
 import { groupToWire } from '../descriptor.js';
 import { operatorToWire, planToWire } from '../operator.js';
 import { allVerdicts } from './check-group.js';
-import type { NodeEntry, SchedulerView, ViewGroup } from './cluster-picture.js';
 import { tolerated } from './could-move.js';
-import type { LatestReports, Readiness } from './hearing.js';
 import { checkSplit } from './hot-split.js';
 import { crowding, sharesZone } from './isolation.js';
-import type { PlacementFacts } from './live-picture.js';
+import type { PlacementFacts } from './live-view.js';
+import type { LatestReports, Readiness } from './reports.js';
 import type { Agenda } from './round.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { places, whyNotNow } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits } from './word.js';
+import { blocked, fine, type PlacementVerdict, waits } from './verdict.js';
 
 export interface ExplainParts {
   readonly facts: PlacementFacts;

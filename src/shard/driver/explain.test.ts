@@ -3,9 +3,9 @@ import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { DrivenCluster } from '../testing/driven-cluster.js';
 import { apply, bootstrapped, line } from '../testing/machine.js';
 import { SimCluster, simGroup, simNode } from '../testing/sim-cluster.js';
-import { quorumImpact } from './arithmetic.js';
 import { explainGroup } from './explain-group.js';
-import { placedNodeStatuses } from './node-pictures.js';
+import { placedNodeStatuses } from './node-status.js';
+import { quorumImpact } from './quorum-impact.js';
 
 function simOf(names: readonly string[], zones: (name: string) => string = () => ''): SimCluster {
   const sim = new SimCluster();

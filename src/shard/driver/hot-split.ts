@@ -6,9 +6,9 @@
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { whyCannotStart } from './could-move.js';
-import { blocked, fine, type PlacementVerdict, waits, wants } from './word.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
+import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
 
 /** The load that is compared with `splitCommandsPerSecond`. Linearizable reads of plain keys count as commands, because they all
  *  go to the leader too, and the services make several for each order. */

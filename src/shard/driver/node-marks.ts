@@ -8,7 +8,7 @@ import { NODE_HEALTHS, type NodeHealth } from '../../proto/placement-names.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { LatestReports } from './hearing.js';
+import type { LatestReports } from './reports.js';
 
 export interface MarkTimes {
   /** Monotonic time. */

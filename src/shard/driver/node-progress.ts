@@ -1,9 +1,9 @@
 /** Computes the progress of a node's drain or decommission, with the reason if it is stalled. */
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedOperator } from '../operator.js';
-import type { SchedulerView } from './cluster-picture.js';
 import type { Progress } from './progress.js';
 import type { Agenda } from './round.js';
+import type { SchedulerView } from './scheduler-view.js';
 
 const NOTHING_LEFT = 'no known replicas are left';
 

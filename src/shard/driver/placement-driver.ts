@@ -11,15 +11,15 @@ import { type OperatorStep, stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
 import { type PlacedOperator, planToWire } from '../operator.js';
 import type { PlacementAnswer } from '../placement-answer.js';
-import type { SchedulerView } from './cluster-picture.js';
 import { notEmptyYet } from './emptied.js';
-import { type LatestReports, type Readiness, readiness } from './hearing.js';
-import { LiveView, type PlacementFacts } from './live-picture.js';
+import { LiveView, type PlacementFacts } from './live-view.js';
 import { marksOf } from './node-marks.js';
 import { nodeProgress } from './node-progress.js';
 import { type Progress, progressOf } from './progress.js';
+import { type LatestReports, type Readiness, readiness } from './reports.js';
 import { type Agenda, decide } from './round.js';
-import type { Proposal } from './word.js';
+import type { SchedulerView } from './scheduler-view.js';
+import type { Proposal } from './verdict.js';
 
 export interface DriverParts {
   readonly hearing: LatestReports;

@@ -10,7 +10,7 @@ import type { OperatorResult } from '../../proto/placement-names.js';
 import type { PlacedGroup } from '../descriptor.js';
 import type { PlacedOperator } from '../operator.js';
 import { whyLost } from './check-repair.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 
 export type Progress =
   | { readonly kind: 'on'; readonly step: number; readonly doing: string; readonly waitsFor: string }

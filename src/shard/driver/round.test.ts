@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';
-import { clusterOf, counts, crowd, voters } from '../testing/pictures.js';
+import { clusterOf, counts, crowd, voters } from '../testing/cluster-views.js';
 import { type SimCluster, simGroup, simNode } from '../testing/sim-cluster.js';
-import type { ViewGroup, ViewNode } from './cluster-picture.js';
 import { crowdingOf } from './isolation.js';
+import type { ViewGroup, ViewNode } from './scheduler-view.js';
 import { places } from './target.js';
 
 describe('balance', () => {

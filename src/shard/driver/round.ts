@@ -10,9 +10,9 @@ import type { PlacementSettings } from '../placement-settings.js';
 import { balanceLeaders } from './balance-leaders.js';
 import { balanceReplicas } from './balance-replicas.js';
 import { firstVerdict } from './check-group.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
 import { checkSplit, splitLoad } from './hot-split.js';
-import type { Proposal } from './word.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
+import type { Proposal } from './verdict.js';
 
 export interface RoundLimits {
   /** The maximum number of groups that the checkers examine in one round. */

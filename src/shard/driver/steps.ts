@@ -5,7 +5,7 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import type { SchedulerView, ViewGroup } from './cluster-picture.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 
 /**
  * Returns the steps that add a replica on `to` and remove the one on `from`. The new replica is a learner until it has caught up,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';
 import { SimCluster, simNode } from '../testing/sim-cluster.js';
-import type { ViewNode } from './cluster-picture.js';
+import type { ViewNode } from './scheduler-view.js';
 import { chooseTarget } from './target.js';
 
 /** Where a copy goes beside those on n1 and n2. */

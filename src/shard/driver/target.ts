@@ -6,8 +6,8 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import type { NodeEntry, SchedulerView } from './cluster-picture.js';
 import { crowding, type Place } from './isolation.js';
+import type { NodeEntry, SchedulerView } from './scheduler-view.js';
 
 export type Target =
   | { readonly kind: 'node'; readonly node: string; readonly crowding: number }

@@ -5,8 +5,8 @@
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacedGroup } from '../descriptor.js';
-import type { LatestReports } from '../driver/hearing.js';
 import { PlacementDriver } from '../driver/placement-driver.js';
+import type { LatestReports } from '../driver/reports.js';
 import { encodePlacementEntry } from '../placement-entry.js';
 import type { PlacementMachine } from '../placement-machine.js';
 import { applyBytes } from './machine.js';

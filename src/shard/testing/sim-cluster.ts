@@ -3,9 +3,9 @@
 import { fail } from '../../env/invariant.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { GroupId } from '../../raft/ids.js';
-import { SchedulerView, type ViewGroup, type ViewNode } from '../driver/cluster-picture.js';
 import { Agenda, decide, ROUND, type RoundLimits } from '../driver/round.js';
-import type { Proposal } from '../driver/word.js';
+import { SchedulerView, type ViewGroup, type ViewNode } from '../driver/scheduler-view.js';
+import type { Proposal } from '../driver/verdict.js';
 import { DEFAULT_SETTINGS, type PlacementSettings } from '../placement-settings.js';
 
 export const simNode = (node: string, rest: Partial<ViewNode> = {}): ViewNode => ({

@@ -12,7 +12,7 @@ import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from './limits.js';
 import { BACK, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from './money.js';
 import { orderState } from './order.js';
 import { findOrder, isRecord, show } from './order-commands.js';
-import { CHANGES, recordDelivery } from './order-news.js';
+import { CHANGES, recordDelivery } from './order-history.js';
 import { type OrderEvent, transitionFor } from './order-states.js';
 import { applyStep, changed } from './order-steps.js';
 import { type Result, refuse } from './refusals.js';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { pb } from '../../proto/index.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import { FAILURE_LENGTH_MAX } from './limits.js';
-import { owedOfRun } from './owed-reads.js';
+import { owedOfRun } from './outbox-reads.js';
 import { follow, MINUTE, publish, purchase, report, T0 } from './testing/commands.js';
 import { encodeEntry, Replica } from './testing/replica.js';
 import { closed, FARE, opened, PAY_BY, reasonOf, Sale } from './testing/sale.js';

@@ -10,7 +10,7 @@ import { decodeKey } from '../../proto/keys.js';
 import { matchesTrainLoosely } from '../../proto/train-names.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../bucket.js';
 import { dueRow, runBucket } from './buckets.js';
-import { hasTasks, NO_TASKS, type Tally } from './owed-orders.js';
+import { hasTasks, NO_TASKS, type Tally } from './outbox.js';
 import { type Stop, stopsOf, tripsBetween } from './run-plan.js';
 
 export interface Pattern {

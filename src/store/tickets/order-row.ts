@@ -16,7 +16,7 @@ import {
   UNPAID,
 } from './money.js';
 import { addsUp, isTicketStatus, type Order } from './order.js';
-import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-news.js';
+import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
 
 export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   const states = [...(row.states ?? [])];

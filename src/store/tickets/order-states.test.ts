@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { MONEY_WORDS, type MoneyState, NO_PRICE } from './money.js';
 import { TICKET_WORDS, type TicketStatus } from './order.js';
-import { CHANGES } from './order-news.js';
+import { CHANGES } from './order-history.js';
 import { RULES, type Rule } from './order-states.js';
 
 const PAGE = new URL('../../../docs/orders.md', import.meta.url);

@@ -4,7 +4,7 @@
  */
 import { CLOSING, DUE, type MoneyState, NO_PRICE, OPEN, PAID, UNPAID } from './money.js';
 import { CANCELLED, EXPIRED, HELD, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
-import { CHANGES, type ChangeKind } from './order-news.js';
+import { CHANGES, type ChangeKind } from './order-history.js';
 import type { RefusalReason } from './refusals.js';
 
 /** An event: a command, or the deadline of a hold. */

@@ -7,7 +7,7 @@ import { pb } from '../../proto/index.js';
 import type { Applying } from './applying.js';
 import { CLOSING, type MoneyState, OPEN } from './money.js';
 import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
-import { type ChangeKind, recordChange, startHistory } from './order-news.js';
+import { type ChangeKind, recordChange, startHistory } from './order-history.js';
 import type { Step } from './order-states.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';

@@ -5,7 +5,7 @@ import type { pb } from '../../proto/index.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
 import { CLOSING_MS } from './limits.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
-import { describeHistory, type OrderHistory } from './order-news.js';
+import { describeHistory, type OrderHistory } from './order-history.js';
 import type { RunPlan } from './run-plan.js';
 
 /** The states of a ticket. The numbers are part of the row format. */

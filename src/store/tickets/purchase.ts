@@ -9,7 +9,7 @@ import type { Applying, ApplyingCommand } from './applying.js';
 import { expireHold } from './holds.js';
 import { priceOf } from './money.js';
 import { describeOrder, HELD, type Order, SOLD } from './order.js';
-import { CHANGES, startHistory } from './order-news.js';
+import { CHANGES, startHistory } from './order-history.js';
 import { type Result, refuse, refuseStopUse } from './refusals.js';
 import type { OrderRecord } from './request-record.js';
 import type { Run } from './run.js';

@@ -7,7 +7,7 @@ import type { RowKey } from '../bucket.js';
 import { isOrdersRow, requestRow, rowComponents } from './buckets.js';
 import { damage } from './damage.js';
 import { heldUntilMs, isLive } from './order.js';
-import { NO_TASKS, tallyOf } from './owed-orders.js';
+import { NO_TASKS, tallyOf } from './outbox.js';
 import {
   encodeRecord,
   isHeld,

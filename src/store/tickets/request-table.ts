@@ -14,7 +14,7 @@ import { ordersRow, ordersRowNumber } from './buckets.js';
 import { DeadlineQueue } from './deadline-queue.js';
 import { COMMAND_SWEEPS_MAX } from './limits.js';
 import { isLive } from './order.js';
-import type { Tally } from './owed-orders.js';
+import type { Tally } from './outbox.js';
 import { holdMsOf, ORDERS_PER_ROW, RecordRow, textsOf } from './record-row.js';
 import { isOrder, type OrderRecord, type RequestLog, type RequestRecord } from './request-record.js';
 import { sweepExpired } from './request-sweep.js';

@@ -3,7 +3,7 @@ import { pb } from '../../proto/index.js';
 import type { RowKey } from '../bucket.js';
 import type { Digest } from '../digest.js';
 import { fromLatin1, toLatin1 } from '../latin1.js';
-import { hasTasks, NO_TASKS, sumOf, type Tally } from './owed-orders.js';
+import { hasTasks, NO_TASKS, sumOf, type Tally } from './outbox.js';
 
 /** Part of the index format. A page is rewritten whenever one of its rows changes, and each page costs one read when a run is loaded. */
 export const PAGE_ROWS_MAX = 32;

@@ -23,7 +23,7 @@ import {
 import { damage } from './damage.js';
 import { Inventory } from './inventory.js';
 import { decodeTaken } from './inventory-row.js';
-import type { GroupOutbox } from './owed-orders.js';
+import type { GroupOutbox } from './outbox.js';
 import { RecordRow, textsOf } from './record-row.js';
 import { isOrder } from './request-record.js';
 import { RequestTable } from './request-table.js';

@@ -19,7 +19,7 @@ import { Inventory } from './inventory.js';
 import { encodeTaken } from './inventory-row.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from './limits.js';
 import { HELD, isLive, moveTicket, type Order, restartHold, SOLD, type TicketStatus } from './order.js';
-import { type GroupOutbox, pendingTasksOf, TASK_BITS } from './owed-orders.js';
+import { type GroupOutbox, pendingTasksOf, TASK_BITS } from './outbox.js';
 import type { OrderRecord } from './request-record.js';
 import type { RequestTable } from './request-table.js';
 import { RunPlan } from './run-plan.js';

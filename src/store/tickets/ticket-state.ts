@@ -34,7 +34,7 @@ import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { LineIndex } from './line-index.js';
 import { OpenRuns, type RunDepth } from './open-runs.js';
 import { heldUntilMs } from './order.js';
-import { GroupOutbox } from './owed-orders.js';
+import { GroupOutbox } from './outbox.js';
 import type { Run } from './run.js';
 import { splitTrain, trainRowIn } from './train-rows.js';
 

@@ -5,7 +5,7 @@ import { decodeEntryKey } from '../../../src/store/log-layout.js';
 import type { DiskError } from '../../../src/store/memory/faults.js';
 import { MemoryDisk } from '../../../src/store/memory/memory-disk.js';
 import { NodeStore } from '../../../src/store/node-store.js';
-import { PEERS_FILE } from '../../../src/store/peer-lives.js';
+import { PEERS_FILE } from '../../../src/store/peer-boot-ids.js';
 import { SLOTS_FILE } from '../../../src/store/slot-file.js';
 import { type ArmOptions, PROMPT_DISK, ROOM_AGAIN_BYTES } from '../sim-disk.js';
 import type { SimNode } from '../sim-node.js';

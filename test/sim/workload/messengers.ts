@@ -1,7 +1,7 @@
 /** The notification service beside a simulated cluster, and buyers who say where they are to be told. */
 import { Contacts } from '../../../src/services/contacts.js';
 import { Notifications } from '../../../src/services/notifications/notifications.js';
-import { WebhookChannel } from '../../../src/services/notifications/webhook-way.js';
+import { WebhookChannel } from '../../../src/services/notifications/webhook-channel.js';
 import { WebhookAddresses } from '../../../src/services/webhook-addresses.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';

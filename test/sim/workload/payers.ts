@@ -7,7 +7,11 @@ import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { HttpSend } from '../../../src/services/http-exchange.js';
 import { ProviderPayments } from '../../../src/services/payments/payments-service.js';
-import { type FaultProfile, noFaults, seededFaults } from '../../../src/services/payments/sandbox/mood.js';
+import {
+  type FaultProfile,
+  noFaults,
+  seededFaults,
+} from '../../../src/services/payments/sandbox/fault-profile.js';
 import { SandboxProvider } from '../../../src/services/payments/sandbox/sandbox-provider.js';
 import { BankInMemory, SECRET } from '../../../src/services/payments/testing/bank-in-memory.js';
 import { disagreements } from '../../../src/services/payments/testing/books-agree.js';

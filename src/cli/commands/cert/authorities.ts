@@ -5,7 +5,7 @@ import { type Cli, examples } from '../../cli.js';
 import { shellWord } from '../../output/shell-word.js';
 import { UsageError } from '../../usage-error.js';
 import { makeAuthorities } from './authority.js';
-import { type CertValues, certOptions, validityOf, writeAndReport } from './made-files.js';
+import { type CertValues, certOptions, validityOf, writeAndReport } from './cert-options.js';
 
 const NOTES = `There are two certificate authorities (CAs). peer-ca signs the certificates that nodes present to each other, and client-ca
 signs those of clients and client listeners. A client certificate therefore never gives access to the Raft port.

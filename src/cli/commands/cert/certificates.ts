@@ -7,7 +7,7 @@ import { type Cli, examples } from '../../cli.js';
 import { shellWord } from '../../output/shell-word.js';
 import { UsageError } from '../../usage-error.js';
 import { makeCaller, makeNode } from './authority.js';
-import { type CertValues, certOptions, roleOption, validityOf, writeAndReport } from './made-files.js';
+import { type CertValues, certOptions, roleOption, validityOf, writeAndReport } from './cert-options.js';
 
 /** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
 const LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';

@@ -6,8 +6,8 @@ import { outputOption } from '../../options.js';
 import { shellWord } from '../../output/shell-word.js';
 import { UsageError } from '../../usage-error.js';
 import { DEFAULT_DIRECTORY, makeToken } from './authority.js';
+import { type CallerRole, durationValidity, roleOption } from './cert-options.js';
 import { checkCaller } from './certificates.js';
-import { type CallerRole, durationValidity, roleOption } from './made-files.js';
 import { writeNewFiles } from './secret-files.js';
 
 interface TokenValues {

@@ -1,5 +1,5 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
-import { orderProblems } from '../../status/owed.js';
+import { orderProblems } from '../../status/outbox.js';
 import { nodeProblems } from '../../status/problems.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';

@@ -19,8 +19,8 @@ import { CommandFailed, type ErrorReport, errorReportOf } from '../../output/err
 import { startProgress } from '../../output/progress.js';
 import { plural } from '../../output/quantities.js';
 import { UsageError } from '../../usage-error.js';
-import { describeVotes, losses, survivalOf } from './arithmetic.js';
 import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
+import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 
 export interface AckQuorumValues extends ChangeValues {
   readonly all?: true;

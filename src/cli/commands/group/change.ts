@@ -8,8 +8,8 @@ import { confirmWorse } from '../../confirm.js';
 import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { UsageError } from '../../usage-error.js';
-import { describeVotes, losses, survivalOf } from './arithmetic.js';
-import { leaderOf } from './route-words.js';
+import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
+import { leaderOf } from './route-format.js';
 
 export interface ChangeValues {
   readonly wait: boolean;

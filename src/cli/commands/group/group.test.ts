@@ -5,7 +5,7 @@ import { boundaryKey } from '../../../proto/boundary.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { EXIT } from '../../exit-codes.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
-import { describeVotes, losses, survivalOf } from './arithmetic.js';
+import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 
 const ROUTE = {
   group: 2,

@@ -10,8 +10,8 @@ import { CommandFailed } from '../../output/errors.js';
 import { plural } from '../../output/quantities.js';
 import { renderFacts, renderTable, right } from '../../output/table.js';
 import { type GroupView, replicaJson, viewCluster } from '../../status/cluster-view.js';
-import { describeVotes, survivalOf } from './arithmetic.js';
-import { leaderOf, nodesOf, votersOf } from './route-words.js';
+import { describeVotes, survivalOf } from './fault-tolerance.js';
+import { leaderOf, nodesOf, votersOf } from './route-format.js';
 
 const routeJson = (route: Route) => ({
   group: route.group,

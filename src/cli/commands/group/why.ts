@@ -4,8 +4,8 @@ import type { Invocation, Result } from '../../invocation.js';
 import type { Colours } from '../../output/colour.js';
 import { plural } from '../../output/quantities.js';
 import { renderTable, wrap } from '../../output/table.js';
-import { describeProgress, kindOf, operatorJson, paintResult, resultOf } from '../operator/words.js';
-import { describeVotes } from './arithmetic.js';
+import { describeProgress, kindOf, operatorJson, paintResult, resultOf } from '../operator/format.js';
+import { describeVotes } from './fault-tolerance.js';
 
 type Explained = Awaited<ReturnType<OperationsApi['explainGroup']>>;
 

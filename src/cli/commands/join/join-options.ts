@@ -15,7 +15,7 @@ import { shellWord } from '../../output/shell-word.js';
 import { findSecurity } from '../../security.js';
 import { splitSeeds } from '../../seeds.js';
 import { UsageError } from '../../usage-error.js';
-import { labelOf } from '../node/look.js';
+import { labelOf } from '../node/show.js';
 import type { NodeSettings } from './join-cluster.js';
 import type { JoinedNode } from './joined-node.js';
 

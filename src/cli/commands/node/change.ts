@@ -9,8 +9,8 @@ import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
-import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../status/node-words.js';
-import { describeVotes } from '../group/arithmetic.js';
+import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../status/node-format.js';
+import { describeVotes } from '../group/fault-tolerance.js';
 import { follow, requireDone } from '../operator/follow.js';
 
 export type Verb = 'drain' | 'undrain' | 'decommission' | 'recommission';

@@ -2,9 +2,9 @@
 import { compareText } from '../../../env/sorted.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
-import { formatLabels, labelsOf, stateOf } from '../../status/node-words.js';
+import { formatLabels, labelsOf, stateOf } from '../../status/node-format.js';
 import { UsageError } from '../../usage-error.js';
-import { labelOf } from './look.js';
+import { labelOf } from './show.js';
 
 export async function labelNode(
   invocation: Invocation,

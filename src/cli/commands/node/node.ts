@@ -4,7 +4,7 @@ import { type Cli, examples } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
 import { type ChangeValues, changeNode, type Verb } from './change.js';
 import { labelNode } from './label.js';
-import { type ListValues, listNodes, showNode } from './look.js';
+import { type ListValues, listNodes, showNode } from './show.js';
 
 const NODE = ['<node>', 'node id (see railkv node list)'] as const;
 const SAFE =

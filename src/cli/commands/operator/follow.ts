@@ -6,7 +6,7 @@ import { type PlacementOperator, type RailkvClient, RailkvError } from '../../..
 import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
-import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from './words.js';
+import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from './format.js';
 
 const POLL_MS = 500;
 /** The timeout of one poll. It is longer than an election takes. */

@@ -20,7 +20,7 @@ import {
   resultOf,
   stepsOf,
   subjectOf,
-} from './words.js';
+} from './format.js';
 
 const LISTED_MAX = 1_000;
 

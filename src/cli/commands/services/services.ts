@@ -10,7 +10,7 @@ import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { exitOnSignalDuring, SERVICES, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { listenForStop } from '../../../server/main/stop-signals.js';
-import { ServicesStartError } from '../../../services/main/enter-cluster.js';
+import { ServicesStartError } from '../../../services/main/connect-cluster.js';
 import { factoriesOf } from '../../../services/main/make-services.js';
 import { runServices } from '../../../services/main/run-services.js';
 import { TariffFiles } from '../../../services/main/tariff-files.js';

@@ -22,7 +22,7 @@ import { plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
 import { readClusterFile } from '../start/cluster-file.js';
 import { emptyDirectory } from '../start/create-nodes.js';
-import { markInitialising, unfinishedIn, unmarkInitialising } from '../start/half-made.js';
+import { markInitialising, unfinishedIn, unmarkInitialising } from '../start/init-marker.js';
 import { holdsAnything } from '../start/node-directories.js';
 import { chunksOf, type VerifiedSnapshot, verifyDirectory } from './verify.js';
 

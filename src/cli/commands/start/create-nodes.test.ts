@@ -9,7 +9,7 @@ import { LevelDisk } from '../../../store/level/level-disk.js';
 import { NodeStore } from '../../../store/node-store.js';
 import { readClusterFile } from './cluster-file.js';
 import { createNodes } from './create-nodes.js';
-import { markInitialising, unfinishedIn } from './half-made.js';
+import { markInitialising, unfinishedIn } from './init-marker.js';
 
 let folder: string;
 

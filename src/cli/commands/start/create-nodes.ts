@@ -14,7 +14,7 @@ import { LevelDisk, OWNER_ONLY } from '../../../store/level/level-disk.js';
 import type { ClusterPaths } from '../../data-directory.js';
 import { CommandFailed } from '../../output/errors.js';
 import type { ClusterFile } from './cluster-file.js';
-import { markInitialising, unfinishedIn, unmarkInitialising } from './half-made.js';
+import { markInitialising, unfinishedIn, unmarkInitialising } from './init-marker.js';
 import { holdsAnything } from './node-directories.js';
 
 /**

@@ -11,10 +11,10 @@ import { coloursFor } from '../../output/colour.js';
 import { CommandFailed } from '../../output/errors.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleOffer } from '../../testing/samples.js';
-import type { SidecarRunner } from './around.js';
 import { readClusterFile } from './cluster-file.js';
 import { startCluster } from './flow.js';
-import { markInitialising } from './half-made.js';
+import { markInitialising } from './init-marker.js';
+import type { SidecarRunner } from './sidecars.js';
 import { FakeNodes, settle } from './testing/fake-nodes.js';
 
 const YAML = `cluster: { name: test, replicas: 3, ackQuorum: 2 }

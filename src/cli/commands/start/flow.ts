@@ -13,16 +13,16 @@ import { CommandFailed, errorReportOf, renderError } from '../../output/errors.j
 import { shellWord } from '../../output/shell-word.js';
 import { nodeProblems, problemsOf } from '../../status/problems.js';
 import type { Terminal } from '../../terminal.js';
-import type { SidecarRunner } from './around.js';
 import type { ClusterFile } from './cluster-file.js';
 import { newInFile, othersOf } from './file-node.js';
-import { unfinishedIn } from './half-made.js';
+import { unfinishedIn } from './init-marker.js';
 import { lastLogLine } from './last-log-line.js';
 import { holdsAnything, inspectDirectories } from './node-directories.js';
 import { describeExit, type Spawner } from './node-process.js';
 import { type Address, addressesOf } from './ports.js';
 import { type Readiness, waitUntilReady } from './readiness.js';
 import { renderScreen } from './screen.js';
+import type { SidecarRunner } from './sidecars.js';
 import { suggestCommands } from './suggestions.js';
 import { type Death, Supervisor } from './supervisor.js';
 

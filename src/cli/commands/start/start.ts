@@ -11,7 +11,6 @@ import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
-import { Sidecars } from './around.js';
 import { type ClusterFile, readClusterFile } from './cluster-file.js';
 import { createNodes } from './create-nodes.js';
 import { makeFirstClusterFile } from './first-cluster-file.js';
@@ -20,6 +19,7 @@ import { spawnServe } from './node-process.js';
 import { checkPortsFree, freePort } from './ports.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { operatorCertificate, operatorSecurity, secureCluster } from './secure-cluster.js';
+import { Sidecars } from './sidecars.js';
 import { clusterExport } from './suggestions.js';
 
 interface StartValues {

@@ -4,12 +4,12 @@ import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, isoIn } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { onLocalDate } from '../../meant-date.js';
+import { onLocalDate } from '../../local-date.js';
 import { clusterOptions, parseCount, readOption, timezoneOption } from '../../options.js';
 import { timeOfDay } from '../../output/order.js';
 import { formatJourney, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
-import { partsOf } from '../group/route-words.js';
+import { partsOf } from '../group/route-format.js';
 
 interface ListValues {
   readonly date?: string;

@@ -17,7 +17,7 @@ import { compareText } from '../../../env/sorted.js';
 import { ALTERNATIVE_NAMES_MAX } from '../../../proto/station-names.js';
 import { inParallel } from '../../in-parallel.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
-import { hasSameClosedStops, hasSameSchedule, nameOf, PublishedRuns } from './present-runs.js';
+import { hasSameClosedStops, hasSameSchedule, nameOf, PublishedRuns } from './published-runs.js';
 import type { FormerNames } from './same-railway.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 

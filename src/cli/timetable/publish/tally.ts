@@ -3,7 +3,7 @@ import type { RunKey } from '../../../client/index.js';
 import type { Json } from '../../output/json.js';
 import { formatElapsed, plural } from '../../output/quantities.js';
 import { shellWord } from '../../output/shell-word.js';
-import { nameOf } from './present-runs.js';
+import { nameOf } from './published-runs.js';
 
 export interface Refused {
   readonly reason: string;

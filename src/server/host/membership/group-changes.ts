@@ -19,7 +19,7 @@ import type { PeerVersions } from '../peers/peer-versions.js';
 import { encodeMemberContext, type HostedReplica } from '../replica/hosted-replica.js';
 import { beginningAt } from '../replica/siblings.js';
 import { encodeSplitEntry } from '../replica/split-order.js';
-import { CompletedChanges } from './ended-changes.js';
+import { CompletedChanges } from './completed-changes.js';
 import { type GroupChange, namedNodes, targetNode } from './group-change.js';
 import { byMajority, type LeaderView, planChange, type Step, type Votes, votesAfter } from './plan-change.js';
 import type { SplitView } from './plan-split.js';

@@ -13,7 +13,7 @@
  * the commit quorum and e the election quorum.
  * - The replica never existed on this node. If it had, the node would have its log, its corruption marker or a tombstone above
  *   its id, all in the log database that is verified at start-up. A data directory from before the replica existed is an old disk
- *   image, which peers reject (peer-lives.ts), and a node never restarts with an empty directory. So the replica has cast no vote
+ *   image, which peers reject (peer-boot-ids.ts), and a node never restarts with an empty directory. So the replica has cast no vote
  *   in any term and acknowledged no entry.
  * - It is equivalent to a voter that applied the split and has received nothing since. A committed or acknowledged entry is
  *   durable on at least c other voters. Because e > n - c, every election quorum includes one of them, and that voter rejects a

@@ -5,7 +5,7 @@
 import type { Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
 import { leaveJointWithoutLostNodes } from '../membership/leave-joint.js';
-import { AdaptiveTimeout } from '../peers/patience.js';
+import { AdaptiveTimeout } from '../peers/adaptive-timeout.js';
 import { deposeWithout, replaceLeadersOn, wakeGroupsOf } from '../replica/waking.js';
 import type { NodeCore } from './node-core.js';
 

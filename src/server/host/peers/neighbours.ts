@@ -12,8 +12,8 @@ import { mergeRecoveries, type Recovery, recoveriesFromWire } from '../../../sha
 import type { NodeStore } from '../../../store/node-store.js';
 import type { HelloRefusal, PeerAddress, PeerTransport } from '../../peer-transport.js';
 import { recoveriesOf, refuseApart, refuseLost } from '../../recovery/lost-nodes.js';
-import { nodesHosting } from '../carriers.js';
 import type { ClusterMemory } from '../cluster-memory.js';
+import { nodesHosting } from '../hosting-nodes.js';
 import type { NodeAddress } from '../node-config.js';
 import type { NodeView } from '../node-view.js';
 import { listensAt, PeerAddresses } from './peer-addresses.js';

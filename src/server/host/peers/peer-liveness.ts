@@ -7,10 +7,10 @@
  */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
-import type { PeerBootId, PeerBootIds } from '../../../store/peer-lives.js';
+import type { PeerBootId, PeerBootIds } from '../../../store/peer-boot-ids.js';
 import type { HelloRefusal } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
-import { AdaptiveTimeout } from './patience.js';
+import { AdaptiveTimeout } from './adaptive-timeout.js';
 
 interface Peer {
   heardMs: number | undefined;

@@ -15,14 +15,14 @@ import {
   reportToWire,
 } from '../../../shard/group-report.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { nodesHosting } from '../carriers.js';
 import type { Proposals } from '../commands/proposals.js';
+import { nodesHosting } from '../hosting-nodes.js';
 import type { GroupChanges } from '../membership/group-changes.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { lastSplitOf } from '../replica/split-order.js';
 import { nodeReport, type ReportedNode } from './node-health.js';
-import type { ReceivedReports, ReportFrame } from './placement-hearing.js';
+import type { ReceivedReports, ReportFrame } from './received-reports.js';
 import type { StepAnswer } from './step-orders.js';
 
 export interface ReportingNode extends ReportedNode {

@@ -18,7 +18,7 @@ import type { PlacementView } from '../../../shard/placement-view.js';
 import type { GroupSeed } from '../../../store/group-meta.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { nodesHosting } from '../carriers.js';
+import { nodesHosting } from '../hosting-nodes.js';
 import { firstMeta } from '../new-group.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import type { PlacementNode } from './placement-proposals.js';

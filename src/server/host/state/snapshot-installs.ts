@@ -16,7 +16,7 @@ import type { Message } from '../../../raft/message.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
 import type { Staged } from '../../../store/staging.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { nodesHosting } from '../carriers.js';
+import { nodesHosting } from '../hosting-nodes.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { type Chunk, SnapshotPull } from './snapshot-pull.js';

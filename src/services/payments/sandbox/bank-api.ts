@@ -8,7 +8,7 @@ import type { HttpRequest, HttpResponse } from '../../http-exchange.js';
 import { type Bank, BankRefusal } from './bank.js';
 import type { Account } from './book.js';
 import { cardOf } from './cards.js';
-import { type FaultProfile, SLOW_MS } from './mood.js';
+import { type FaultProfile, SLOW_MS } from './fault-profile.js';
 import { payPage } from './page.js';
 
 /** Returned in place of a response to make the listener drop the connection. */

@@ -6,7 +6,7 @@ import type { PaidOrder, ProviderPayment } from '../provider.js';
 import { BankInMemory, SECRET } from '../testing/bank-in-memory.js';
 import { KEY_LIFE_MS } from './bank.js';
 import { balanceOf } from './book.js';
-import { seededFaults } from './mood.js';
+import { seededFaults } from './fault-profile.js';
 
 const order: PaidOrder = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' };
 const HOUR_MS = 3_600_000;

@@ -3,7 +3,7 @@ import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import type { HttpResponse, HttpSend } from '../../http-exchange.js';
 import { SECRET } from '../testing/bank-in-memory.js';
 import type { Account } from './book.js';
-import { noFaults } from './mood.js';
+import { noFaults } from './fault-profile.js';
 import { WebhookSender } from './webhook-sender.js';
 
 const OK: HttpResponse = { status: 200, headers: {}, body: '' };

@@ -4,7 +4,7 @@ import type { Clock } from '../../../env/env.js';
 import { type HttpSend, retryAfterMs } from '../../http-exchange.js';
 import type { Account } from './book.js';
 import { cardOf } from './cards.js';
-import type { FaultProfile } from './mood.js';
+import type { FaultProfile } from './fault-profile.js';
 import { signedWebhook } from './signature.js';
 
 const SECOND_MS = 1_000;

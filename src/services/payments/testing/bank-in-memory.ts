@@ -4,8 +4,8 @@ import { seededRandom } from '../../../env/testing/seeded-random.js';
 import type { HttpRequest, HttpResponse, HttpSend } from '../../http-exchange.js';
 import { Bank } from '../sandbox/bank.js';
 import { BankApi, CUT } from '../sandbox/bank-api.js';
+import { type FaultProfile, noFaults } from '../sandbox/fault-profile.js';
 import { readLedger } from '../sandbox/ledger-lines.js';
-import { type FaultProfile, noFaults } from '../sandbox/mood.js';
 import { SandboxProvider } from '../sandbox/sandbox-provider.js';
 import { WebhookSender } from '../sandbox/webhook-sender.js';
 

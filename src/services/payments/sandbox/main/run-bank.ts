@@ -6,7 +6,7 @@ import { seededRandom } from '../../../../env/testing/seeded-random.js';
 import { httpSend } from '../../../http/http-client.js';
 import { Bank } from '../bank.js';
 import { BankApi } from '../bank-api.js';
-import { noFaults, seededFaults } from '../mood.js';
+import { noFaults, seededFaults } from '../fault-profile.js';
 import { WebhookSender } from '../webhook-sender.js';
 import { listen } from './http-listener.js';
 import { LedgerFile } from './ledger-file.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { entriesBytes, OutstandingBytes, payloadBytes } from './byte-ledger.js';
+import { entriesBytes, OutstandingBytes, payloadBytes } from './outstanding-bytes.js';
 import { entryOf } from './testing/solo.js';
 
 test('bytes are outstanding until their index is reached, batch by batch', () => {

@@ -1,8 +1,8 @@
 /** The console channel, for local clusters. It prints one line for each message, even if the buyer has set no contact. */
 import type { Contact } from '../contacts.js';
+import type { Channel } from './channel.js';
 import type { Message } from './message.js';
 import type { Templates } from './templates.js';
-import type { Channel } from './way.js';
 
 export class ConsoleChannel implements Channel {
   readonly name = 'console';

@@ -23,7 +23,7 @@ import {
   sumOf,
   TASK_BITS,
   type Tally,
-} from './owed-orders.js';
+} from './outbox.js';
 import { isOrder, type OrderRecord } from './request-record.js';
 import type { Run } from './run.js';
 import type { TicketMachine } from './ticket-machine.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { escapeControls, escapeControlsInLines, escapeForTerminal } from './escape.js';
 import { renderJson } from './json.js';
 import { shellWord } from './shell-word.js';
-import { escapeControls, escapeControlsInLines, escapeForTerminal } from './shown.js';
 
 const ESC = '\u001b';
 

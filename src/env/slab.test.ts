@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Slab } from './places.js';
+import { Slab } from './slab.js';
 
 it('contains the items that were added and not removed', () => {
   const places = new Slab<{ readonly name: string }>();

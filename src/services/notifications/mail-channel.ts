@@ -1,8 +1,8 @@
 /** The e-mail channel. It renders a message in the buyer's language and passes it to a mail server. */
 import type { Contact } from '../contacts.js';
+import type { Channel, Failure } from './channel.js';
 import type { Message } from './message.js';
 import type { Templates } from './templates.js';
-import type { Channel, Failure } from './way.js';
 
 export interface Mail {
   readonly to: string;

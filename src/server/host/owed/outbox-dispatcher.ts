@@ -7,8 +7,8 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { Proposals } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { Consumer, Consumers, type Kind } from './followers.js';
-import { GroupDispatcher } from './hand-out.js';
+import { Consumer, Consumers, type Kind } from './consumers.js';
+import { GroupDispatcher } from './group-dispatcher.js';
 
 const KINDS: readonly Kind[] = ['money', 'messages'];
 const KIND_OF_WIRE: ReadonlyMap<number | null | undefined, Kind> = new Map([

@@ -17,10 +17,10 @@ import {
   nodeJson,
   paintHealth,
   stateOf,
-} from '../../status/node-words.js';
+} from '../../status/node-format.js';
 import { OPERATORS_COUNTED } from '../../status/placement.js';
 import { UsageError } from '../../usage-error.js';
-import { describeProgress, describeRunningOperators, operatorJson, subjectOf } from '../operator/words.js';
+import { describeProgress, describeRunningOperators, operatorJson, subjectOf } from '../operator/format.js';
 
 export interface ListValues {
   readonly removed?: true;

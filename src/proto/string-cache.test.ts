@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { StringCache } from './known-texts.js';
+import { StringCache } from './string-cache.js';
 
 test('a string is decoded correctly whatever is in the cache', () => {
   const texts = new StringCache();

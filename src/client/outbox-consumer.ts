@@ -8,10 +8,10 @@ import type { Timer } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import type { ClientContext } from './context.js';
-import { type Delivery, OutboxStream, type StreamConsumer } from './follow-stream.js';
 import type { OutboxTask, SubscribeOptions, Subscription } from './ledger-api.js';
 import { closedError } from './lifetime.js';
-import { OUTBOX_KINDS, outboxTaskFrom } from './owed-results.js';
+import { OUTBOX_KINDS, outboxTaskFrom } from './outbox-results.js';
+import { type Delivery, OutboxStream, type StreamConsumer } from './outbox-stream.js';
 import { makeRandomId } from './request-id.js';
 
 /** How often the open streams are compared with the list of known nodes. */

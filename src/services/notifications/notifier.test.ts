@@ -3,11 +3,11 @@ import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/testing/seeded-random.js';
 import { type Contact, UnreadableContact } from '../contacts.js';
+import type { Channel, Failure } from './channel.js';
 import { Delivery } from './delivery.js';
 import type { Message } from './message.js';
-import { Notifier } from './teller.js';
+import { Notifier } from './notifier.js';
 import { FakeLedger, orderOf, shortId } from './testing/fake-ledger.js';
-import type { Channel, Failure } from './way.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;

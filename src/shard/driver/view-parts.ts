@@ -2,9 +2,9 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { PlacedGroup, PlacedNode } from '../descriptor.js';
 import type { PlacedOperator } from '../operator.js';
-import { placementReplicaCount } from '../placement-copies.js';
-import type { ViewGroup, ViewMember, ViewNode } from './cluster-picture.js';
-import type { LatestReports } from './hearing.js';
+import { placementReplicaCount } from '../placement-replicas.js';
+import type { LatestReports } from './reports.js';
+import type { ViewGroup, ViewMember, ViewNode } from './scheduler-view.js';
 
 /** @param lost the nodes that a recovery from a lost quorum declared lost */
 export function viewNode(

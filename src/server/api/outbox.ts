@@ -4,8 +4,8 @@
  */
 import type { pb } from '../../proto/index.js';
 import type { BucketId } from '../../store/bucket.js';
-import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/owed-orders.js';
-import { type OwedTask, owedOfRun, runsWithTasks } from '../../store/tickets/owed-reads.js';
+import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/outbox.js';
+import { type OwedTask, owedOfRun, runsWithTasks } from '../../store/tickets/outbox-reads.js';
 import { limitOf } from '../../store/tickets/reads.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';

@@ -7,8 +7,8 @@ import { RailkvError } from '../../../proto/errors.js';
 import { markRestored } from '../../data-directory.js';
 import { fakeClient } from '../../testing/fakes.js';
 import { sampleCluster } from '../../testing/samples.js';
-import { Sidecars } from './around.js';
 import type { ClusterFile } from './cluster-file.js';
+import { Sidecars } from './sidecars.js';
 
 let directory: string;
 beforeEach(() => {

@@ -5,16 +5,16 @@
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
-import type { OperatorRegistry } from '../operator-book.js';
-import { stayingNodes } from '../placement-copies.js';
+import type { OperatorRegistry } from '../operator-registry.js';
+import { stayingNodes } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { PlacementView } from '../placement-view.js';
 import { lostNodes } from '../recoveries.js';
-import { SchedulerView, type ViewGroup, type ViewMember, type ViewOperator } from './cluster-picture.js';
-import type { LatestReports } from './hearing.js';
 import { splitLoad } from './hot-split.js';
-import { viewGroup, viewNode, viewOperator } from './picture-parts.js';
+import type { LatestReports } from './reports.js';
 import { Agenda } from './round.js';
+import { SchedulerView, type ViewGroup, type ViewMember, type ViewOperator } from './scheduler-view.js';
+import { viewGroup, viewNode, viewOperator } from './view-parts.js';
 
 /** The part of group 0's state machine that the scheduler reads. */
 export interface PlacementFacts {

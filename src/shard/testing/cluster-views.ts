@@ -1,5 +1,5 @@
 /** Short constructors for the nodes and groups in tests of scheduling decisions. */
-import type { ViewGroup, ViewNode } from '../driver/cluster-picture.js';
+import type { ViewGroup, ViewNode } from '../driver/scheduler-view.js';
 import { SimCluster, simGroup } from './sim-cluster.js';
 
 export function clusterOf(nodes: readonly ViewNode[], groups: readonly ViewGroup[]): SimCluster {

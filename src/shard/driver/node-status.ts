@@ -1,10 +1,10 @@
 /** Builds the status of nodes for administrators: the replicated descriptor, the last report, and what is left to move and why. */
 import type { pb } from '../../proto/index.js';
 import { nodeToWire, type PlacedNode } from '../descriptor.js';
-import type { SchedulerView } from './cluster-picture.js';
-import type { LatestReports } from './hearing.js';
-import type { PlacementFacts } from './live-picture.js';
+import type { PlacementFacts } from './live-view.js';
 import { type MarkTimes, silenceOf } from './node-marks.js';
+import type { LatestReports } from './reports.js';
+import type { SchedulerView } from './scheduler-view.js';
 import { whyNotNow } from './target.js';
 
 export interface NodeStatusParts {

@@ -5,10 +5,10 @@
 
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { placementReplicaCount, stays } from '../placement-copies.js';
+import { placementReplicaCount, stays } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { whyLost } from './check-repair.js';
-import type { NodeEntry, SchedulerView, ViewGroup } from './cluster-picture.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { leads, successor } from './steps.js';
 import { chooseTarget } from './target.js';
 

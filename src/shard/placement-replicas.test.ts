@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { placementReplicaCount } from './placement-copies.js';
+import { placementReplicaCount } from './placement-replicas.js';
 import { DrivenCluster } from './testing/driven-cluster.js';
 import { apply, BOOTSTRAP, MemoryBucket, machineOn } from './testing/machine.js';
 

@@ -10,7 +10,7 @@ import {
   ServerListenerBuilder,
   status,
 } from '@grpc/grpc-js';
-import { Slab } from '../../env/places.js';
+import { Slab } from '../../env/slab.js';
 import { CLIENT_SERVICES, ORDER_SERVICES } from '../../proto/services.js';
 
 /** The paths of railkv's own methods, whose handlers call `complete`. */

@@ -18,11 +18,11 @@ import {
   owedOrder,
   owedOrders,
   runsToList,
-} from '../../../store/tickets/owed-reads.js';
+} from '../../../store/tickets/outbox-reads.js';
 import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
 import type { TicketReplica } from '../commands/proposals.js';
 import { haltIfUnreadable } from '../replica/unreadable.js';
-import type { Consumer, Consumers, Kind } from './followers.js';
+import type { Consumer, Consumers, Kind } from './consumers.js';
 
 /** The time that a consumer has to acknowledge a task, and the interval between retry passes. */
 export const REDELIVERY_MS = 60_000;

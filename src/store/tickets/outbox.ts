@@ -8,7 +8,7 @@ import type { BucketId, RowKey } from '../bucket.js';
 import type { CacheEntry, CacheOwner } from '../row-cache.js';
 import { FAILED, OWED } from './money.js';
 import type { Order } from './order.js';
-import { isGivenUp } from './order-news.js';
+import { isGivenUp } from './order-history.js';
 
 /** The kinds of outbox task, one bit each. Their order is part of the row format. */
 export const TASK_BITS = {

@@ -12,9 +12,9 @@ import { type Contact, type Contacts, UnreadableContact } from '../contacts.js';
 import type { HasMetrics, MetricSample, Worker } from '../services.js';
 import { Attempts } from './attempts.js';
 import { BatchGate } from './batch-gate.js';
+import type { Channel } from './channel.js';
 import type { Delivery } from './delivery.js';
 import { type Message, messagesOf } from './message.js';
-import type { Channel } from './way.js';
 
 /** The number of orders in progress. It can be high because each takes about 2 KB, and nearly all are just waiting for a receiver. */
 const ORDER_CONCURRENCY = 10_000;

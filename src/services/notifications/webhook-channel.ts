@@ -4,9 +4,9 @@ import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { type HttpResponse, type HttpSend, retryAfterMs } from '../http-exchange.js';
+import type { Channel, Failure } from './channel.js';
 import { EVENT_CONTENT_TYPE, eventOf } from './event.js';
 import type { Message } from './message.js';
-import type { Channel, Failure } from './way.js';
 
 const GONE = 410;
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { DiskError } from './memory/faults.js';
 import { MemoryDisk } from './memory/memory-disk.js';
-import { PEERS_FILE, PeerBootIds } from './peer-lives.js';
+import { PEERS_FILE, PeerBootIds } from './peer-boot-ids.js';
 import { newDisk, openNode, testEnv } from './testing/world.js';
 
 const turns = async (): Promise<void> => {

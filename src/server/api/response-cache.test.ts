@@ -6,7 +6,7 @@ import type { Question } from '../../store/tickets/question.js';
 import { runQuestion } from '../../store/tickets/reads.js';
 import { publish, purchase, RUN, T0 } from '../../store/tickets/testing/commands.js';
 import { Replica } from '../../store/tickets/testing/replica.js';
-import { ResponseCache } from './shared-answers.js';
+import { ResponseCache } from './response-cache.js';
 
 const SEARCH = { line: RUN.line, fromStation: 'JNK', toStation: 'AOH', date: RUN.date };
 const KEPT = 2 ** 20;
