@@ -31,7 +31,7 @@ const arrows = Object.keys(ARROWS).map((folder) => ({
 }));
 
 /** The layers of src/server/host, lowest first. A layer may import only earlier ones. All may import the files in host/ itself. */
-const HOST = ['replica', 'peers', 'commands', 'owed', 'state', 'membership', 'placement', 'node'];
+const HOST = ['replica', 'peers', 'commands', 'outbox', 'state', 'membership', 'placement', 'node'];
 const hostArrows = HOST.map((folder, at) => ({
   files: [`src/server/host/${folder}/**/*.ts`],
   ignores: ['**/*.test.ts'],
@@ -42,7 +42,7 @@ const hostArrows = HOST.map((folder, at) => ({
         patterns: [
           ...forbidden('server'),
           ...HOST.slice(at + 1).map((above) => ({
-            group: [`**/${above}/*.js`, '!**/shard/**'],
+            group: [`**/${above}/*.js`, '!**/shard/**', '!**/store/**'],
             message: `src/server/host/${folder} is a lower layer than ${above} and must not import it. Pass the dependency as a parameter.`,
           })),
         ],

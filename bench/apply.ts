@@ -6,12 +6,12 @@
  *  `told`: orders note what happens to them; `priced`: they do, and are holds that wait for their price. */
 import { pb } from '../src/proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../src/proto/versions.js';
-import { ZERO_DIGEST } from '../src/store/digest.js';
-import { GroupState } from '../src/store/group-state.js';
 import { STORE_LIMITS } from '../src/store/limits.js';
 import { MemoryDisk } from '../src/store/memory/memory-disk.js';
+import { ZERO_DIGEST } from '../src/store/state/digest.js';
+import { GroupState } from '../src/store/state/group-state.js';
 import { metaOf, testEnv } from '../src/store/testing/world.js';
-import { CommandEntry } from '../src/store/tickets/command-entry.js';
+import { CommandEntry } from '../src/store/tickets/commands/command-entry.js';
 import { newMachine, WHOLE_RANGE } from '../src/store/tickets/testing/replica.js';
 
 const perEntry = Number(process.argv[2] ?? 500);

@@ -1,8 +1,8 @@
 /** How long the inventory takes: `npm run build && node dist/bench/inventory.js`. Choosing and taking seats of a 1,200-seat
  *  class, then whole purchases through the state machine, encoded command to answer. */
 import type { pb } from '../src/proto/index.js';
-import { Inventory } from '../src/store/tickets/inventory.js';
-import { SeatLayout } from '../src/store/tickets/seat-layout.js';
+import { Inventory } from '../src/store/tickets/seats/inventory.js';
+import { SeatLayout } from '../src/store/tickets/seats/seat-layout.js';
 import { encodeEntry, Replica } from '../src/store/tickets/testing/replica.js';
 
 const COACHES = Array.from({ length: 16 }, (_, at) => ({

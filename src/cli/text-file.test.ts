@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
 import { readTextFile, TextFileError } from '../text/text-file.js';
+import { readLayouts } from '../timetable/layout/layout-file.js';
 import { readClusterFile } from './commands/start/cluster-file.js';
 import { findSecurity } from './security.js';
 import { findSeeds } from './seeds.js';
-import { readLayouts } from './timetable/layout/layout-file.js';
 
 function written(content: string | Buffer): string {
   const path = join(mkdtempSync(join(tmpdir(), 'railkv-text-')), 'file.yaml');

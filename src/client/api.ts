@@ -1,13 +1,6 @@
 /** The types of the client that `connect` returns. This file holds only types and documentation. */
 import type { pb } from '../proto/index.js';
 import type {
-  BuyerOption,
-  CallOptions,
-  CommandOptions,
-  ReadCallOptions,
-  SettleOptions,
-} from './call-options.js';
-import type {
   Cluster,
   ClusterNode,
   GroupChange,
@@ -19,7 +12,15 @@ import type {
   Route,
   RoutesQuery,
   ScrubProgress,
-} from './cluster-types.js';
+} from './admin/cluster-types.js';
+import type { OperationsApi } from './admin/operations-api.js';
+import type {
+  BuyerOption,
+  CallOptions,
+  CommandOptions,
+  ReadCallOptions,
+  SettleOptions,
+} from './call-options.js';
 import type {
   CompareAndSetRequest,
   DecrementRequest,
@@ -32,12 +33,11 @@ import type {
   KvSwapped,
   KvValue,
   KvWritten,
-} from './kv-types.js';
-import type { LedgerApi } from './ledger-api.js';
-import type { MessagesApi } from './messages-api.js';
-import type { OperationsApi } from './operations-api.js';
-import type { OrdersApi } from './orders-api.js';
-import type { PaymentsApi } from './payments-api.js';
+} from './kv/kv-types.js';
+import type { LedgerApi } from './ledger/ledger-api.js';
+import type { MessagesApi } from './orders/messages-api.js';
+import type { OrdersApi } from './orders/orders-api.js';
+import type { PaymentsApi } from './orders/payments-api.js';
 import type {
   BuyRequest,
   HoldRequest,
@@ -53,7 +53,7 @@ import type {
   SearchResult,
   Settlement,
   StationLines,
-} from './ticket-types.js';
+} from './tickets/ticket-types.js';
 
 /**
  * A connection to a railkv cluster. It routes, batches and retries calls, and is meant to be shared by the whole application.

@@ -1,26 +1,27 @@
 /** Builds a client on any transport and environment. `connect` in index.ts passes gRPC, and the simulator passes its own. */
+
+import { ClusterCalls } from './admin/cluster.js';
+import { Operations } from './admin/operations.js';
 import type { RailkvClient } from './api.js';
 import type { ClientTransport } from './client-transport.js';
-import { ClusterCalls } from './cluster.js';
-import { Commands } from './commands.js';
 import { ClientContext } from './context.js';
-import { DirectoryRefresh } from './directory-refresh.js';
-import { Kv } from './kv.js';
-import { Ledger } from './ledger.js';
-import { Messages } from './messages.js';
-import { Operations } from './operations.js';
+import { Commands } from './delivery/commands.js';
+import { Reads } from './delivery/reads.js';
+import { Kv } from './kv/kv.js';
+import { Ledger } from './ledger/ledger.js';
 import { type ClientEnv, type ConnectOptions, NODES_REFRESH_MS } from './options.js';
-import { OrderCommands } from './order-commands.js';
-import { Orders } from './orders.js';
-import { Payments } from './payments.js';
-import { Placement } from './placement.js';
-import { Reads } from './reads.js';
-import type { RouteCache } from './route-cache.js';
-import { Router } from './router.js';
-import { Search } from './search.js';
-import { ServiceCalls } from './service-calls.js';
-import { Session } from './session.js';
-import { Tickets } from './tickets.js';
+import { Messages } from './orders/messages.js';
+import { Orders } from './orders/orders.js';
+import { Payments } from './orders/payments.js';
+import { ServiceCalls } from './orders/service-calls.js';
+import { DirectoryRefresh } from './routing/directory-refresh.js';
+import { Placement } from './routing/placement.js';
+import type { RouteCache } from './routing/route-cache.js';
+import { Router } from './routing/router.js';
+import { Session } from './routing/session.js';
+import { OrderCommands } from './tickets/order-commands.js';
+import { Search } from './tickets/search.js';
+import { Tickets } from './tickets/tickets.js';
 
 /**
  * Resolves once one seed has responded. Closes the transport if none does.

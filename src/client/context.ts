@@ -2,10 +2,10 @@
 import { RailkvError } from '../proto/errors.js';
 import type { CallOptions } from './call-options.js';
 import type { CallMetadata, ClientTransport } from './client-transport.js';
-import { Deadline } from './deadline.js';
-import { Leaders } from './leaders.js';
+import { Deadline } from './delivery/deadline.js';
+import { Queries } from './delivery/queries.js';
+import { RetryBudget } from './delivery/retry-budget.js';
 import { Lifetime } from './lifetime.js';
-import { NodeDirectory } from './node-directory.js';
 import {
   type ClientEnv,
   COMMAND_TIMEOUT_MS,
@@ -13,9 +13,9 @@ import {
   NODES_REFRESH_MS_MIN,
   READ_TIMEOUT_MS,
 } from './options.js';
-import { Queries } from './queries.js';
-import { RetryBudget } from './retry-budget.js';
-import { RouteCache } from './route-cache.js';
+import { Leaders } from './routing/leaders.js';
+import { NodeDirectory } from './routing/node-directory.js';
+import { RouteCache } from './routing/route-cache.js';
 
 export class ClientContext {
   readonly lifetime = new Lifetime();

@@ -7,19 +7,19 @@ import type { ConnectOptions, SecurityOptions } from './options.js';
 
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
 export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
+export type * from './admin/cluster-types.js';
+export type * from './admin/operations-api.js';
 export type * from './api.js';
 export type * from './call-options.js';
-export type * from './cluster-types.js';
 export { formatAmount } from './currency.js';
-export type * from './kv-types.js';
-export type * from './ledger-api.js';
-export type * from './messages-api.js';
-export type * from './money-types.js';
-export type * from './operations-api.js';
+export type * from './kv/kv-types.js';
+export type * from './ledger/ledger-api.js';
 export type { ConnectOptions, SecurityOptions, TlsOptions } from './options.js';
-export type * from './orders-api.js';
-export type * from './payments-api.js';
-export type * from './ticket-types.js';
+export type * from './orders/messages-api.js';
+export type * from './orders/money-types.js';
+export type * from './orders/orders-api.js';
+export type * from './orders/payments-api.js';
+export type * from './tickets/ticket-types.js';
 
 /**
  * Connects to a cluster over gRPC, and resolves once one seed has responded. Without `options.tls`, the connection is not

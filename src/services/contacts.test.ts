@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { KvApi } from '../client/api.js';
-import type { KvInput } from '../client/kv-types.js';
-import { seededRandom } from '../env/testing/seeded-random.js';
+import type { KvInput } from '../client/kv/kv-types.js';
+import { seededRandom } from '../env/seeded-random.js';
 import { Contacts, secretBytes } from './contacts.js';
 import { WebhookAddresses } from './webhook-addresses.js';
 

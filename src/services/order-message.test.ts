@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Order } from '../client/index.js';
-import { orderFrom } from '../client/ticket-results.js';
+import { orderFrom } from '../client/tickets/ticket-results.js';
 import { pb } from '../proto/index.js';
 import { orderMessage, placedOrder } from './order-message.js';
 

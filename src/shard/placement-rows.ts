@@ -3,7 +3,7 @@
 import { fail } from '../env/invariant.js';
 import { pb } from '../proto/index.js';
 import { levelFromWire, levelToWire } from '../proto/versions.js';
-import type { RowKey } from '../store/bucket.js';
+import type { RowKey } from '../store/state/bucket.js';
 import { type Recovery, recoveriesFromWire, recoveriesToWire } from './recoveries.js';
 
 /** A parsed row key. */

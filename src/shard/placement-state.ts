@@ -5,7 +5,7 @@ import { compareText } from '../env/sorted.js';
 import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
-import type { BucketStore, RowKey, Rows } from '../store/bucket.js';
+import type { BucketStore, RowKey, Rows } from '../store/state/bucket.js';
 import { Catalogue, type CatalogueStation, stationToWire } from './catalogue.js';
 import {
   decodeGroup,

@@ -4,21 +4,28 @@
  * when it opens.
  */
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
-import { type Digest, formatDigest } from './digest.js';
+import { type NodeIdentity, readIdentity } from './directory/identity.js';
 import type { Disk, Engine } from './engine.js';
-import { GroupLog } from './group-log.js';
-import type { GroupMeta } from './group-meta.js';
-import { type NodeIdentity, readIdentity } from './identity.js';
-import { type RecoveredRecords, recoverEntries, recoverRecords } from './log-recovery.js';
+import { GroupLog } from './log/group-log.js';
+import { type RecoveredRecords, recoverEntries, recoverRecords } from './log/log-recovery.js';
+import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { judge, type Verdict } from './node-recovery.js';
-import { ownedSpans, type Span, subtract, TABLE_DIGESTS, TABLE_ROWS, tableRange } from './physical-key.js';
 import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { scanAll } from './scan-all.js';
-import { SLOTS_FILE, SlotFile } from './slot-file.js';
-import { verifiedRows } from './snapshot-export.js';
-import { decodeIntent } from './snapshot-install.js';
-import { readRows, readStaged, type Staged, stagedGroups } from './staging.js';
-import { recoverMetas } from './state-recovery.js';
+import { verifiedRows } from './snapshot/snapshot-export.js';
+import { decodeIntent } from './snapshot/snapshot-install.js';
+import { readRows, readStaged, type Staged, stagedGroups } from './snapshot/staging.js';
+import { type Digest, formatDigest } from './state/digest.js';
+import type { GroupMeta } from './state/group-meta.js';
+import {
+  ownedSpans,
+  type Span,
+  subtract,
+  TABLE_DIGESTS,
+  TABLE_ROWS,
+  tableRange,
+} from './state/physical-key.js';
+import { recoverMetas } from './state/state-recovery.js';
 import { StoreError } from './store-error.js';
 
 const CHUNK_BYTES = 1 << 20;

@@ -1,10 +1,7 @@
 /** Dumps a data directory in readable form: each key, its decoded value, and whether its checksum is correct. */
 import type { GroupId } from '../raft/ids.js';
-import { decodeBucketDigest } from './bucket-digest.js';
 import { verifyChecksum } from './checksum.js';
-import { formatDigest } from './digest.js';
 import type { Disk } from './engine.js';
-import { decodeGroupMeta } from './group-meta.js';
 import {
   decodeEntry,
   decodeEntryKey,
@@ -14,7 +11,13 @@ import {
   ENTRIES,
   HEAD_KEY,
   RECORDS,
-} from './log-layout.js';
+} from './log/log-layout.js';
+import { decodeDamage, decodeRecovery, decodeTombstone } from './replica-records.js';
+import { scanAll } from './scan-all.js';
+import { decodeIntent } from './snapshot/snapshot-install.js';
+import { decodeBucketDigest } from './state/bucket-digest.js';
+import { formatDigest } from './state/digest.js';
+import { decodeGroupMeta } from './state/group-meta.js';
 import {
   decodeDigestKey,
   decodeMetaKey,
@@ -29,10 +32,7 @@ import {
   TABLE_ROWS,
   tableRange,
   unstagedKey,
-} from './physical-key.js';
-import { decodeDamage, decodeRecovery, decodeTombstone } from './replica-records.js';
-import { scanAll } from './scan-all.js';
-import { decodeIntent } from './snapshot-install.js';
+} from './state/physical-key.js';
 
 export interface DumpedRow {
   readonly database: 'log' | 'state';

@@ -9,10 +9,10 @@
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../raft/ids.js';
-import type { GroupMeta } from './group-meta.js';
-import type { LogStore } from './log-store.js';
+import type { LogStore } from './log/log-store.js';
 import { encodeDamage, encodeRecovery, encodeTombstone, type RecoveryRecord } from './replica-records.js';
-import type { StateStore } from './state-store.js';
+import type { GroupMeta } from './state/group-meta.js';
+import type { StateStore } from './state/state-store.js';
 
 export interface Takeover {
   readonly epoch: number;

@@ -2,26 +2,26 @@
 
 import { fail } from '../env/invariant.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
+import { withFatalReads } from './directory/fatal-reads.js';
+import { withFormatUpgrade } from './directory/format-upgrade.js';
+import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './directory/identity.js';
+import { PeerBootIds } from './directory/peer-boot-ids.js';
+import { giveUpReserveWhenFull, keepReserve } from './directory/reserve.js';
 import type { Disk, Engine } from './engine.js';
-import { withFatalReads } from './fatal-reads.js';
-import { withFormatUpgrade } from './format-upgrade.js';
-import type { GroupMeta } from './group-meta.js';
-import { checkIdentity, OpenIdentity, raiseIncarnation, readIdentity } from './identity.js';
 import type { StoreLimits } from './limits.js';
-import { type RecoveredRecords, recoverEntries, recoverRecords } from './log-recovery.js';
-import { startLog } from './log-start.js';
-import { LogStore } from './log-store.js';
+import { type RecoveredRecords, recoverEntries, recoverRecords } from './log/log-recovery.js';
+import { startLog } from './log/log-start.js';
+import { LogStore } from './log/log-store.js';
+import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { type GroupFindings, judge, type RecoveredReplica } from './node-recovery.js';
 import type { NodeParts, OpenOptions } from './node-store.js';
-import { PeerBootIds } from './peer-boot-ids.js';
 import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } from './replica-records.js';
-import { giveUpReserveWhenFull, keepReserve } from './reserve.js';
-import { SLOTS_FILE, SlotFile } from './slot-file.js';
-import { metadataOf } from './snapshot-export.js';
-import { decodeIntent, installRows, type SnapshotIntent } from './snapshot-install.js';
-import { readStaged, type Staged, Staging, stagedGroups } from './staging.js';
-import { recoverMetas } from './state-recovery.js';
-import { StateStore } from './state-store.js';
+import { metadataOf } from './snapshot/snapshot-export.js';
+import { decodeIntent, installRows, type SnapshotIntent } from './snapshot/snapshot-install.js';
+import { readStaged, type Staged, Staging, stagedGroups } from './snapshot/staging.js';
+import type { GroupMeta } from './state/group-meta.js';
+import { recoverMetas } from './state/state-recovery.js';
+import { StateStore } from './state/state-store.js';
 import { StoreError } from './store-error.js';
 
 export async function openParts(disk: Disk, options: OpenOptions, limits: StoreLimits): Promise<NodeParts> {

@@ -4,13 +4,13 @@
  * only decides, and `node-opening.ts` acts.
  */
 import type { GroupId, ReplicaId } from '../raft/ids.js';
-import type { GroupLog } from './group-log.js';
-import type { GroupMeta } from './group-meta.js';
 import { metaAfter } from './group-recovery.js';
-import type { GroupRecord } from './log-layout.js';
+import type { GroupLog } from './log/group-log.js';
+import type { GroupRecord } from './log/log-layout.js';
 import type { RecoveryRecord } from './replica-records.js';
-import { matchesIntent, type SnapshotIntent } from './snapshot-install.js';
-import type { Staged } from './staging.js';
+import { matchesIntent, type SnapshotIntent } from './snapshot/snapshot-install.js';
+import type { Staged } from './snapshot/staging.js';
+import type { GroupMeta } from './state/group-meta.js';
 
 export type RecoveredReplica =
   /** The replica is verified and may vote and serve. */

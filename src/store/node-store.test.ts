@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { lineKey, trainKey } from '../proto/keys.js';
+import { SlotFile } from './log/slot-file.js';
 import { DiskError, PROMPT_HOOKS } from './memory/faults.js';
 import { MemoryDisk } from './memory/memory-disk.js';
 import { NodeStore } from './node-store.js';
-import { decodeRowKey, TABLE_ROWS } from './physical-key.js';
-import { SlotFile } from './slot-file.js';
+import { decodeRowKey, TABLE_ROWS } from './state/physical-key.js';
 import { StoreError } from './store-error.js';
 import { collect, EVENTS, fill, lineIndex, scrubbed, stream } from './testing/rows.js';
 import {

@@ -1,7 +1,7 @@
 /** The power goes at each write in turn, with nothing or everything under way surviving; then the node starts. */
 import { describe, expect, test } from 'vitest';
 import { trainKey } from '../proto/keys.js';
-import { RECORD_KINDS } from './log-layout.js';
+import { RECORD_KINDS } from './log/log-layout.js';
 import { PROMPT_HOOKS } from './memory/faults.js';
 import type { MemoryDisk } from './memory/memory-disk.js';
 import type { NodeStore } from './node-store.js';

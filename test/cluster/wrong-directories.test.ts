@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { IDENTITY_FILE } from '../../src/store/identity.js';
+import { IDENTITY_FILE } from '../../src/store/directory/identity.js';
 import { LevelDisk } from '../../src/store/level/level-disk.js';
-import { SlotFile } from '../../src/store/slot-file.js';
+import { SlotFile } from '../../src/store/log/slot-file.js';
 import { railkv, type Said } from './faults/command-line.js';
 import { NodeProcesses } from './node-processes.js';
 

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Message } from '../../src/raft/message.js';
-import { formatDigest } from '../../src/store/digest.js';
+import { formatDigest } from '../../src/store/state/digest.js';
 import { lineBucket } from '../../src/store/tickets/buckets.js';
 import { askChange, changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';

@@ -1,7 +1,7 @@
 /** What a node does when its disk fills, stalls, rots, or is an old copy: it says so and steps aside, and its groups go on. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
-import { TABLE_ROWS } from '../../src/store/physical-key.js';
+import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
 import { LINE, purchase, RUN } from '../sim/sample-commands.js';

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
-import { decodeRecordKey } from '../../src/store/log-layout.js';
+import { decodeRecordKey } from '../../src/store/log/log-layout.js';
 import { scrubbed } from '../../src/store/testing/rows.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';

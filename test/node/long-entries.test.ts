@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
-import { formatDigest } from '../../src/store/digest.js';
+import { formatDigest } from '../../src/store/state/digest.js';
 import { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { TicketState } from '../../src/store/tickets/ticket-state.js';
 import { purchase } from '../sim/sample-commands.js';

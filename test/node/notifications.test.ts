@@ -9,7 +9,7 @@ import { MESSAGE_KINDS } from '../../src/services/notifications/message.js';
 import { Notifications } from '../../src/services/notifications/notifications.js';
 import { shortId } from '../../src/services/notifications/testing/fake-ledger.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
-import { CHANGES } from '../../src/store/tickets/order-history.js';
+import { CHANGES } from '../../src/store/tickets/orders/order-history.js';
 import type { Cluster } from '../sim/cluster.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';

@@ -9,14 +9,14 @@ import {
   restoreReplica,
   takePlacementRows,
 } from '../../src/server/recovery/restore.js';
-import type { GroupMeta } from '../../src/store/group-meta.js';
 import { NodeStore } from '../../src/store/node-store.js';
 import {
   checkedChunks,
   decodeFrames,
   encodeFrame,
   SNAPSHOT_FILE_MARK,
-} from '../../src/store/snapshot-file.js';
+} from '../../src/store/snapshot/snapshot-file.js';
+import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';

@@ -1,7 +1,7 @@
 /** Reading everything that running nodes keep: it is all there and the same, or the replica that is not stops. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
-import { TABLE_ROWS } from '../../src/store/physical-key.js';
+import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
 import { LINE, purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

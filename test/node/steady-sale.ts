@@ -1,7 +1,7 @@
 /** A group that sells by itself while a test changes it, and its books afterwards: nothing lost, nothing sold twice. */
 import { expect } from 'vitest';
 import { pb } from '../../src/proto/index.js';
-import type { GroupMeta } from '../../src/store/group-meta.js';
+import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { purchase, RUN } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

@@ -1,6 +1,6 @@
 /** Two people who change one group at once and know nothing of each other: each change is carried out, and each hears so. */
 import { afterEach, describe, expect, it } from 'vitest';
-import type { GroupChange } from '../../src/client/cluster-types.js';
+import type { GroupChange } from '../../src/client/admin/cluster-types.js';
 import type { RailkvClient } from '../../src/client/index.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';

@@ -1,6 +1,6 @@
 /** Who may call a node's client listener, and as what, over real sockets and through the SDK's own transport. */
 import { describe, expect, it } from 'vitest';
-import { CommandStream } from '../../src/client/command-stream.js';
+import { CommandStream } from '../../src/client/delivery/command-stream.js';
 import { GrpcTransport } from '../../src/client/grpc/grpc-transport.js';
 import type { TlsOptions } from '../../src/client/options.js';
 import { testEnv } from '../../src/edge/grpc/testing.js';

@@ -2,7 +2,7 @@
  *  time change under them, and of what no client would send. */
 import { connect as connectPlain } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { CommandStream } from '../../src/client/command-stream.js';
+import { CommandStream } from '../../src/client/delivery/command-stream.js';
 import { tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import { pb } from '../../src/proto/index.js';

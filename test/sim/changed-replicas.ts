@@ -3,7 +3,7 @@
 import type { LogIndex, Term } from '../../src/raft/ids.js';
 import type { Configuration } from '../../src/raft/message.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
-import type { GroupMeta } from '../../src/store/group-meta.js';
+import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { NodeView, Stepped } from './world.js';
 
 /** All that a `step` judges by. What may be answered follows from commits, matches and members. */

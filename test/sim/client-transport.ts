@@ -7,7 +7,7 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../../src/client/client-transport.js';
-import { abortReason } from '../../src/client/deadline.js';
+import { abortReason } from '../../src/client/delivery/deadline.js';
 import { closedError } from '../../src/client/lifetime.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Method } from '../../src/proto/services.js';

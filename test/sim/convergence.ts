@@ -2,7 +2,7 @@
  *  index the same rows, to the byte; and nothing of it on those that no longer do. */
 import { compareKeys, inRange } from '../../src/proto/keys.js';
 import type { KeyRange } from '../../src/proto/range-map.js';
-import type { GroupMeta } from '../../src/store/group-meta.js';
+import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { Cluster } from './cluster.js';
 import { newestMetas } from './members.js';
 import type { SimNode } from './sim-node.js';

@@ -2,7 +2,7 @@
 import type { pb } from '../../src/proto/index.js';
 import type { NodeCore } from '../../src/server/host/node/node-core.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
-import type { ApplyContext } from '../../src/store/state-machine.js';
+import type { ApplyContext } from '../../src/store/state/state-machine.js';
 import { entryHash } from './entry-hash.js';
 import type { SimEvent } from './world.js';
 

@@ -1,11 +1,12 @@
 /** SameState, down to the rows: what a node would serve of a bucket is what every other one would, its own checks of it
  *  included. The sum that a replica keeps follows what it changes: a row that rotted on the disk does not show there. Reads
  *  what is not in memory from a copy of the disk, so that the replica itself never hears of it. */
-import { type BucketDigest, sameBucketDigest } from '../../src/store/bucket-digest.js';
-import { GroupState } from '../../src/store/group-state.js';
+
 import { STORE_LIMITS } from '../../src/store/limits.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
-import { bucketSpan, decodeRowKey, isAppendOnly, TABLE_ROWS } from '../../src/store/physical-key.js';
+import { type BucketDigest, sameBucketDigest } from '../../src/store/state/bucket-digest.js';
+import { GroupState } from '../../src/store/state/group-state.js';
+import { bucketSpan, decodeRowKey, isAppendOnly, TABLE_ROWS } from '../../src/store/state/physical-key.js';
 import { StoreError } from '../../src/store/store-error.js';
 import type { Cluster } from './cluster.js';
 import type { SimNode } from './sim-node.js';

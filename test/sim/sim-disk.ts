@@ -3,7 +3,7 @@
 
 import { readU53, verifyChecksum } from '../../src/store/checksum.js';
 import type { Disk, Engine, Op } from '../../src/store/engine.js';
-import { decodeEntryKey, decodeGroupRecord, decodeRecordKey } from '../../src/store/log-layout.js';
+import { decodeEntryKey, decodeGroupRecord, decodeRecordKey } from '../../src/store/log/log-layout.js';
 import { DiskError, type DiskOperation } from '../../src/store/memory/faults.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { StoreError } from '../../src/store/store-error.js';

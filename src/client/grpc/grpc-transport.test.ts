@@ -14,7 +14,7 @@ import {
 } from '../../proto/services.js';
 import { failureFromError, statusFromFailure } from '../../proto/status-details.js';
 import type { StreamEvents } from '../client-transport.js';
-import { CommandStream } from '../command-stream.js';
+import { CommandStream } from '../delivery/command-stream.js';
 import { GrpcTransport } from './grpc-transport.js';
 import { nodeEnv } from './node-env.js';
 

@@ -22,8 +22,8 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
-import { abortReason } from '../deadline.js';
-import { onAbort } from '../on-abort.js';
+import { abortReason } from '../delivery/deadline.js';
+import { onAbort } from '../delivery/on-abort.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
 import { BidiCall } from './bidi-call.js';
 import { callFailure } from './call-failure.js';

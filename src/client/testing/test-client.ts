@@ -1,6 +1,6 @@
 /** Creates a client that is connected to a fake cluster, with a virtual clock and seeded randomness. */
 import { silentLogger } from '../../env/env.js';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import type { RailkvClient } from '../api.js';
 import { connectOver } from '../connect.js';
 import type { ConnectOptions } from '../options.js';

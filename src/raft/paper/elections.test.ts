@@ -1,6 +1,6 @@
 /** What Raft's paper says of elections, sections 5.2, 5.4.1 and 6, sentence by sentence. */
 import { describe, expect, test } from 'vitest';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import type { ReplicaId } from '../ids.js';
 import { configurationOf } from '../testing/conf-change-codec.js';
 import type { ReplicaOptions } from '../testing/replica.js';

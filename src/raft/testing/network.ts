@@ -4,7 +4,7 @@
  */
 
 import { fail } from '../../env/invariant.js';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import type { LogIndex, ReplicaId } from '../ids.js';
 import type { ConfChange, Configuration, Message } from '../message.js';
 import { configurationOf } from './conf-change-codec.js';

@@ -5,7 +5,7 @@
  */
 
 import { fail, InvariantError } from '../../env/invariant.js';
-import { seededRandom, type TestRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom, type TestRandom } from '../../env/seeded-random.js';
 import type { ReplicaId } from '../ids.js';
 import type { ConfChange } from '../message.js';
 import { Network, type Witness } from './network.js';

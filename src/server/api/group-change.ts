@@ -17,7 +17,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { routeToWire } from '../../shard/descriptor.js';
-import { encodeConfiguration } from '../../store/group-meta.js';
+import { encodeConfiguration } from '../../store/state/group-meta.js';
 import { changeAsked } from '../host/membership/group-change.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import { routeOf } from '../host/replica/hosted-replica.js';

@@ -3,10 +3,10 @@
  * the services, and lists them for operators.
  */
 import type { pb } from '../../proto/index.js';
-import type { BucketId } from '../../store/bucket.js';
-import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/outbox.js';
-import { type OwedTask, owedOfRun, runsWithTasks } from '../../store/tickets/outbox-reads.js';
-import { limitOf } from '../../store/tickets/reads.js';
+import type { BucketId } from '../../store/state/bucket.js';
+import { countOf, type OwedKind, sinceMsOf, sumOf, type Tally } from '../../store/tickets/orders/outbox.js';
+import { type OwedTask, owedOfRun, runsWithTasks } from '../../store/tickets/reads/outbox-reads.js';
+import { limitOf } from '../../store/tickets/reads/reads.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import { haltIfUnreadable } from '../host/replica/unreadable.js';

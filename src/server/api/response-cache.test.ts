@@ -1,9 +1,9 @@
 /** Checks that a popular response is computed once, and that a cached response always equals a freshly computed one. */
 import { expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
-import { searchQuestion } from '../../store/tickets/line-reads.js';
-import type { Question } from '../../store/tickets/question.js';
-import { runQuestion } from '../../store/tickets/reads.js';
+import { searchQuestion } from '../../store/tickets/reads/line-reads.js';
+import type { Question } from '../../store/tickets/reads/question.js';
+import { runQuestion } from '../../store/tickets/reads/reads.js';
 import { publish, purchase, RUN, T0 } from '../../store/tickets/testing/commands.js';
 import { Replica } from '../../store/tickets/testing/replica.js';
 import { ResponseCache } from './response-cache.js';

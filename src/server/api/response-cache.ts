@@ -7,7 +7,7 @@
  */
 import type { pb } from '../../proto/index.js';
 import type { LogIndex } from '../../raft/ids.js';
-import type { PreparedAnswer, Question } from '../../store/tickets/question.js';
+import type { PreparedAnswer, Question } from '../../store/tickets/reads/question.js';
 import type { TicketMachine } from '../../store/tickets/ticket-machine.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import { type PreparedRead, type RoutedRead, readTickets } from './reads.js';

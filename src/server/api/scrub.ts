@@ -6,7 +6,7 @@
 import { describe } from '../../env/describe.js';
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
-import { formatDigest } from '../../store/digest.js';
+import { formatDigest } from '../../store/state/digest.js';
 import type { NodeCore } from '../host/node/node-core.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 

@@ -5,7 +5,7 @@ import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { salesToWire } from '../../proto/placement-names.js';
 import { levelToWire, ROWS_FORMAT } from '../../proto/versions.js';
 import type { PlacedGroup } from '../../shard/descriptor.js';
-import type { GroupSeed } from '../../store/group-meta.js';
+import type { GroupSeed } from '../../store/state/group-meta.js';
 import type { NodeConfig } from './node-config.js';
 
 /**

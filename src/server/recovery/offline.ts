@@ -3,8 +3,8 @@
  * depends on group 0. The plan and the stored result are the same as in an online recovery.
  */
 import type { GroupId } from '../../raft/ids.js';
-import { NO_CONFIGURATION } from '../../store/group-meta.js';
 import type { NodeStore } from '../../store/node-store.js';
+import { NO_CONFIGURATION } from '../../store/state/group-meta.js';
 import { encodeRecoveryContext } from '../host/replica/hosted-replica.js';
 import { encodeConfChange } from '../host/replica/raft-codec.js';
 import { lostNodesOf, recoveryEpochOf } from './lost-nodes.js';

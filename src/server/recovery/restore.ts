@@ -20,10 +20,10 @@ import {
 import { Loads, placeGroup } from '../../shard/place-group.js';
 import { decodeHead, encodeHead, groupRow, HEAD_ROW, nodeRow, parseRow } from '../../shard/placement-rows.js';
 import { PlacementState } from '../../shard/placement-state.js';
-import type { Rows } from '../../store/bucket.js';
-import { encodeConfiguration, encodeMembers, type GroupMeta } from '../../store/group-meta.js';
 import type { NodeStore } from '../../store/node-store.js';
-import { decodeRowKey, TABLE_ROWS } from '../../store/physical-key.js';
+import type { Rows } from '../../store/state/bucket.js';
+import { encodeConfiguration, encodeMembers, type GroupMeta } from '../../store/state/group-meta.js';
+import { decodeRowKey, TABLE_ROWS } from '../../store/state/physical-key.js';
 import { firstMeta } from '../host/new-group.js';
 import type { NodeConfig } from '../host/node-config.js';
 

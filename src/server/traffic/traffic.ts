@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../env/env.js';
 import { pb } from '../../proto/index.js';
-import { commandRun } from '../../store/tickets/command.js';
+import { commandRun } from '../../store/tickets/commands/command.js';
 import { HeavyHitters } from './heavy-hitters.js';
 
 /** How many lines, trains and callers are tracked, and how many of each are reported. */

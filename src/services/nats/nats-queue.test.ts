@@ -8,7 +8,7 @@ import { connect } from '@nats-io/transport-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../test/cluster/node-processes.js';
 import { until } from '../../../test/until.js';
-import type { OwedOrder } from '../../client/ledger-api.js';
+import type { OwedOrder } from '../../client/ledger/ledger-api.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import { QueuedOrders } from '../notifications/queued-orders.js';
 import { FakeLedger, orderOf } from '../notifications/testing/fake-ledger.js';

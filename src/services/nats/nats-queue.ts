@@ -2,7 +2,7 @@
 import type { ConsumerMessages, JsMsg } from '@nats-io/jetstream';
 import { JetStreamApiError } from '@nats-io/jetstream';
 import { errors } from '@nats-io/transport-node';
-import type { Following } from '../../client/ledger-api.js';
+import type { Following } from '../../client/ledger/ledger-api.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import {

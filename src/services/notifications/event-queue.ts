@@ -2,7 +2,7 @@
  * The interface of the optional queue of order events. The queue need not be durable, because the store records which messages
  * are undelivered, and their events are published again.
  */
-import type { Following } from '../../client/ledger-api.js';
+import type { Following } from '../../client/ledger/ledger-api.js';
 
 /** The deduplication window: the queue ignores an event whose id was already published within this time. */
 export const DUPLICATE_WINDOW_MS = 10 * 60_000;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LedgerApi, Order, RailkvClient, TicketsApi } from '../../client/index.js';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Channel, Failure } from './channel.js';
 import { Notifications } from './notifications.js';

@@ -5,7 +5,7 @@
  * An order's messages are sent in order on each channel, and the channels are independent, so a dead webhook does not delay
  * e-mail.
  */
-import type { Following, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
+import type { Following, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger/ledger-api.js';
 import type { Env } from '../../env/env.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import { type Contact, type Contacts, UnreadableContact } from '../contacts.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import type { Channel, Failure } from './channel.js';
 import { Delivery } from './delivery.js';
 import { eventSchema } from './event.js';

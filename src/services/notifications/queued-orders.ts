@@ -8,7 +8,13 @@
  */
 import { z } from 'zod';
 import type { Order, RailkvClient } from '../../client/index.js';
-import type { Following, FollowOptions, LedgerApi, OwedOrder, ToldResult } from '../../client/ledger-api.js';
+import type {
+  Following,
+  FollowOptions,
+  LedgerApi,
+  OwedOrder,
+  ToldResult,
+} from '../../client/ledger/ledger-api.js';
 import type { Env } from '../../env/env.js';
 import type { HasMetrics, MetricSample } from '../services.js';
 import { eventKind, eventOf } from './event.js';

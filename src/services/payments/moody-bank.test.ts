@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Order } from '../../client/index.js';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import type { HttpSend } from '../http-exchange.js';
 import { ProviderPayments } from './payments-service.js';
 import type { ProviderPayment } from './provider.js';

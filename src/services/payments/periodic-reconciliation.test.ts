@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { type Clock, silentLogger } from '../../env/env.js';
-import { seededRandom } from '../../env/testing/seeded-random.js';
+import { seededRandom } from '../../env/seeded-random.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { HttpSend } from '../http-exchange.js';
 import { ProviderPayments } from './payments-service.js';

@@ -7,7 +7,7 @@
 import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
-import { makeRandomId } from '../../client/request-id.js';
+import { makeRandomId } from '../../client/delivery/request-id.js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';

@@ -2,7 +2,7 @@
 
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
-import type { BucketStore, RowKey } from '../../store/bucket.js';
+import type { BucketStore, RowKey } from '../../store/state/bucket.js';
 import { PLACEMENT_BUCKET } from '../descriptor.js';
 import type { PlacementAnswer } from '../placement-answer.js';
 import { encodePlacementEntry } from '../placement-entry.js';

@@ -3,8 +3,8 @@
  * balance it. Every group is healthy, and the operators of a round complete before the next round.
  */
 
+import { seededRandom, type TestRandom } from '../../env/seeded-random.js';
 import { compareText } from '../../env/sorted.js';
-import { seededRandom, type TestRandom } from '../../env/testing/seeded-random.js';
 import { tolerated } from '../driver/could-move.js';
 import { ROUND, type RoundLimits } from '../driver/round.js';
 import { DEFAULT_SETTINGS } from '../placement-settings.js';

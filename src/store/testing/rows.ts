@@ -1,8 +1,8 @@
 /** Helpers that write and read a line's rows, for the tests of splits, snapshots and crashes. */
 import type { pb } from '../../proto/index.js';
 import { lineKey } from '../../proto/keys.js';
-import type { GroupState } from '../group-state.js';
 import { toLatin1 } from '../latin1.js';
+import type { GroupState } from '../state/group-state.js';
 import { append, entries, hard, metaOf, newDisk, newGroup, openNode, run, text, value } from './world.js';
 
 export const EVENTS = '\x31\0\0\0\0\0\0\0\x02';

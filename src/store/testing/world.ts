@@ -2,12 +2,12 @@
 import { type Env, silentLogger } from '../../env/env.js';
 import { lineKey, prefixEnd, runKey } from '../../proto/keys.js';
 import type { Entry, HardState } from '../../raft/message.js';
-import type { GroupMeta } from '../group-meta.js';
-import type { GroupState } from '../group-state.js';
 import { toLatin1 } from '../latin1.js';
 import type { StoreLimits } from '../limits.js';
 import { MemoryDisk, type MemoryDiskOptions } from '../memory/memory-disk.js';
 import { NodeStore } from '../node-store.js';
+import type { GroupMeta } from '../state/group-meta.js';
+import type { GroupState } from '../state/group-state.js';
 
 export class FatalError extends Error {}
 

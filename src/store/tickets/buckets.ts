@@ -6,7 +6,7 @@
 import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
 import { memoiseLastRun } from '../../proto/last-run.js';
 import type { GroupId } from '../../raft/ids.js';
-import type { BucketId, RowKey } from '../bucket.js';
+import type { BucketId, RowKey } from '../state/bucket.js';
 
 /** Rows that belong to the group itself, such as its clock. They are part of its snapshots, and a split copies or divides them. */
 export const BUCKET_GROUP = 0x01;

@@ -3,7 +3,7 @@
  * the group's clock row says which event rows exist, and that row has to be the same on replicas that run an older version.
  */
 import { pb } from '../../proto/index.js';
-import type { BucketId, BucketStore } from '../bucket.js';
+import type { BucketId, BucketStore } from '../state/bucket.js';
 import { eventRow } from './buckets.js';
 import { ENTRY_EVENT_DELETES_MAX, ENTRY_EVENT_DRAINS_MAX, EVENT_ENTRIES_KEPT } from './limits.js';
 

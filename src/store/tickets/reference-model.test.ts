@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
-import { getOrder, runQuestion } from './reads.js';
+import { getOrder, runQuestion } from './reads/reads.js';
 import { DAY_START_MS, RUN, STATIONS, STOPS } from './testing/commands.js';
 import { livesOfAnOrder, type RandomEntry, randomEntries } from './testing/random-entries.js';
 import { owedBack, ReferenceModel } from './testing/reference-model.js';

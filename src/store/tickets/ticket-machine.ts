@@ -18,19 +18,19 @@ import {
   TIME_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
-import type { BucketId, Rows } from '../bucket.js';
-import type { ApplyContext, GroupRange, StateMachine } from '../state-machine.js';
-import { applyCommand } from './apply-command.js';
-import type { Applying } from './applying.js';
+import type { BucketId, Rows } from '../state/bucket.js';
+import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
 import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
-import { commandPlainKey, commandRun } from './command.js';
-import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './command-entry.js';
+import { applyCommand } from './commands/apply-command.js';
+import type { Applying } from './commands/applying.js';
+import { commandPlainKey, commandRun } from './commands/command.js';
+import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
+import { clarifyRefusal, refusal } from './commands/refusals.js';
 import { EntryEvents } from './entry-events.js';
-import { expireDue } from './holds.js';
 import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
-import { heldUntilMs } from './order.js';
-import { clarifyRefusal, refusal } from './refusals.js';
-import { mayTravel } from './run-plan.js';
+import { expireDue } from './orders/holds.js';
+import { heldUntilMs } from './orders/order.js';
+import { mayTravel } from './runs/run-plan.js';
 import { type SplitRows, TicketState, type TicketStateParts } from './ticket-state.js';
 
 export class TicketMachine implements StateMachine<pb.Answer.$Properties> {

@@ -8,11 +8,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
-import type { BucketId, PagedStore, RowKey, Rows } from '../bucket.js';
-import type { CutDigests } from '../bucket-digest.js';
 import { toLatin1 } from '../latin1.js';
-import type { CacheOwner } from '../row-cache.js';
-import type { GroupRange } from '../state-machine.js';
+import type { BucketId, PagedStore, RowKey, Rows } from '../state/bucket.js';
+import type { CutDigests } from '../state/bucket-digest.js';
+import type { CacheOwner } from '../state/row-cache.js';
+import type { GroupRange } from '../state/state-machine.js';
 import {
   BUCKET_GROUP,
   BUCKET_LINE,
@@ -27,16 +27,16 @@ import {
   ROW_LEDGER,
 } from './buckets.js';
 import { decodeOrFail } from './damage.js';
-import { DueRuns } from './due-runs.js';
 import { type EntryEvents, EventRows } from './entry-events.js';
 import { PlainKeys } from './keys/plain-keys.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
-import { LineIndex } from './line-index.js';
-import { OpenRuns, type RunDepth } from './open-runs.js';
-import { heldUntilMs } from './order.js';
-import { GroupOutbox } from './outbox.js';
-import type { Run } from './run.js';
-import { splitTrain, trainRowIn } from './train-rows.js';
+import { DueRuns } from './orders/due-runs.js';
+import { heldUntilMs } from './orders/order.js';
+import { GroupOutbox } from './orders/outbox.js';
+import { LineIndex } from './runs/line-index.js';
+import { OpenRuns, type RunDepth } from './runs/open-runs.js';
+import type { Run } from './runs/run.js';
+import { splitTrain, trainRowIn } from './runs/train-rows.js';
 
 export interface TicketStateParts {
   readonly group: GroupId;

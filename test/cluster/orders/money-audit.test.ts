@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Account } from '../../../src/services/payments/sandbox/book.js';
-import { BACK, OWED, PAID } from '../../../src/store/tickets/money.js';
-import { CHANGES } from '../../../src/store/tickets/order-history.js';
+import { BACK, OWED, PAID } from '../../../src/store/tickets/orders/money.js';
+import { CHANGES } from '../../../src/store/tickets/orders/order-history.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
 import { auditMessages, auditMoney } from './money-audit.js';
 import type { Received } from './received.js';

@@ -3,8 +3,8 @@
 import type { pb } from '../../../src/proto/index.js';
 import { messageId } from '../../../src/services/notifications/message.js';
 import type { Account } from '../../../src/services/payments/sandbox/book.js';
-import { BACK, CLOSING, OPEN, OWED } from '../../../src/store/tickets/money.js';
-import { changeKind } from '../../../src/store/tickets/order-history.js';
+import { BACK, CLOSING, OPEN, OWED } from '../../../src/store/tickets/orders/money.js';
+import { changeKind } from '../../../src/store/tickets/orders/order-history.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
 import type { Received, Seen } from './received.js';
 

@@ -1,6 +1,6 @@
 /** What passengers of the demonstration want, and what they do with their order: the same numbers give the same wishes. */
 import type { Trip } from '../../../src/client/index.js';
-import { seededRandom } from '../../../src/env/testing/seeded-random.js';
+import { seededRandom } from '../../../src/env/seeded-random.js';
 import type { CardName } from '../../../src/services/payments/sandbox/cards.js';
 
 /** A journey that is for sale at a price. */

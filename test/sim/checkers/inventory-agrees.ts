@@ -4,8 +4,8 @@
 import { DiskError } from '../../../src/store/memory/faults.js';
 import { StoreError } from '../../../src/store/store-error.js';
 import { runBucket } from '../../../src/store/tickets/buckets.js';
-import type { OrderRecord } from '../../../src/store/tickets/request-record.js';
-import type { Run } from '../../../src/store/tickets/run.js';
+import type { OrderRecord } from '../../../src/store/tickets/requests/request-record.js';
+import type { Run } from '../../../src/store/tickets/runs/run.js';
 import type { TicketMachine } from '../../../src/store/tickets/ticket-machine.js';
 import type { World } from '../world.js';
 import { type BookedRun, type Books, type Fail, isUnsettled } from './books.js';

@@ -1,7 +1,7 @@
 /** Names that mean one thing. EpochNamesOne: of one epoch a group has one range, one set of members and one configuration, on
  *  whichever node: else a stale route is not recognised. OneNodeOfAReplica: a replica id is never used again, thus never on
  *  another node. */
-import type { GroupMeta } from '../../../src/store/group-meta.js';
+import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';
 
 export class EpochNamesOne implements Checker {

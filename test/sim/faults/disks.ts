@@ -1,12 +1,12 @@
 /** Disks that fail, fill up, stall, and lie. What damages for good is spent from a budget: the rest must be able to go on, and
  *  nothing that was answered may be on damaged disks only. */
 
-import { decodeEntryKey } from '../../../src/store/log-layout.js';
+import { PEERS_FILE } from '../../../src/store/directory/peer-boot-ids.js';
+import { decodeEntryKey } from '../../../src/store/log/log-layout.js';
+import { SLOTS_FILE } from '../../../src/store/log/slot-file.js';
 import type { DiskError } from '../../../src/store/memory/faults.js';
 import { MemoryDisk } from '../../../src/store/memory/memory-disk.js';
 import { NodeStore } from '../../../src/store/node-store.js';
-import { PEERS_FILE } from '../../../src/store/peer-boot-ids.js';
-import { SLOTS_FILE } from '../../../src/store/slot-file.js';
 import { type ArmOptions, PROMPT_DISK, ROOM_AGAIN_BYTES } from '../sim-disk.js';
 import type { SimNode } from '../sim-node.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickUp, type Undo, untilIt } from './fault.js';

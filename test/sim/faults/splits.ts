@@ -1,6 +1,6 @@
 /** Groups that an operator cuts in the middle of everything else, where a train or a date begins, or before a plain key. */
 import { compareKeys, inRange, lineKey, plainKey, runKey, trainKey } from '../../../src/proto/keys.js';
-import type { GroupMeta } from '../../../src/store/group-meta.js';
+import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import { newestMetas } from '../members.js';
 import { HOT_KEYS_MAX, hotKey, STOCK_KEYS } from '../workload/plain-keys.js';
 import { DATES, LINES, TRAINS } from '../workload/timetable.js';

@@ -4,14 +4,14 @@ import { createReadStream, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { pb } from '../../../proto/index.js';
-import { formatDigest } from '../../../store/digest.js';
-import type { GroupMeta } from '../../../store/group-meta.js';
 import {
   checkedChunks,
   decodeFrames,
   encodeFrame,
   SNAPSHOT_FILE_MARK,
-} from '../../../store/snapshot-file.js';
+} from '../../../store/snapshot/snapshot-file.js';
+import { formatDigest } from '../../../store/state/digest.js';
+import type { GroupMeta } from '../../../store/state/group-meta.js';
 import { StoreError } from '../../../store/store-error.js';
 import { corruptSnapshot, fileOf, type SavedGroup } from './manifest.js';
 

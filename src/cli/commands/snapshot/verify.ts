@@ -1,7 +1,7 @@
 /** `railkv snapshot verify`: checks every byte of a snapshot, and that its groups cover the key space without a gap or an overlap. */
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../../shard/descriptor.js';
-import type { GroupMeta } from '../../../store/group-meta.js';
+import type { GroupMeta } from '../../../store/state/group-meta.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
 import { formatBytes, plural } from '../../output/quantities.js';

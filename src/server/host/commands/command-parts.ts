@@ -3,7 +3,7 @@
  * callback and one deadline. A share is a slice of a part. A part has several shares if it is divided between log entries.
  */
 import type { pb } from '../../../proto/index.js';
-import type { Sender } from '../../../store/tickets/command-entry.js';
+import type { Sender } from '../../../store/tickets/commands/command-entry.js';
 import type { Reply } from '../../node-api.js';
 
 /** The sender of a batch of commands, with its deadline and its reply callback. */

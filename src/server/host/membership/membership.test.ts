@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { trainKey } from '../../../proto/keys.js';
-import type { GroupState } from '../../../store/group-state.js';
 import { PROMPT_HOOKS } from '../../../store/memory/faults.js';
+import type { GroupState } from '../../../store/state/group-state.js';
 import {
   append,
   entries,

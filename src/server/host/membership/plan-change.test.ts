@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Member } from '../../../store/group-meta.js';
+import type { Member } from '../../../store/state/group-meta.js';
 import type { GroupChange } from './group-change.js';
 import { type LeaderView, planChange } from './plan-change.js';
 

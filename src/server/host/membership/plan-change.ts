@@ -11,7 +11,7 @@ import type { Reason } from '../../../proto/errors.js';
 import type { GroupId, LogIndex, ReplicaId } from '../../../raft/ids.js';
 import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
-import type { Member } from '../../../store/group-meta.js';
+import type { Member } from '../../../store/state/group-meta.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import { type GroupChange, namedNodes, targetNode } from './group-change.js';
 import { planSplit, type SplitView } from './plan-split.js';

@@ -8,7 +8,7 @@
 import { boundaryOf, describeKey } from '../../../proto/boundary.js';
 import { compareKeys, inRange } from '../../../proto/keys.js';
 import type { KeyRange } from '../../../proto/range-map.js';
-import { isDate } from '../../../store/tickets/field-rules.js';
+import { isDate } from '../../../store/tickets/commands/field-rules.js';
 import type { Refused, Step } from './plan-change.js';
 
 export interface SplitView {

@@ -4,7 +4,7 @@
  * Evictions alone do not show that, because a full LRU cache evicts whenever anything new is read. Load time alone does not either,
  * because a node that has just started loads everything once.
  */
-import type { RowCache } from '../../../store/row-cache.js';
+import type { RowCache } from '../../../store/state/row-cache.js';
 
 const WINDOW_MS = 60_000;
 

@@ -5,7 +5,7 @@
 import type { Env } from '../../../env/env.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
-import { RowCache } from '../../../store/row-cache.js';
+import { RowCache } from '../../../store/state/row-cache.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import type { ClusterMemory } from '../cluster-memory.js';
 import { Gates } from '../commands/gates.js';
@@ -17,7 +17,7 @@ import { LeadershipLog } from '../membership/leadership-log.js';
 import { Membership } from '../membership/membership.js';
 import { Splits } from '../membership/splits.js';
 import type { NodeConfig } from '../node-config.js';
-import { OutboxDispatcher } from '../owed/outbox-dispatcher.js';
+import { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import { Neighbours } from '../peers/neighbours.js';
 import { PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';

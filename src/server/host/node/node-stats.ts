@@ -1,6 +1,6 @@
 /** Collects the counters and gauges of a running node for its metrics. */
-import { countOf, type OwedKind, sinceMsOf, sumOf } from '../../../store/tickets/outbox.js';
-import { owedTally } from '../../../store/tickets/outbox-reads.js';
+import { countOf, type OwedKind, sinceMsOf, sumOf } from '../../../store/tickets/orders/outbox.js';
+import { owedTally } from '../../../store/tickets/reads/outbox-reads.js';
 import type { NodeCore } from './node-core.js';
 
 export interface NodeStats {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PeerBootId } from '../../../store/peer-boot-ids.js';
+import type { PeerBootId } from '../../../store/directory/peer-boot-ids.js';
 import { HOST_LIMITS } from '../node-config.js';
 import { PeerLiveness } from './peer-liveness.js';
 

@@ -7,7 +7,7 @@
  */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
-import type { PeerBootId, PeerBootIds } from '../../../store/peer-boot-ids.js';
+import type { PeerBootId, PeerBootIds } from '../../../store/directory/peer-boot-ids.js';
 import type { HelloRefusal } from '../../peer-transport.js';
 import type { NodeConfig } from '../node-config.js';
 import { AdaptiveTimeout } from './adaptive-timeout.js';

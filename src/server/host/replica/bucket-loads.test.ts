@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { BucketId, Rows } from '../../../store/bucket.js';
+import type { BucketId, Rows } from '../../../store/state/bucket.js';
 import { testEnv } from '../../../store/testing/world.js';
 import { requestRow, runBucket } from '../../../store/tickets/buckets.js';
 import { publish, purchase, RUN, T0 } from '../../../store/tickets/testing/commands.js';

@@ -7,11 +7,11 @@
 import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import { fail } from '../../../env/invariant.js';
-import type { BucketId, Rows } from '../../../store/bucket.js';
-import type { GroupState } from '../../../store/group-state.js';
-import { isPaged } from '../../../store/physical-key.js';
 import { inSlices } from '../../../store/slices.js';
-import type { StateMachine } from '../../../store/state-machine.js';
+import type { BucketId, Rows } from '../../../store/state/bucket.js';
+import type { GroupState } from '../../../store/state/group-state.js';
+import { isPaged } from '../../../store/state/physical-key.js';
+import type { StateMachine } from '../../../store/state/state-machine.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { LoadQueue, Place } from './load-queue.js';
 

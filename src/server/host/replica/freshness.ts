@@ -8,7 +8,7 @@
  */
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
-import type { Position } from '../../../store/group-state.js';
+import type { Position } from '../../../store/state/group-state.js';
 import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 

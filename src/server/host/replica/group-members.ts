@@ -5,8 +5,8 @@
 import { pb } from '../../../proto/index.js';
 import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { ConfChange, Configuration } from '../../../raft/message.js';
-import { decodeMembers, type GroupMeta, type Member } from '../../../store/group-meta.js';
-import type { MetaChange } from '../../../store/group-state.js';
+import { decodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
+import type { MetaChange } from '../../../store/state/group-state.js';
 
 /** More than the members that can be new at one time. A dropped stranger is added again with its next message. */
 const STRANGERS_MAX = 16;

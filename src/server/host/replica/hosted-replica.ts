@@ -6,9 +6,9 @@ import type { ConfChange, Message } from '../../../raft/message.js';
 import type { ConfChangeResult, RawNode, TransferRefusal } from '../../../raft/raw-node.js';
 import type { Role } from '../../../raft/ready.js';
 import type { Pace } from '../../../raft/tick.js';
-import type { GroupLog } from '../../../store/group-log.js';
-import { encodeMembers, type GroupMeta, type Member } from '../../../store/group-meta.js';
-import type { GroupState } from '../../../store/group-state.js';
+import type { GroupLog } from '../../../store/log/group-log.js';
+import { encodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
+import type { GroupState } from '../../../store/state/group-state.js';
 import type { Waiter } from './in-flight.js';
 import type { ReadRequest } from './read-rounds.js';
 

@@ -15,7 +15,7 @@ import {
   type MessageType,
   type SnapshotMetadata,
 } from '../../../raft/message.js';
-import { encodeConfiguration } from '../../../store/group-meta.js';
+import { encodeConfiguration } from '../../../store/state/group-meta.js';
 
 /** The message types, indexed by their number on the wire. */
 const TYPES: readonly (MessageType | undefined)[] = [undefined, ...MESSAGE_TYPES];

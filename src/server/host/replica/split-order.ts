@@ -14,7 +14,7 @@ import {
   type GroupSeed,
   type Member,
   NO_CONFIGURATION,
-} from '../../../store/group-meta.js';
+} from '../../../store/state/group-meta.js';
 
 /**
  * The child gets its replicas on the same nodes as the parent. The leader's node comes first, which makes it the preferred

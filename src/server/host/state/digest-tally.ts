@@ -5,7 +5,7 @@
  * the voters has one digest, that digest counts as correct. Without a majority, the corrupt replica cannot be identified.
  */
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
-import { type Digest, formatDigest } from '../../../store/digest.js';
+import { type Digest, formatDigest } from '../../../store/state/digest.js';
 
 /** The number of log indexes kept. A replica that lags further behind misses a comparison and takes part in a later one. */
 const POSITIONS_MAX = 8;

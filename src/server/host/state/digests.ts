@@ -11,7 +11,7 @@
 import type { pb } from '../../../proto/index.js';
 import { ROWS_FORMAT } from '../../../proto/versions.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
-import { type Digest, formatDigest } from '../../../store/digest.js';
+import { type Digest, formatDigest } from '../../../store/state/digest.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import { NO_WAITER } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';

@@ -14,7 +14,7 @@ import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
 import type { NodeStore, Refusal } from '../../../store/node-store.js';
-import type { Staged } from '../../../store/staging.js';
+import type { Staged } from '../../../store/snapshot/staging.js';
 import type { PeerTransport } from '../../peer-transport.js';
 import { nodesHosting } from '../hosting-nodes.js';
 import type { NodeView } from '../node-view.js';

@@ -7,7 +7,7 @@ import type {
   LedgerApi,
   OwedOrder,
   ToldResult,
-} from '../../../client/ledger-api.js';
+} from '../../../client/ledger/ledger-api.js';
 import type { Clock } from '../../../env/env.js';
 import { MESSAGE_KINDS } from '../message.js';
 

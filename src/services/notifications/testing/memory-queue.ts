@@ -1,5 +1,5 @@
 /** An in-memory event queue for tests. It can be unavailable, withhold its events, or lose them all. */
-import type { Following } from '../../../client/ledger-api.js';
+import type { Following } from '../../../client/ledger/ledger-api.js';
 import type { Clock } from '../../../env/env.js';
 import {
   DELIVERIES_MAX,

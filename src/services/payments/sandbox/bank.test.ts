@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
-import { seededRandom } from '../../../env/testing/seeded-random.js';
+import { seededRandom } from '../../../env/seeded-random.js';
 import type { HttpRequest } from '../../http-exchange.js';
 import type { PaidOrder, ProviderPayment } from '../provider.js';
 import { BankInMemory, SECRET } from '../testing/bank-in-memory.js';

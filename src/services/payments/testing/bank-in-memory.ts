@@ -1,6 +1,6 @@
 /** A sandbox bank for tests that needs no disk or socket, together with a provider that calls it. */
 import type { Clock } from '../../../env/env.js';
-import { seededRandom } from '../../../env/testing/seeded-random.js';
+import { seededRandom } from '../../../env/seeded-random.js';
 import type { HttpRequest, HttpResponse, HttpSend } from '../../http-exchange.js';
 import { Bank } from '../sandbox/bank.js';
 import { BankApi, CUT } from '../sandbox/bank-api.js';

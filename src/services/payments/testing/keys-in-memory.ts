@@ -1,5 +1,5 @@
 /** An in-memory stand-in, for tests, for the plain keys that payment service processes share. */
-import type { KvInput } from '../../../client/kv-types.js';
+import type { KvInput } from '../../../client/kv/kv-types.js';
 import type { SharesStore } from '../reconciliation-shares.js';
 
 const POSITION = { group: 1, index: 1 };

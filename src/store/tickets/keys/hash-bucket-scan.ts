@@ -2,8 +2,8 @@
  * A scan of hash buckets, for a group whose keys are not all migrated. The buckets are merged from a view of the database without being
  * loaded, so memory holds only a few keys of each bucket and the page. Checksums are verified, but a lost row is not noticed here.
  */
-import type { BucketId, RowKey } from '../../bucket.js';
-import type { RowsView } from '../../rows-view.js';
+import type { BucketId, RowKey } from '../../state/bucket.js';
+import type { RowsView } from '../../state/rows-view.js';
 import { Heap } from '../heap.js';
 import { SCAN_VALUE_BYTES } from '../limits.js';
 import { decodePlain } from './hash-bucket.js';

@@ -3,12 +3,12 @@
  * Once the cluster has reached the level of key trees, its rows are migrated and it stays empty: see `plain-keys.ts`.
  */
 import { pb } from '../../../proto/index.js';
-import type { BucketId, PutRow, RowKey, Rows } from '../../bucket.js';
+import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
 import { rowComponents } from '../buckets.js';
 import { dueHeap } from '../heap.js';
 import { COMMAND_SWEEPS_MAX } from '../limits.js';
-import { encodeRecord, type RequestRecord, recordOf } from '../request-record.js';
-import { sweepExpired } from '../request-sweep.js';
+import { encodeRecord, type RequestRecord, recordOf } from '../requests/request-record.js';
+import { sweepExpired } from '../requests/request-sweep.js';
 import type { KeyStore } from './key-store.js';
 
 /** What the bucket, a key and a request record take in memory beyond their values. */

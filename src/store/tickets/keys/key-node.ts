@@ -1,11 +1,11 @@
 /** A node of the key tree, in memory and as a row. Keys and values are latin1 strings, whose order is byte order. */
 import { partitionPoint } from '../../../env/sorted.js';
 import { pb } from '../../../proto/index.js';
-import type { RowKey } from '../../bucket.js';
-import { type BucketDigest, decodeBucketDigest, encodeBucketDigest } from '../../bucket-digest.js';
-import { addDigest, type Digest } from '../../digest.js';
 import { toLatin1 } from '../../latin1.js';
-import type { CacheEntry } from '../../row-cache.js';
+import type { RowKey } from '../../state/bucket.js';
+import { type BucketDigest, decodeBucketDigest, encodeBucketDigest } from '../../state/bucket-digest.js';
+import { addDigest, type Digest } from '../../state/digest.js';
+import type { CacheEntry } from '../../state/row-cache.js';
 
 /** Part of the format. Nodes are small because every change of a key that is not cached rewrites its leaf and the branch above it. */
 const LEAF_BYTES_MAX = 2_048;

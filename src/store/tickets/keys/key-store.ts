@@ -1,7 +1,8 @@
 /** What a command on a plain key needs, whether the key is in a hash bucket or in the key tree. */
-import type { RowKey } from '../../bucket.js';
+
 import { toLatin1 } from '../../latin1.js';
-import { encodeRecord, type RequestLog, type RequestRecord } from '../request-record.js';
+import type { RowKey } from '../../state/bucket.js';
+import { encodeRecord, type RequestLog, type RequestRecord } from '../requests/request-record.js';
 import { decodeKeyRecord, type HashBucket } from './hash-bucket.js';
 import type { KeyTree } from './key-tree.js';
 

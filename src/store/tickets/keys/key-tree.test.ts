@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { KEY_TREE_BUCKET } from '../../physical-key.js';
+import { KEY_TREE_BUCKET } from '../../state/physical-key.js';
 import { MemoryBuckets } from '../testing/memory-buckets.js';
 import { newCache, rethrow } from '../testing/replica.js';
 import { KeyTree } from './key-tree.js';

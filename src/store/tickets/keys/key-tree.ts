@@ -12,11 +12,16 @@
  * they are written. Nodes split when they are too large and are removed when they are empty. They are never merged.
  */
 import { fail } from '../../../env/invariant.js';
-import type { PagedStore, RowKey } from '../../bucket.js';
-import { type BucketDigest, type CutDigests, EMPTY_BUCKET, sameBucketDigest } from '../../bucket-digest.js';
-import { PagedBucket } from '../../paged-bucket.js';
-import { KEY_TREE_BUCKET } from '../../physical-key.js';
-import type { CacheOwner } from '../../row-cache.js';
+import type { PagedStore, RowKey } from '../../state/bucket.js';
+import {
+  type BucketDigest,
+  type CutDigests,
+  EMPTY_BUCKET,
+  sameBucketDigest,
+} from '../../state/bucket-digest.js';
+import { PagedBucket } from '../../state/paged-bucket.js';
+import { KEY_TREE_BUCKET } from '../../state/physical-key.js';
+import type { CacheOwner } from '../../state/row-cache.js';
 import { digestFromText, digestToText, KeyNode, nodeRow, rootRow } from './key-node.js';
 
 export interface TreeEntry {

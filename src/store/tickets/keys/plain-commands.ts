@@ -1,8 +1,8 @@
 /** Commands on plain keys. Values are arbitrary bytes, except that a decrement needs a decimal integer. */
 import { pb } from '../../../proto/index.js';
-import type { ApplyingCommand } from '../applying.js';
 import { plainRow } from '../buckets.js';
-import { type Result, refuse } from '../refusals.js';
+import type { ApplyingCommand } from '../commands/applying.js';
+import { type Result, refuse } from '../commands/refusals.js';
 import type { KeyStore } from './key-store.js';
 
 const INTEGER = /^-?\d{1,16}$/;

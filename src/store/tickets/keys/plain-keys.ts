@@ -8,9 +8,9 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { SPACE_PLAIN } from '../../../proto/keys.js';
-import type { BucketId, PagedStore, Rows } from '../../bucket.js';
-import type { CutDigests } from '../../bucket-digest.js';
-import type { CacheEntry, CacheOwner } from '../../row-cache.js';
+import type { BucketId, PagedStore, Rows } from '../../state/bucket.js';
+import type { CutDigests } from '../../state/bucket-digest.js';
+import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
 import { PLAIN_BUCKETS, plainBucket, plainBucketNumber, plainBucketOf, plainRow } from '../buckets.js';
 import { MIGRATION_BUCKETS_MAX, MIGRATION_BYTES_MAX, MIGRATION_ROWS_MAX } from '../limits.js';
 import { HashBucket } from './hash-bucket.js';

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
-import type { GroupState } from '../../group-state.js';
 import type { MemoryDisk } from '../../memory/memory-disk.js';
-import { KEY_TREE_BUCKET, rowKey } from '../../physical-key.js';
+import type { GroupState } from '../../state/group-state.js';
+import { KEY_TREE_BUCKET, rowKey } from '../../state/physical-key.js';
 import { append, entries, hard, metaOf, newDisk, newGroup, openNode } from '../../testing/world.js';
 import { plainBucket, plainRow } from '../buckets.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../limits.js';

@@ -2,12 +2,12 @@
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { SERVICE_KEYS } from '../../../proto/keys.js';
-import type { BucketId, RowKey } from '../../bucket.js';
-import { componentEnd } from '../../physical-key.js';
-import type { RowsView } from '../../rows-view.js';
+import type { BucketId, RowKey } from '../../state/bucket.js';
+import { componentEnd } from '../../state/physical-key.js';
+import type { RowsView } from '../../state/rows-view.js';
 import { plainKeyOfRow, plainRouteKey, plainRow } from '../buckets.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
-import { limitOf } from '../reads.js';
+import { limitOf } from '../reads/reads.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import { type FoundKey, type KeyPage, type Stretch, scanHashBuckets } from './hash-bucket-scan.js';
 import { bytesOf, treeKeyOf } from './key-store.js';

@@ -1,5 +1,5 @@
 /** A ticket group cut in two, for tests: both halves over the same rows, as a store opens them. */
-import type { GroupRange } from '../../state-machine.js';
+import type { GroupRange } from '../../state/state-machine.js';
 import { groupBucket } from '../buckets.js';
 import { Replica } from './replica.js';
 

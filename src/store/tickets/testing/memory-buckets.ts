@@ -6,10 +6,10 @@
 import { fail } from '../../../env/invariant.js';
 import type { KeyRange } from '../../../proto/range-map.js';
 import type { GroupId } from '../../../raft/ids.js';
-import type { BucketId, PagedStore, RowKey, Rows } from '../../bucket.js';
-import { type BucketDigest, EMPTY_BUCKET, plusRow } from '../../bucket-digest.js';
-import { rowHash } from '../../digest.js';
-import { indexBucketOf, isPaged, isUndigested, ownedSpans, owns, rowKey } from '../../physical-key.js';
+import type { BucketId, PagedStore, RowKey, Rows } from '../../state/bucket.js';
+import { type BucketDigest, EMPTY_BUCKET, plusRow } from '../../state/bucket-digest.js';
+import { rowHash } from '../../state/digest.js';
+import { indexBucketOf, isPaged, isUndigested, ownedSpans, owns, rowKey } from '../../state/physical-key.js';
 
 type RowMap = Map<RowKey, Uint8Array>;
 

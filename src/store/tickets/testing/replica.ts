@@ -1,14 +1,14 @@
 /** A ticket machine with its rows and log position, driven as a group host drives it; for tests. */
 import { pb } from '../../../proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
-import type { BucketId, PagedStore } from '../../bucket.js';
-import { RowCache } from '../../row-cache.js';
-import type { GroupRange } from '../../state-machine.js';
+import type { BucketId, PagedStore } from '../../state/bucket.js';
+import { RowCache } from '../../state/row-cache.js';
+import type { GroupRange } from '../../state/state-machine.js';
 import { runBucket } from '../buckets.js';
-import { commandProblem } from '../command.js';
-import { CommandEntry } from '../command-entry.js';
-import type { Question } from '../question.js';
-import type { Run } from '../run.js';
+import { commandProblem } from '../commands/command.js';
+import { CommandEntry } from '../commands/command-entry.js';
+import type { Question } from '../reads/question.js';
+import type { Run } from '../runs/run.js';
 import { TicketMachine } from '../ticket-machine.js';
 import { RUN } from './commands.js';
 import { MemoryBuckets } from './memory-buckets.js';

@@ -1,7 +1,7 @@
 /** A test fixture with one priced order of the buyer `ann`, in a group that records order changes. */
 import { expect } from 'vitest';
 import type { pb } from '../../../proto/index.js';
-import { getOrder, missingOrder } from '../reads.js';
+import { getOrder, missingOrder } from '../reads/reads.js';
 import { MINUTE, publish, purchase, RUN, report, T0 } from './commands.js';
 import { encodeEntry, Replica } from './replica.js';
 

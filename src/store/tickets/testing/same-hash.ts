@@ -1,5 +1,5 @@
 /** For tests of what happens when hashes collide. */
-import { termOf } from '../term-table.js';
+import { termOf } from '../requests/term-table.js';
 
 /**
  * @param as maps a name to the text that is hashed

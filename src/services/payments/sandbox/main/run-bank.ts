@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Env } from '../../../../env/env.js';
-import { seededRandom } from '../../../../env/testing/seeded-random.js';
+import { seededRandom } from '../../../../env/seeded-random.js';
 import { httpSend } from '../../../http/http-client.js';
 import { Bank } from '../bank.js';
 import { BankApi } from '../bank-api.js';

@@ -1,0 +1,138 @@
+/**
+ * Requests a change of a group from its leader and polls until the change is done, across leader changes. The leader does the
+ * work. Repeating the request joins the change in progress, or resumes one that an earlier leader left unfinished.
+ */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { ADMIN } from '../../proto/services.js';
+import type { ClientContext } from '../context.js';
+import type { Deadline } from '../delivery/deadline.js';
+import { makeRandomId } from '../delivery/request-id.js';
+import { callWithRetries } from '../delivery/retrying.js';
+import type { Placement } from '../routing/placement.js';
+import { routeFrom } from './cluster-results.js';
+import type { GroupChange, GroupChangeProgress, Route } from './cluster-types.js';
+
+export interface ChangeRequest {
+  readonly group: number;
+  readonly change: GroupChange;
+  readonly deadline: Deadline;
+  readonly wait?: boolean;
+  readonly dryRun?: boolean;
+  readonly onProgress?: (progress: GroupChangeProgress) => void;
+  /** The group's route, if the caller knows it. It may be out of date. */
+  readonly route?: Route;
+}
+
+const POLL_MS = 200;
+const ATTEMPT_MS = 3_000;
+/** The call fails if the group has no leader for this long. */
+const LEADERLESS_MS = 30_000;
+
+export async function changeGroup(
+  context: ClientContext,
+  placement: Placement,
+  request: ChangeRequest,
+): Promise<GroupChangeProgress> {
+  const { group, deadline, dryRun = false } = request;
+  context.routes.learnLeader(request.route ?? (await placement.routeOf(group, deadline)));
+  const askingId = makeRandomId(context.env.random);
+  const message = { ...changeToWire(request.change), group, dryRun, askingId };
+  let lastStatus = '';
+  for (;;) {
+    const isLast = deadline.remainingMs <= LEADERLESS_MS;
+    const search = isLast ? deadline : deadline.lessBy(deadline.remainingMs - LEADERLESS_MS);
+    const progress = await callLeader(context, placement, message, search).catch((error: unknown) => {
+      throw isLast && isRetryable(error) ? unfinished(group, lastStatus) : error;
+    });
+    if (progress.doing !== lastStatus) request.onProgress?.(progress);
+    lastStatus = progress.doing;
+    if (progress.done || request.wait === false || dryRun) return progress;
+    if (deadline.remainingMs <= POLL_MS) throw unfinished(group, lastStatus);
+    await deadline.sleep(POLL_MS);
+  }
+}
+
+function callLeader(
+  context: ClientContext,
+  placement: Placement,
+  message: pb.ChangeGroupRequest.$Properties & { readonly group: number },
+  deadline: Deadline,
+): Promise<GroupChangeProgress> {
+  const { directory, leaders, routes, transport } = context;
+  const { group } = message;
+  const locate = async (tried: ReadonlySet<string>): Promise<string> => {
+    const route = await placement.routeOf(group, deadline);
+    routes.learnLeader(route);
+    const members = await placement.addressesOf(route, deadline);
+    return leaders.usableAddress(group, tried) ?? directory.pickAmong(members, tried);
+  };
+  return callWithRetries(context, deadline, {
+    attemptTimeoutMs: ATTEMPT_MS,
+    choose: async (tried) => {
+      const address = leaders.usableAddress(group, tried) ?? (await locate(tried));
+      return {
+        address,
+        send: async (attempt) => {
+          const progress = progressFrom(await transport.unary(address, ADMIN.changeGroup, message, attempt));
+          leaders.confirm(progress.route, address);
+          return progress;
+        },
+        learn: (error) => {
+          if (!isRetryable(error)) throw error;
+          leaders.learn(group, error, address);
+          return false;
+        },
+      };
+    },
+  });
+}
+
+/**
+ * Returns true if another node, or the same node later, may succeed. All other errors go to the caller, which may then want to
+ * request a different change.
+ */
+function isRetryable(error: unknown): boolean {
+  if (!(error instanceof RailkvError)) return false;
+  return error.retry === 'elsewhere' || error.reason === 'NO_LEADER' || error.reason === 'DEADLINE_EXCEEDED';
+}
+
+function unfinished(group: number, doing: string): RailkvError {
+  const waitsFor = doing === '' ? '' : ` (${doing})`;
+  return new RailkvError(
+    'DEADLINE_EXCEEDED',
+    `the change of group ${group} has not finished yet${waitsFor} and continues in the background: repeat the request to keep waiting`,
+  );
+}
+
+const progressFrom = (response: pb.ChangeGroupResponse): GroupChangeProgress => ({
+  done: response.done,
+  doing: response.doing,
+  now: votesFrom(response.now),
+  after: votesFrom(response.after),
+  route: routeFrom(response.route ?? {}),
+  ...(response.child && { child: routeFrom(response.child) }),
+});
+
+const votesFrom = (votes: pb.Voters.$Properties | null | undefined) => ({
+  voters: votes?.voters ?? 0,
+  ackQuorum: votes?.ackQuorum ?? 0,
+});
+
+function changeToWire(change: GroupChange): pb.ChangeGroupRequest.$Properties {
+  const ackQuorum = 'ackQuorum' in change ? (change.ackQuorum ?? 0) : 0;
+  switch (change.kind) {
+    case 'setAckQuorum':
+      return { setAckQuorum: { ackQuorum: change.ackQuorum } };
+    case 'transferLeader':
+      return { transferLeader: { nodeId: change.node } };
+    case 'split':
+      return { splitGroup: { key: change.key } };
+    case 'addReplica':
+      return { addReplica: { nodeId: change.node, learner: change.learner ?? false }, ackQuorum };
+    case 'removeReplica':
+      return { removeReplica: { nodeId: change.node }, ackQuorum };
+    case 'moveReplica':
+      return { moveReplica: { fromNodeId: change.from, toNodeId: change.to }, ackQuorum };
+  }
+}

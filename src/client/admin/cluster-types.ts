@@ -1,0 +1,441 @@
+/** Types of the cluster API: nodes, routes, and the status that a node reports about itself. */
+import type { Epoch } from '../../proto/epoch.js';
+import type { SalesMode } from '../../proto/placement-names.js';
+import type { KeyRange } from '../../proto/range-map.js';
+
+export type { Epoch, KeyRange, SalesMode };
+
+/** A node of the cluster. */
+export interface ClusterNode {
+  /** The id of the node. */
+  readonly nodeId: string;
+  /** The `host:port` at which the node serves clients. */
+  readonly clientAddress: string;
+  /** The `host:port` at which the node serves other nodes. */
+  readonly peerAddress: string;
+  /** The node's labels, such as `zone` and `host`. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** True if the node hosts a replica of the placement driver (group 0). */
+  readonly placement: boolean;
+}
+
+/** The cluster as recorded by the placement driver. */
+export interface Cluster {
+  /** The id of the cluster. */
+  readonly clusterId: string;
+  /** The revision of the placement driver's state that this description reflects. */
+  readonly revision: number;
+  /** The nodes, without those that were removed. */
+  readonly nodes: readonly ClusterNode[];
+  /** The number of voting replicas that a new group gets. */
+  readonly defaultReplicas: number;
+  /** The ack quorum that a new group gets. */
+  readonly defaultAckQuorum: number;
+  /** The id of the node that responded. */
+  readonly answeredBy: string;
+  /**
+   * The sales mode. `open`: buyers buy directly and are not notified. `told`: order changes are recorded and buyers are notified.
+   * `paid`: as `told`, and buyers must buy through the order service.
+   */
+  readonly sales: SalesMode;
+  /** The addresses (`host:port`) of the service processes that are currently connected. Orders are placed and paid there. */
+  readonly services: readonly string[];
+}
+
+/** One member of a Raft group. */
+export interface Replica {
+  /** The id of the replica, which is never reused within its group. */
+  readonly replicaId: number;
+  /** The id of the node. */
+  readonly nodeId: string;
+  /** True if the replica receives the log but does not vote. */
+  readonly learner: boolean;
+}
+
+/** Says which group holds a range of keys, and which nodes host that group. */
+export interface Route {
+  /** The id of the Raft group. */
+  readonly group: number;
+  /** The range of encoded keys that the group holds. */
+  readonly range: KeyRange;
+  /** The versions of the group's membership and key range, by which stale routes are detected. */
+  readonly epoch: Epoch;
+  /** The members of the group. */
+  readonly replicas: readonly Replica[];
+  /** The last known leader, or 0 if it is unknown. It may be out of date. */
+  readonly leaderReplicaId: number;
+  /** How many replicas must have a write on disk before it is acknowledged. */
+  readonly ackQuorum: number;
+}
+
+/** Selects routes. If no field is set, all routes are selected. An empty list selects nothing. */
+export interface RoutesQuery {
+  /** Selects the routes of these lines. */
+  readonly lines?: readonly string[];
+  /** Selects the routes of these encoded keys. */
+  readonly keys?: readonly Uint8Array[];
+  /** Selects the routes of the groups with these ids. */
+  readonly groups?: readonly number[];
+}
+
+/** The Raft configuration of a group. All lists hold replica ids. */
+export interface Voters {
+  /** The voters. In a joint configuration, these are the incoming voters. */
+  readonly voters: readonly number[];
+  /** How many replicas must have a write on disk before it is acknowledged. */
+  readonly ackQuorum: number;
+  /** The voters of the previous configuration. Empty unless the configuration is joint. */
+  readonly votersOutgoing: readonly number[];
+  /** The ack quorum of `votersOutgoing`. */
+  readonly ackQuorumOutgoing: number;
+  /** The replicas that receive the log but do not vote. */
+  readonly learners: readonly number[];
+  /** The voters that become learners when the joint configuration ends. */
+  readonly learnersNext: readonly number[];
+  /** True if the group leaves the joint configuration automatically once that is safe. */
+  readonly autoLeave: boolean;
+}
+
+/** The status of one replica, as its node reports it. */
+export interface GroupStatus {
+  /** The id of the Raft group. */
+  readonly group: number;
+  /** The id of the replica, which is never reused within its group. */
+  readonly replicaId: number;
+  /** One of `leader`, `follower`, `candidate`, `pre-candidate`, `learner` and `damaged` (stopped because its data is corrupt). */
+  readonly role: string;
+  /** The replica id of the leader, or 0 if it is unknown. */
+  readonly leaderReplicaId: number;
+  /** The current Raft term. */
+  readonly term: number;
+  /** The highest log index that the replica knows to be committed. */
+  readonly commit: number;
+  /** The highest log index that the replica has applied. */
+  readonly applied: number;
+  /** The index of the oldest entry that is still in the log. */
+  readonly firstIndex: number;
+  /** The index of the newest entry in the log. */
+  readonly lastIndex: number;
+  /** The term of the entry at `lastIndex`. */
+  readonly lastTerm: number;
+  /** The epoch of the group's latest recovery from lost quorum, or 0 if there was none. */
+  readonly recoveryEpoch: number;
+  /** The log index up to which the replica's rows are written to disk. */
+  readonly checkpointIndex: number;
+  /** The range of encoded keys that the group holds. */
+  readonly range: KeyRange;
+  /** The versions of the group's membership and key range, by which stale routes are detected. */
+  readonly epoch: Epoch;
+  /** The voters, learners and ack quorum. */
+  readonly configuration: Voters;
+  /** The members of the group. */
+  readonly replicas: readonly Replica[];
+  /** True if the group is quiesced: it is idle and sends no heartbeats. */
+  readonly asleep: boolean;
+  /** Why the replica stopped as corrupt. Empty if it is healthy. */
+  readonly damage: string;
+  /**
+   * Why the group rejects sales although it is running: its replicas have diverged, and no majority agrees on the rows. Usually
+   * empty.
+   */
+  readonly dispute: string;
+  /** The digest of the replica's rows at `applied`, in hex. Empty while the checkpoint is behind `applied`. */
+  readonly digest: string;
+  /** When the earliest active hold on this replica expires, in milliseconds since the epoch, or 0 if there is none. */
+  readonly nextDeadlineMs: number;
+  /**
+   * The group's time, against which holds expire: the latest leader clock in its log, in milliseconds since the epoch. It is 0 if
+   * there is none or it has not been loaded yet.
+   */
+  readonly timeMs: number;
+  /** True while the replica migrates its plain keys after an upgrade. The group serves requests meanwhile, but cannot be split. */
+  readonly migratingKeys?: boolean;
+}
+
+/** One node's view of another node. */
+export interface PeerStatus {
+  /** The id of the node. */
+  readonly nodeId: string;
+  /** True if a heartbeat was ever received from the peer. */
+  readonly heard: boolean;
+  /** The time since the peer's last heartbeat, in milliseconds. */
+  readonly silentMs: number;
+  /** The difference between the two nodes' wall clocks, in milliseconds. */
+  readonly clockOffsetMs: number;
+}
+
+/** The status that a node reports about itself. */
+export interface NodeStatus {
+  /** The id of the cluster. */
+  readonly clusterId: string;
+  /** The id of the node. */
+  readonly nodeId: string;
+  /** A counter that increases each time the node starts. */
+  readonly incarnation: number;
+  /** The version of railkv that the node runs. */
+  readonly version: string;
+  /** The highest cluster level that the node's version supports. Versions that predate cluster levels report 1. */
+  readonly level: number;
+  /** The cluster level as this node knows it. The level decides which features are enabled. */
+  readonly clusterLevel: number;
+  /** The time since the process started, in milliseconds. */
+  readonly uptimeMs: number;
+  /** The number of groups that the node leads. */
+  readonly groupsLed: number;
+  /** The number of groups that have a replica on the node. */
+  readonly groupsHosted: number;
+  /** The number of the node's replicas that are quiesced (idle). */
+  readonly groupsAsleep: number;
+  /** The number of the node's replicas that stopped because their data is corrupt. */
+  readonly groupsDamaged: number;
+  /** The status of each replica. Empty unless the `groups` option was set. */
+  readonly groups: readonly GroupStatus[];
+  /** The node's view of the other nodes. */
+  readonly peers: readonly PeerStatus[];
+  /** The path of the node's data directory. */
+  readonly dataDirectory: string;
+  /** The resident memory of the process, in bytes. */
+  readonly rssBytes: number;
+  /** The user and system CPU time since the process started, in seconds. */
+  readonly cpuSeconds: number;
+  /** True if the node is running out of disk space. */
+  readonly lowOnDisk: boolean;
+  /** The free disk space, in bytes. */
+  readonly diskFreeBytes: number;
+  /** The node's wall clock when it responded, in milliseconds since the epoch. */
+  readonly wallClockMs: number;
+  /**
+   * When the first of the node's certificates expires, in milliseconds since the epoch by the signer's clock, or 0 if it has
+   * none.
+   */
+  readonly certificateUntilMs: number;
+  /** The epoch of the latest recovery from lost quorum in which the node took part, or 0 if there was none. */
+  readonly recoveryEpoch: number;
+  /** The nodes whose connections this node rejects, because a recovery declared them lost. */
+  readonly lostNodes: readonly string[];
+  /** The recoveries from lost quorum that the node knows about. */
+  readonly recoveries: readonly { readonly epoch: number; readonly lostNodes: readonly string[] }[];
+  /** Outbox statistics for the groups that the node leads. */
+  readonly owed: OutboxStats;
+  /** The state of the row cache. Absent if the node runs an older version. */
+  readonly cache?: CacheStatus;
+}
+
+/** A node's cache of decoded rows. */
+export interface CacheStatus {
+  /** The current size of the cache, in bytes. */
+  readonly bytes: number;
+  /** The maximum size of the cache, in bytes. */
+  readonly limitBytes: number;
+  /** The part of the last minute, 0 to 1, that the node spent loading rows while the cache was evicting others. */
+  readonly reloadShare: number;
+}
+
+/** Counts the orders that have outbox tasks, by kind. */
+export interface OutboxStats {
+  /** The number of orders with an overdue payment to close or a refund to issue. */
+  readonly money: number;
+  /** The number of orders with a notification to send. */
+  readonly messages: number;
+  /** The number of orders with a failed refund, which needs an operator. */
+  readonly failedMoney: number;
+  /** The number of orders with a notification that was given up, which needs an operator. */
+  readonly untold: number;
+  /** The age of the oldest pending payment or refund task in milliseconds, or 0 if there is none. */
+  readonly moneyWaitsMs: number;
+  /** The age of the oldest pending notification in milliseconds, or 0 if there is none. */
+  readonly messagesWaitMs: number;
+  /** The number of consumer streams that services have open to the node. */
+  readonly followers: number;
+}
+
+/** Alias of `OutboxStats`. */
+export type OwedFigures = OutboxStats;
+
+/** One part of a replica scan. */
+export interface ReplicaChunk {
+  /** Present in the first chunk only. */
+  readonly header?: ReplicaHeader;
+  /** The next rows, in key order. */
+  readonly rows: readonly ReplicaRow[];
+  /** Present in the last chunk only. */
+  readonly footer?: ReplicaFooter;
+}
+
+/** Describes the replica whose rows a scan returns. */
+export interface ReplicaHeader {
+  /** The id of the Raft group. */
+  readonly group: number;
+  /** The log index as of which the rows were read. */
+  readonly index: number;
+  /** The term of the entry at `index`. */
+  readonly term: number;
+  /** The range of encoded keys that the group holds. */
+  readonly range: KeyRange;
+  /** The versions of the group's membership and key range, by which stale routes are detected. */
+  readonly epoch: Epoch;
+  /** The format version of the data. */
+  readonly format: number;
+}
+
+/** One stored row of a replica. */
+export interface ReplicaRow {
+  /** The store's physical key. */
+  readonly key: Uint8Array;
+  /** The value as the state machine wrote it. */
+  readonly value: Uint8Array;
+}
+
+/** The totals of a completed replica scan. */
+export interface ReplicaFooter {
+  /** The number of rows read. */
+  readonly rows: number;
+  /** The number of bytes read. */
+  readonly bytes: number;
+  /** The digest of the group's rows, as 16 hex digits. */
+  readonly digest: string;
+}
+
+/** One node's part of a plan to recover from lost quorum. See `railkv recover`. */
+export interface RecoveryRequest {
+  /** The id of the cluster. */
+  readonly clusterId: string;
+  /** The number of this recovery, which is higher than that of earlier recoveries. */
+  readonly recoveryEpoch: number;
+  /** The plan's random id, which distinguishes two recoveries with the same epoch. */
+  readonly recoveryId: string;
+  /** The nodes that are declared permanently lost. The node rejects their connections from now on. */
+  readonly lostNodes: readonly string[];
+  /** The action for each of the node's affected replicas. The request fails if a replica's id or last entry differs from the plan. */
+  readonly replicas: readonly {
+    readonly group: number;
+    readonly replicaId: number;
+    readonly lastTerm: number;
+    readonly lastIndex: number;
+    /** The replica id of the group's only voter after the recovery. */
+    readonly successor: number;
+    /** If true, this replica becomes the successor. Otherwise it stops and keeps its data. */
+    readonly takeOver: boolean;
+    /** The minimum configuration version of the group after the recovery. */
+    readonly confVersion: number;
+  }[];
+}
+
+/** Alias of `RecoveryRequest`. */
+export type RecoveryOrder = RecoveryRequest;
+
+/**
+ * A change to one group. When a replica is added, removed or moved, `ackQuorum` optionally sets a new ack quorum in the same
+ * change.
+ */
+export type GroupChange =
+  | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number }
+  | { readonly kind: 'transferLeader'; readonly node: string }
+  /** Moves the keys from the encoded `key` onwards into a new group on the same nodes. */
+  | { readonly kind: 'split'; readonly key: Uint8Array }
+  /** Adds a replica. With `learner`, it remains a learner: it receives the log but never votes. */
+  | {
+      readonly kind: 'addReplica';
+      readonly node: string;
+      readonly learner?: boolean;
+      readonly ackQuorum?: number;
+    }
+  | { readonly kind: 'removeReplica'; readonly node: string; readonly ackQuorum?: number }
+  | {
+      readonly kind: 'moveReplica';
+      readonly from: string;
+      readonly to: string;
+      readonly ackQuorum?: number;
+    };
+
+/** The size of a group's configuration. */
+export interface VoteCounts {
+  /** The number of voters. */
+  readonly voters: number;
+  /** How many replicas must have a write on disk before it is acknowledged. */
+  readonly ackQuorum: number;
+}
+
+/** The progress of `cluster.changeGroup`. */
+export interface GroupChangeProgress {
+  /** True once the change is in effect. */
+  readonly done: boolean;
+  /** Describes what the change is waiting for. Once it is done, this is empty or says that another change was requested since. */
+  readonly doing: string;
+  /** The current number of voters and ack quorum. */
+  readonly now: VoteCounts;
+  /** The number of voters and ack quorum after the change. */
+  readonly after: VoteCounts;
+  /** The group's current route. */
+  readonly route: Route;
+  /** After a completed split, the route of the new group, which starts at the split key. */
+  readonly child?: Route;
+}
+
+/** One of the busiest callers, lines or runs on a node. */
+export interface HotName {
+  /** The name of the caller or line, or a run as `line/train/date`. */
+  readonly name: string;
+  /** The request rate over roughly the last 30 seconds. */
+  readonly perSecond: number;
+}
+
+/** The request statistics of one node. Counters start at 0 when the node starts, so subtract two samples to get a rate. */
+export interface NodeTraffic {
+  /** The id of the node. */
+  readonly nodeId: string;
+  /** A counter that increases each time the node starts. */
+  readonly incarnation: number;
+  /** The node's monotonic clock when it took the sample, in milliseconds. */
+  readonly monotonicMs: number;
+  /** Command counts, keyed by `DONE` or by the reason of the rejection. */
+  readonly outcomes: Readonly<Record<string, number>>;
+  /** The number of orders that were sold or held, not counting retries. */
+  readonly orders: number;
+  /** The number of tickets in those orders. */
+  readonly tickets: number;
+  /** The number of queries. */
+  readonly queries: number;
+  /** The number of queries that failed. */
+  readonly queriesFailed: number;
+  /** A histogram of command latency. Bucket k counts commands that took up to 0.1 * 1.5^k ms, and the last bucket all slower ones. */
+  readonly commandLatency: readonly number[];
+  /** A histogram of query latency, with the same buckets as `commandLatency`. */
+  readonly queryLatency: readonly number[];
+  /** The busiest lines. */
+  readonly lines: readonly HotName[];
+  /** The busiest runs, estimated from a sample of the commands. */
+  readonly trains: readonly HotName[];
+  /** The busiest callers. */
+  readonly callers: readonly HotName[];
+  /** The number of groups that the node leads. */
+  readonly groupsLed: number;
+  /** The number of groups that have a replica on the node. */
+  readonly groupsHosted: number;
+  /** The largest apply backlog among the node's replicas: entries that are committed but not yet applied. */
+  readonly behindMost: number;
+  /** The resident memory of the process, in bytes. */
+  readonly rssBytes: number;
+  /** The user and system CPU time since the process started, in seconds. */
+  readonly cpuSeconds: number;
+}
+
+/** The progress of a scrub in one group. */
+export interface ScrubProgress {
+  /** The id of the Raft group. */
+  readonly group: number;
+  /** The number of rows read. */
+  readonly rows: number;
+  /** The number of bytes read. */
+  readonly bytes: number;
+  /** True in the last report for the group. */
+  readonly done: boolean;
+  /** The log index of the checkpoint that was read. */
+  readonly index: number;
+  /** The digest of the rows in hex. Empty until the group has been verified successfully. */
+  readonly digest: string;
+  /** Why the replica stopped as corrupt. Empty if it is healthy. */
+  readonly damage: string;
+  /** Why the group was not read to the end, if the cause was not corruption. Otherwise empty. */
+  readonly skipped: string;
+}

@@ -1,0 +1,165 @@
+/** Implements `ClusterApi` with calls to the placement driver and to individual nodes. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { ADMIN } from '../../proto/services.js';
+import type { ClusterApi } from '../api.js';
+import type { CallOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Deadline } from '../delivery/deadline.js';
+import type { Placement } from '../routing/placement.js';
+import { changeGroup } from './change-group.js';
+import { chunkFrom, nodeStatusFrom, nodeTrafficFrom } from './cluster-results.js';
+import type {
+  Cluster,
+  ClusterNode,
+  GroupChange,
+  GroupChangeProgress,
+  NodeStatus,
+  NodeTraffic,
+  RecoveryRequest,
+  ReplicaChunk,
+  Route,
+  RoutesQuery,
+  ScrubProgress,
+} from './cluster-types.js';
+
+/** A scan reads a whole replica, which may be large. */
+const SCAN_TIMEOUT_MS = 10 * 60_000;
+/** A node may have to stop and change hundreds of replicas, one after the other. */
+const RECOVER_TIMEOUT_MS = 2 * 60_000;
+/** A new replica may be large and take long to copy. */
+const CHANGE_TIMEOUT_MS = 10 * 60_000;
+
+export class ClusterCalls implements ClusterApi {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+  ) {}
+
+  describe(options: CallOptions = {}): Promise<Cluster> {
+    return this.placement.cluster(this.context.readDeadline(options));
+  }
+
+  async nodes(options: CallOptions = {}): Promise<readonly ClusterNode[]> {
+    return (await this.describe(options)).nodes;
+  }
+
+  async routes(query?: RoutesQuery, options: CallOptions = {}): Promise<readonly Route[]> {
+    const { lines, keys, groups } = query ?? {};
+    const all = lines === undefined && keys === undefined && groups === undefined;
+    const request = { lines: [...(lines ?? [])], keys: [...(keys ?? [])], groups: [...(groups ?? [])], all };
+    const named = request.lines.length + request.keys.length + request.groups.length;
+    if (!all && named === 0) return []; // An empty list selects nothing.
+    const routes = await this.placement.routes(request, () => this.context.readDeadline(options));
+    if (all || groups === undefined || lines !== undefined || keys !== undefined) return routes;
+    return routes.filter(({ group }) => groups.includes(group)); // An older node returns all routes.
+  }
+
+  async nodeStatus(
+    node: string,
+    options: CallOptions & { readonly groups?: boolean } = {},
+  ): Promise<NodeStatus> {
+    const deadline = this.context.readDeadline(options);
+    const address = await this.#address(node, deadline);
+    const request = { groups: options.groups ?? false };
+    const attempt = deadline.attempt(this.context.metadata);
+    const status = nodeStatusFrom(
+      await this.context.transport.unary(address, ADMIN.nodeStatus, request, attempt),
+    );
+    // The address of a lost node may have been reused by another node.
+    if (node !== address && status.nodeId !== node)
+      throw new RailkvError(
+        'UNREACHABLE',
+        `node ${node} is no longer at ${address}: node ${status.nodeId} responds there`,
+      );
+    return status;
+  }
+
+  async nodeTraffic(node: string, options: CallOptions = {}): Promise<NodeTraffic> {
+    const deadline = this.context.readDeadline(options);
+    const address = await this.#address(node, deadline);
+    const attempt = deadline.attempt(this.context.metadata);
+    return nodeTrafficFrom(await this.context.transport.unary(address, ADMIN.nodeTraffic, {}, attempt));
+  }
+
+  async *scrub(
+    node: string,
+    options: CallOptions & { readonly groups?: readonly number[] } = {},
+  ): AsyncGenerator<ScrubProgress, void, undefined> {
+    const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
+    const address = await this.#address(node, deadline);
+    const request = { groups: [...(options.groups ?? [])] };
+    const attempt = deadline.attempt(this.context.metadata);
+    for await (const each of this.context.transport.serverStream(address, ADMIN.scrub, request, attempt)) {
+      const { group, rows, bytes, done, index, digest, damage, skipped } = each;
+      yield { group, rows, bytes, done, index, digest, damage, skipped };
+    }
+  }
+
+  async *scanReplica(
+    node: string,
+    group: number,
+    options: CallOptions & { readonly minIndex?: number } = {},
+  ): AsyncGenerator<ReplicaChunk, void, undefined> {
+    const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
+    const address = await this.#address(node, deadline);
+    const request = { group, minIndex: options.minIndex ?? 0 };
+    const attempt = deadline.attempt(this.context.metadata);
+    for await (const chunk of this.context.transport.serverStream(
+      address,
+      ADMIN.scanReplica,
+      request,
+      attempt,
+    )) {
+      yield chunkFrom(chunk);
+    }
+  }
+
+  async *exportReplica(
+    node: string,
+    group: number,
+    options: CallOptions & { readonly confirmed?: boolean } = {},
+  ): AsyncGenerator<pb.SnapshotChunk, void, undefined> {
+    const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
+    const address = await this.#address(node, deadline);
+    const request = { group, confirmed: options.confirmed ?? false };
+    yield* this.context.transport.serverStream(
+      address,
+      ADMIN.scanReplica,
+      request,
+      deadline.attempt(this.context.metadata),
+    );
+  }
+
+  async recover(node: string, order: RecoveryRequest, options: CallOptions = {}): Promise<number> {
+    const deadline = this.context.readDeadline({ timeoutMs: RECOVER_TIMEOUT_MS, ...options });
+    const address = await this.#address(node, deadline);
+    const request = {
+      ...order,
+      lostNodes: [...order.lostNodes],
+      replicas: order.replicas.map((replica) => ({ ...replica })),
+    };
+    const attempt = deadline.attempt(this.context.metadata);
+    return (await this.context.transport.unary(address, ADMIN.recover, request, attempt)).changed;
+  }
+
+  changeGroup(
+    group: number,
+    change: GroupChange,
+    options: Parameters<ClusterApi['changeGroup']>[2] = {},
+  ): Promise<GroupChangeProgress> {
+    const deadline = this.context.readDeadline({ timeoutMs: CHANGE_TIMEOUT_MS, ...options });
+    return changeGroup(this.context, this.placement, { group, change, deadline, ...options });
+  }
+
+  async #address(node: string, deadline: Deadline): Promise<string> {
+    if (node.includes(':')) return node;
+    const { directory } = this.context;
+    const known = directory.addressOf(node);
+    if (known !== undefined) return known;
+    await this.placement.cluster(deadline);
+    const address = directory.addressOf(node);
+    if (address !== undefined) return address;
+    throw new RailkvError('INVALID_REQUEST', `the cluster has no node ${node}`);
+  }
+}

@@ -1,0 +1,122 @@
+/** Implements `OperationsApi`. Each method is one call to the leader of group 0. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { type Method, PLACEMENT } from '../../proto/services.js';
+import type { CallOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Placement } from '../routing/placement.js';
+import type { JoiningNode, NodeChangeOptions, OperationsApi, PlacementOperator } from './operations-api.js';
+
+export class Operations implements OperationsApi {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+  ) {}
+
+  nodes(options: CallOptions & { readonly removed?: boolean } = {}): Promise<pb.ListNodesResponse> {
+    return this.#call(PLACEMENT.listNodes, { removed: options.removed ?? false }, options);
+  }
+
+  node(nodeId: string, options: CallOptions = {}): Promise<pb.GetNodeResponse> {
+    return this.#call(PLACEMENT.getNode, { nodeId }, options);
+  }
+
+  join(clusterId: string, node: JoiningNode, options: CallOptions = {}): Promise<pb.JoinClusterResponse> {
+    const labels = { ...node.labels };
+    return this.#call(PLACEMENT.joinCluster, { clusterId, node: { ...node, labels } }, options);
+  }
+
+  setLabels(
+    nodeId: string,
+    labels: Readonly<Record<string, string>>,
+    remove: readonly string[] = [],
+    options: CallOptions = {},
+  ): Promise<pb.SetNodeLabelsResponse> {
+    return this.#call(
+      PLACEMENT.setNodeLabels,
+      { nodeId, labels: { ...labels }, remove: [...remove] },
+      options,
+    );
+  }
+
+  drain(node: string, options: NodeChangeOptions = {}): Promise<pb.ChangeNodeResponse> {
+    return this.#change(PLACEMENT.drainNode, node, options);
+  }
+
+  undrain(node: string, options: NodeChangeOptions = {}): Promise<pb.ChangeNodeResponse> {
+    return this.#change(PLACEMENT.undrainNode, node, options);
+  }
+
+  decommission(node: string, options: NodeChangeOptions = {}): Promise<pb.ChangeNodeResponse> {
+    return this.#change(PLACEMENT.decommissionNode, node, options);
+  }
+
+  recommission(node: string, options: NodeChangeOptions = {}): Promise<pb.ChangeNodeResponse> {
+    return this.#change(PLACEMENT.recommissionNode, node, options);
+  }
+
+  operators(
+    filter: Parameters<OperationsApi['operators']>[0] = {},
+    options: CallOptions = {},
+  ): Promise<pb.ListOperatorsResponse> {
+    const { history = false, group, node = '', limit = 0 } = filter;
+    const request = { history, group: group ?? 0, byGroup: group !== undefined, nodeId: node, limit };
+    return this.#call(PLACEMENT.listOperators, request, options);
+  }
+
+  async operator(operatorId: number, options: CallOptions = {}): Promise<PlacementOperator> {
+    const { operator } = await this.#call(PLACEMENT.getOperator, { operatorId }, options);
+    if (!operator) throw new RailkvError('OPERATOR_NOT_FOUND', `there is no operator ${operatorId}`);
+    return operator;
+  }
+
+  cancelOperator(operatorId: number, options: CallOptions = {}): Promise<pb.CancelOperatorResponse> {
+    return this.#call(PLACEMENT.cancelOperator, { operatorId }, options);
+  }
+
+  setMaintenance(
+    maintenance: Parameters<OperationsApi['setMaintenance']>[0],
+    options: CallOptions = {},
+  ): Promise<pb.SetMaintenanceResponse> {
+    return this.#call(PLACEMENT.setMaintenance, { ...maintenance }, options);
+  }
+
+  async settings(options: CallOptions = {}): Promise<pb.PlacementSettings.$Properties> {
+    return requireSettings((await this.#call(PLACEMENT.getSettings, {}, options)).settings);
+  }
+
+  async setSettings(
+    settings: pb.PlacementSettings.$Properties,
+    options: CallOptions = {},
+  ): Promise<pb.PlacementSettings.$Properties> {
+    return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
+  }
+
+  explainGroup(group: number, options: CallOptions = {}): Promise<pb.ExplainGroupResponse> {
+    return this.#call(PLACEMENT.explainGroup, { group }, options);
+  }
+
+  #change(
+    method: typeof PLACEMENT.drainNode,
+    nodeId: string,
+    options: NodeChangeOptions,
+  ): Promise<pb.ChangeNodeResponse> {
+    const { dryRun = false, reason = '', lost = false } = options;
+    return this.#call(method, { nodeId, dryRun, reason, lost }, options);
+  }
+
+  #call<Q, DQ extends Q, R, DR extends R>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    options: CallOptions,
+  ): Promise<DR> {
+    return this.placement.ask(method, request, this.context.readDeadline(options));
+  }
+}
+
+function requireSettings(
+  settings: pb.PlacementSettings.$Properties | null | undefined,
+): pb.PlacementSettings.$Properties {
+  if (settings) return settings;
+  throw new RailkvError('INTERNAL', 'the response contains no settings');
+}

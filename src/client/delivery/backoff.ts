@@ -1,0 +1,28 @@
+/** Exponential backoff with full jitter. The jitter keeps the clients of a failed leader from all retrying at the same moment. */
+import type { Random } from '../../env/env.js';
+
+/** A client finds a leader that has moved within one or two waits, and an election takes about a second. */
+export const BACKOFF_BASE_MS = 20;
+export const BACKOFF_CAP_MS = 1_000;
+
+export class Backoff {
+  #waits = 0;
+
+  constructor(private readonly random: Random) {}
+
+  /** Returns the next delay in milliseconds: `atLeastMs` plus a uniformly random value in [0, min(cap, base * 2^waits)). */
+  next(atLeastMs = 0): number {
+    const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** this.#waits);
+    this.#waits += 1;
+    return atLeastMs + this.random.next() * ceiling;
+  }
+
+  /**
+   * Returns the delay for a client whose retry budget is spent: between half the cap and the cap, or later if the node asked for
+   * that.
+   */
+  longest(atLeastMs = 0): number {
+    this.#waits += 1;
+    return Math.max(atLeastMs, BACKOFF_CAP_MS / 2) + (this.random.next() * BACKOFF_CAP_MS) / 2;
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * Delivers a command to the leader of its group, and retries with identical bytes until the outcome is certain. If the command
+ * may have run and the deadline is near, GetOutcome asks for its outcome, which also prevents it from running later. The call
+ * fails with UNKNOWN only if that request fails too.
+ */
+import { fail } from '../../env/invariant.js';
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import type { Route } from '../admin/cluster-types.js';
+import type { Attempt } from '../client-transport.js';
+import type { ClientContext } from '../context.js';
+import type { Router } from '../routing/router.js';
+import type { Session } from '../routing/session.js';
+import { Command, type CommandIdentity } from './command.js';
+import { type CommandAttempt, CommandStream } from './command-stream.js';
+import { abortReason, type Deadline } from './deadline.js';
+import { onAbort } from './on-abort.js';
+import { callWithRetries, type Destination, type FailedAttempt } from './retrying.js';
+import { refusalError, unknownError } from './unknown-outcome.js';
+
+/** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */
+const ATTEMPT_MS = 3_000;
+/** The fraction of the timeout that is reserved for GetOutcome, and the upper limit of that reserve. */
+const SETTLE_SHARE = 0.2;
+const SETTLE_MS_MAX = 2_000;
+
+export type Answer = pb.Answer.$Properties;
+
+/** Receives the result of an attempt. Exactly one of the two methods is called, once. */
+interface AttemptCallbacks {
+  answered(answer: Answer): void;
+  failed(error: Error): void;
+}
+
+export class CommandDelivery {
+  readonly #streams = new Map<string, CommandStream>();
+
+  constructor(
+    readonly context: ClientContext,
+    readonly router: Router,
+    readonly session: Session,
+  ) {}
+
+  /**
+   * Sends the command until its outcome is certain or the deadline passes.
+   *
+   * Nearly every command succeeds on its first attempt at a known leader, so that path allocates only one promise. This matters
+   * because thousands of commands wait concurrently, and the garbage collector copies every object that they keep alive.
+   * @throws RailkvError UNKNOWN, or an error that proves that the command did not run.
+   */
+  deliver(command: Command, deadline: Deadline): Promise<Answer> {
+    const route = this.router.known(command.subject.key);
+    const leader = route && this.context.leaders.usableAddress(route.group, NONE_TRIED);
+    if (route === undefined || leader === undefined || deadline.ended)
+      return this.#retryAndSettle(command, deadline);
+    const timeoutMs = Math.min(ATTEMPT_MS, deadline.remainingMs - settleMsOf(deadline));
+    const attempt = new DeliveryAttempt(this, command, route, leader, deadline.signal);
+    return new Promise((resolve, reject) => {
+      attempt.begin(timeoutMs, {
+        answered: resolve,
+        failed: (error) => {
+          this.#retryAndSettle(command, deadline, { error, destination: attempt }).then(resolve, reject);
+        },
+      });
+    });
+  }
+
+  /** @param first An attempt that has already failed. */
+  async #retryAndSettle(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
+    try {
+      const sendUntil = command.isIdempotent ? deadline : deadline.lessBy(settleMsOf(deadline));
+      const answer = await this.#send(command, sendUntil, first);
+      if (!command.maybeDone || answer.refusal?.reason !== 'REQUEST_EXPIRED') return answer;
+      // REQUEST_EXPIRED only means that this attempt was too late. An earlier one may still have run.
+    } catch (error) {
+      if (!command.maybeDone) throw error;
+      if (command.isIdempotent || deadline.ended || !(error instanceof RailkvError))
+        throw unknownError(command, error);
+    }
+    let settled: Answer;
+    try {
+      settled = await this.settle(command, deadline);
+    } catch (error) {
+      throw unknownError(command, error);
+    }
+    if (settled.refusal?.reason === 'REQUEST_EXPIRED') throw unknownError(command, undefined);
+    return { ...settled, repeated: true }; // This is the result that the request id already had.
+  }
+
+  /** Asks for the outcome of a command with GetOutcome, and returns the result that is recorded for its request id. */
+  async settle(
+    { subject, requestId, notAfterMs, buyer }: CommandIdentity,
+    deadline: Deadline,
+  ): Promise<Answer> {
+    const getOutcome = { ...subject.outcomeOf, askedRequestId: requestId, askedNotAfterMs: notAfterMs };
+    const { env } = this.context;
+    const question = Command.of(env, subject, { getOutcome }, { buyer }, deadline.timeoutMs);
+    const { asked, refusal } = await this.#send(question, deadline);
+    if (asked) return asked;
+    // If GetOutcome itself was rejected, the outcome of the command remains unknown.
+    throw refusalError(
+      refusal ?? { reason: 'INTERNAL', message: 'the response to GetOutcome has no outcome' },
+      question.requestId,
+    );
+  }
+
+  close(): void {
+    for (const stream of this.#streams.values()) stream.close();
+    this.#streams.clear();
+  }
+
+  streamTo(address: string): CommandStream {
+    const known = this.#streams.get(address);
+    if (known !== undefined) return known;
+    const { transport, env } = this.context;
+    const stream = new CommandStream(transport, env.clock, address, () => this.context.metadata);
+    this.#streams.set(address, stream);
+    return stream;
+  }
+
+  #send(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
+    const { key } = command.subject;
+    const { directory, leaders } = this.context;
+    const to = (route: Route, address: string) =>
+      new DeliveryAttempt(this, command, route, address, deadline.signal);
+    return callWithRetries(
+      this.context,
+      deadline,
+      {
+        attemptTimeoutMs: ATTEMPT_MS,
+        choose: async (tried) => {
+          const route = await this.router.routeFor(key, deadline);
+          const leader = leaders.usableAddress(route.group, tried);
+          if (leader !== undefined) return to(route, leader);
+          const located = await this.router.located(key, deadline);
+          const address =
+            leaders.usableAddress(located.route.group, tried) ?? directory.pick(located.addresses, tried);
+          if (address === undefined) fail('a located route has no address');
+          return to(located.route, address);
+        },
+      },
+      first,
+    );
+  }
+}
+
+/** One attempt to deliver a command over the stream to one node. */
+class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
+  expiresMs = 0;
+  #callbacks: AttemptCallbacks | undefined;
+  #stopListening: (() => void) | undefined;
+
+  constructor(
+    private readonly delivery: CommandDelivery,
+    private readonly command: Command,
+    private readonly route: Route,
+    readonly address: string,
+    private readonly signal: AbortSignal | undefined,
+  ) {}
+
+  get bytes(): Uint8Array {
+    return this.command.bytes;
+  }
+
+  get routed(): pb.Routed.$Properties {
+    const { group, epoch } = this.route;
+    const { maybeDone, needsRecord, buyer } = this.command;
+    return { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
+  }
+
+  send({ timeoutMs }: Attempt): Promise<Answer> {
+    return new Promise((answered, failed) => this.begin(timeoutMs, { answered, failed }));
+  }
+
+  begin(timeoutMs: number, callbacks: AttemptCallbacks): void {
+    this.#callbacks = callbacks;
+    this.expiresMs = this.delivery.context.env.clock.monotonicMs() + Math.max(1, timeoutMs);
+    const stream = this.delivery.streamTo(this.address);
+    if (this.signal !== undefined) this.#stopListening = onAbort(this.signal, () => this.#abort(stream));
+    stream.submit(this);
+  }
+
+  answered(answer: Answer): void {
+    const { context, session } = this.delivery;
+    this.#stopListening?.();
+    session.saw(answer.position?.group ?? this.route.group, answer.position?.index ?? 0);
+    context.directory.markAvailable(this.address);
+    context.leaders.confirm(this.route, this.address);
+    this.#callbacks?.answered(answer);
+  }
+
+  failed(error: Error): void {
+    this.#stopListening?.();
+    this.#callbacks?.failed(error);
+  }
+
+  learn(error: RailkvError): boolean | Promise<boolean> {
+    if (error.retry === 'same-id') this.command.maybeDone = true;
+    return this.delivery.router.learn(error, this.route, this.address);
+  }
+
+  #abort(stream: CommandStream): void {
+    const reason = abortReason(this.signal);
+    const notWritten = stream.withdraw(this);
+    this.failed(
+      notWritten
+        ? reason
+        : new RailkvError('UNKNOWN', 'the command was aborted after it was sent', { cause: reason }),
+    );
+  }
+}
+
+const NONE_TRIED: ReadonlySet<string> = new Set();
+
+const settleMsOf = ({ timeoutMs }: Deadline): number => Math.min(SETTLE_MS_MAX, timeoutMs * SETTLE_SHARE);

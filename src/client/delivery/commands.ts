@@ -1,0 +1,78 @@
+/**
+ * The entry point through which the SDK's APIs execute commands. It builds and delivers a command, and turns the response into a
+ * result or an error.
+ */
+import type { BuyerOption, CommandOptions, SettleOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Router } from '../routing/router.js';
+import type { Session } from '../routing/session.js';
+import { Command, type CommandBody, NOT_AFTER_MS_MAX } from './command.js';
+import { type Answer, CommandDelivery } from './command-delivery.js';
+import { notAfterOf } from './request-id.js';
+import { refusalError, type Subject } from './unknown-outcome.js';
+
+const CLOCKS_DIFFER = `the command did not run, because the cluster's clocks are over ${NOT_AFTER_MS_MAX / 60_000} minutes ahead of this machine's: synchronise the clocks`;
+
+/** Describes how the response to a command becomes the result of the call. */
+export interface ResultMapping<T> {
+  /** Converts the response to the value that the caller gets. */
+  result(answer: Answer): T;
+  /** Rejection reasons that are passed to `result` instead of being thrown. */
+  readonly expected?: readonly string[];
+}
+
+export class Commands {
+  readonly #delivery: CommandDelivery;
+
+  constructor(
+    private readonly context: ClientContext,
+    router: Router,
+    session: Session,
+  ) {
+    this.#delivery = new CommandDelivery(context, router, session);
+  }
+
+  /**
+   * @param subject The run or key that the command concerns, which determines how it is routed and settled.
+   * @param deadline Pass it if the call began before the command was built.
+   * @throws RailkvError The reason of the rejection, UNKNOWN, or an error that proves that the command did not run.
+   */
+  async execute<T>(
+    subject: Subject,
+    body: CommandBody,
+    options: CommandOptions & BuyerOption,
+    { result, expected = [] }: ResultMapping<T>,
+    deadline = this.context.commandDeadline(options),
+  ): Promise<T> {
+    const { env } = this.context;
+    let command = Command.of(env, subject, body, options, deadline.timeoutMs);
+    let answer = await this.#delivery.deliver(command, deadline);
+    const isLate = ({ refusal }: Answer): boolean => refusal?.reason === 'REQUEST_EXPIRED';
+    if (isLate(answer) && !command.repeated && !command.maybeDone) {
+      // Either the group's time was set back, so that it cannot tell whether this id has already run, or this machine's clock is
+      // behind. The id is new and has certainly not run, so the command is sent once more with a later expiry.
+      const laterThanMs = answer.refusal?.metadata?.laterThanMs ?? env.clock.wallMs() + NOT_AFTER_MS_MAX;
+      command = command.renewed(env, deadline.timeoutMs, Number(laterThanMs) + 1);
+      answer = await this.#delivery.deliver(command, deadline);
+      if (isLate(answer)) answer = { ...answer, refusal: { ...answer.refusal, message: CLOCKS_DIFFER } };
+    }
+    const { refusal } = answer;
+    if (refusal && !expected.includes(refusal.reason ?? '')) throw refusalError(refusal, command.requestId);
+    return result(answer);
+  }
+
+  /**
+   * Finds out the final outcome of a request id. A command that has not run can no longer run afterwards.
+   * @returns The result that is recorded for the id. Its rejection is ABANDONED if the command never ran, and REQUEST_EXPIRED if
+   *   the command has expired and its result, if it had one, is no longer stored.
+   */
+  settle(subject: Subject, requestId: string, options: SettleOptions & BuyerOption): Promise<Answer> {
+    const notAfterMs = options.notAfterMs ?? notAfterOf(requestId) ?? 0;
+    const asked = { subject, requestId, notAfterMs, buyer: options.buyer ?? '' };
+    return this.#delivery.settle(asked, this.context.commandDeadline(options));
+  }
+
+  close(): void {
+    this.#delivery.close();
+  }
+}

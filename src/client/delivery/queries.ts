@@ -1,0 +1,58 @@
+/** Sends unary queries over the shared stream to a node if the node supports one, and as individual calls otherwise. */
+import type { Clock } from '../../env/env.js';
+import { RailkvError } from '../../proto/errors.js';
+import { type Method, PERSONAL_QUERIES, QUERIES, TICKETS } from '../../proto/services.js';
+import type { Attempt, CallMetadata, ClientTransport } from '../client-transport.js';
+import { CallStream } from './call-stream.js';
+import { hasStaleCredentials } from './shared-stream.js';
+
+export class Queries {
+  /** The streams to the nodes that have advertised QueryStream, by address. */
+  readonly #streams = new Map<string, CallStream>();
+
+  constructor(
+    private readonly transport: ClientTransport,
+    private readonly clock: Clock,
+    private readonly metadata: () => CallMetadata,
+  ) {}
+
+  /** @throws The same errors as `ClientTransport.unary`. */
+  async ask<Q, DQ extends Q, R, DR extends R>(
+    address: string,
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    attempt: Attempt,
+  ): Promise<DR> {
+    const stream = this.#streams.get(address);
+    if (stream === undefined || !this.#mayShare(method.path))
+      return this.transport.unary(address, method, request, attempt);
+    const endMs = this.clock.monotonicMs() + attempt.timeoutMs;
+    try {
+      return await stream.call(method, request, attempt);
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      if (error.reason === 'NOT_IMPLEMENTED')
+        this.#streams.delete(address); // The node now runs an older version.
+      else if (!hasStaleCredentials(error)) throw error; // A unary call presents a fresh token.
+    }
+    const timeoutMs = Math.max(1, endMs - this.clock.monotonicMs());
+    return this.transport.unary(address, method, request, { ...attempt, timeoutMs });
+  }
+
+  /** A stream belongs to the caller that opened it, so caller-specific queries cannot use it if the token may change. */
+  #mayShare(path: string): boolean {
+    return QUERIES.has(path) && !(this.transport.callersVary === true && PERSONAL_QUERIES.has(path));
+  }
+
+  /** Records that a node has advertised QueryStream. */
+  hasStream(address: string): void {
+    if (this.#streams.has(address)) return;
+    const { transport, clock, metadata } = this;
+    this.#streams.set(address, new CallStream(TICKETS.queryStream, transport, clock, address, metadata));
+  }
+
+  close(): void {
+    for (const stream of this.#streams.values()) stream.close();
+    this.#streams.clear();
+  }
+}

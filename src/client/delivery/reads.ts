@@ -1,0 +1,119 @@
+/** Reads from one group at the requested consistency level, choosing a replica that can serve it. */
+import { RailkvError } from '../../proto/errors.js';
+import { pb } from '../../proto/index.js';
+import type { Method } from '../../proto/services.js';
+import type { Route } from '../admin/cluster-types.js';
+import type { AsOf, ReadLevel } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Located, Router } from '../routing/router.js';
+import type { Session } from '../routing/session.js';
+import type { Deadline } from './deadline.js';
+import { callWithRetries } from './retrying.js';
+
+/** A replica that takes longer is unhealthy or too far behind. */
+const ATTEMPT_MS = 1_500;
+
+/** The routing and consistency fields that every read request has. */
+export interface GroupRead {
+  readonly routed: pb.Routed.$Properties;
+  readonly read: pb.ReadOptions.$Properties;
+}
+
+interface WithAsOf {
+  readonly asOf?: pb.AsOf.$Properties | null;
+}
+
+export interface Answered<R> {
+  readonly response: R;
+  /** The route by which the read was served. */
+  readonly route: Route;
+}
+
+export class Reads {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly router: Router,
+    private readonly session: Session,
+  ) {}
+
+  /**
+   * Reads from the group that holds `key`.
+   * @param request Builds the request message from its routing and consistency fields.
+   */
+  async at<Q, DQ extends Q, R, DR extends R & WithAsOf>(
+    key: Uint8Array,
+    level: ReadLevel,
+    deadline: Deadline,
+    method: Method<Q, DQ, R, DR>,
+    request: (read: GroupRead) => Q,
+  ): Promise<Answered<DR>> {
+    const { queries } = this.context;
+    let attempts = 0;
+    const answered = await callWithRetries<Answered<DR>>(this.context, deadline, {
+      attemptTimeoutMs: ATTEMPT_MS,
+      choose: async (tried) => {
+        const located = await this.router.located(key, deadline);
+        const { route } = located;
+        const effectiveLevel =
+          level === 'session' && this.session.predatesSeenSplit(route) ? 'linearizable' : level;
+        const address = this.#replica(located, effectiveLevel, attempts > 0, tried);
+        attempts += 1;
+        const { group, epoch } = route;
+        const index = effectiveLevel === 'session' ? this.session.seen(group) : 0;
+        const minPosition = index > 0 ? { group, index } : null;
+        const message = request({
+          routed: { group, epoch },
+          read: { level: LEVELS[effectiveLevel], minPosition },
+        });
+        return {
+          address,
+          send: async (attempt) => {
+            const response = await queries.ask(address, method, message, attempt);
+            if (response.asOf?.queryStream) queries.hasStream(address);
+            return { response, route };
+          },
+          learn: (error) => this.router.learn(error, route, address),
+        };
+      },
+    });
+    const position = answered.response.asOf?.position;
+    if (position) this.session.saw(position.group ?? answered.route.group, position.index ?? 0);
+    return answered;
+  }
+
+  /**
+   * Chooses a replica round-robin. A linearizable read goes to the leader first, because it is cheapest there. So does the retry
+   * of a session read, because a follower may have been too far behind.
+   */
+  #replica(
+    { route, addresses }: Located,
+    level: ReadLevel,
+    isRetry: boolean,
+    tried: ReadonlySet<string>,
+  ): string {
+    const { directory, leaders } = this.context;
+    const leaderFirst = level === 'linearizable' || (level === 'session' && isRetry);
+    const leader = leaderFirst ? leaders.addressOf(route.group) : undefined;
+    const known = leader !== undefined && !directory.isUnavailable(leader);
+    const ordered = known ? [leader, ...addresses.filter((address) => address !== leader)] : addresses;
+    const address = directory.pick(ordered, tried, known);
+    if (address === undefined)
+      throw new RailkvError('UNREACHABLE', `group ${route.group} has no replica with a known address`);
+    return address;
+  }
+}
+
+export const LEVELS: Readonly<Record<ReadLevel, pb.ReadLevel>> = {
+  stale: pb.ReadLevel.READ_LEVEL_STALE,
+  session: pb.ReadLevel.READ_LEVEL_SESSION,
+  linearizable: pb.ReadLevel.READ_LEVEL_LINEARIZABLE,
+};
+
+export function asOfFrom(asOf: pb.AsOf.$Properties | null | undefined): AsOf {
+  return {
+    group: asOf?.position?.group ?? 0,
+    index: asOf?.position?.index ?? 0,
+    ageMs: asOf?.ageMs ?? 0,
+    nodeId: asOf?.nodeId ?? '',
+  };
+}

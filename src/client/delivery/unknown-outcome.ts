@@ -1,0 +1,70 @@
+/** Builds the errors of commands: a rejection, which is final, or an unknown outcome, which the application can settle later. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { plainKey, runKey } from '../../proto/keys.js';
+import { formatOrderReference } from '../../proto/order-reference.js';
+import { errorFromFailure } from '../../proto/status-details.js';
+import type { RunKey } from '../tickets/ticket-types.js';
+
+/** The run or plain key that a command concerns. */
+export interface Subject {
+  /** The encoded key by which the command is routed. */
+  readonly key: Uint8Array;
+  /** Tells GetOutcome under which run or key the request id is stored. */
+  readonly outcomeOf: Pick<pb.GetOutcome.$Properties, 'run' | 'key'>;
+  /** Returns the arguments that `settle` needs, for the metadata of an UNKNOWN error. */
+  settledBy(requestId: string): { reference: string } | { key: string };
+}
+
+export function runSubject(run: RunKey): Subject {
+  const { line, train, date } = run;
+  return {
+    key: runKey(line, train, date),
+    outcomeOf: { run: { line, train, date } },
+    settledBy: (requestId) => ({
+      reference: formatOrderReference({ line, train, date, orderId: requestId }),
+    }),
+  };
+}
+
+export function keySubject(key: string): Subject {
+  return { key: plainKey(key), outcomeOf: { key }, settledBy: () => ({ key }) };
+}
+
+export function refusalError(refusal: pb.Refusal.$Properties, requestId: string): RailkvError {
+  return errorFromFailure({
+    reason: refusal.reason ?? '',
+    message: refusal.message ?? '',
+    metadata: { ...refusal.metadata, requestId },
+  });
+}
+
+/** Builds the error for a `settle` that came after the result was deleted, when neither "done" nor "never" can be asserted. */
+export function expiredError(what: string): RailkvError {
+  return new RailkvError(
+    'REQUEST_EXPIRED',
+    `${what} has expired, and its result is no longer stored: read the order or key to see whether it ran`,
+  );
+}
+
+export function unknownError(
+  command: { readonly requestId: string; readonly notAfterMs: number; readonly subject: Subject },
+  cause: unknown,
+): RailkvError {
+  const { requestId, notAfterMs, subject } = command;
+  if (requestId === '')
+    return new RailkvError(
+      'UNKNOWN',
+      'the order may or may not have been updated: repeat the call, which is idempotent',
+      { cause },
+    );
+  const settledBy = subject.settledBy(requestId);
+  const metadata = { ...settledBy, requestId, notAfterMs: String(notAfterMs) };
+  const name =
+    'reference' in settledBy ? settledBy.reference : `request ${requestId} on key ${settledBy.key}`;
+  return new RailkvError(
+    'UNKNOWN',
+    `the outcome of ${name} is not known yet: settle it, or repeat it with the same requestId`,
+    { metadata, cause },
+  );
+}

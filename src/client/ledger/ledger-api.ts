@@ -1,0 +1,222 @@
+/**
+ * The ledger API, with which the order, payment and notification services change orders. It needs the role `service`.
+ *
+ * The commands that record a payment, a refund result or a notification are idempotent and never expire, because the order records
+ * whether each was applied. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch.
+ */
+import type { RailkvError } from '../../proto/errors.js';
+import type { BuyerOption, CallOptions, CommandOptions } from '../call-options.js';
+import type { HoldRequest, Order } from '../tickets/ticket-types.js';
+
+type OrderOptions = CommandOptions & BuyerOption;
+
+/** Options for a `ledger.hold` whose `requestId` the caller chose. */
+export interface HoldOptions {
+  /**
+   * Declares that no other attempt with this id is in progress. The leader may then return SOLD_OUT from memory, without a log entry,
+   * which leaves the id unused. An id that already has an order is never rejected that way.
+   */
+  readonly soleAttempt?: boolean;
+  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning that order as it was when it was placed. */
+  readonly failIfRepeated?: boolean;
+}
+
+/**
+ * Records payments, refunds and notifications on orders, and consumes the outbox. The outbox is the list of pending tasks that each
+ * order stores in its own row: payments to close, refunds to issue and notifications to send.
+ */
+export interface LedgerApi {
+  /**
+   * Holds seats at a price until the order is paid or `holdMs` has passed.
+   * @throws RailkvError with the same reasons as `tickets.buy`.
+   */
+  hold(request: HoldRequest & Price & OrderOptions & HoldOptions): Promise<Order>;
+
+  /**
+   * Attaches a payment that was created at the provider to the order. Call it before showing the payment link to the buyer. An order
+   * keeps its first payment permanently, so check `money.payment` of the result to see which one it has.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or ALREADY_CANCELLED.
+   */
+  openPayment(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
+
+  /** Records a received payment. The money either buys the held tickets or, if it cannot, creates a refund record. */
+  paid(reference: string, money: ReceivedPayment, options?: OrderOptions): Promise<Order>;
+
+  /** Records that the provider closed the payment without receiving money. */
+  unpaid(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
+
+  /**
+   * Cancels sold tickets and records that the amount `refund.owed` must be refunded for them.
+   * @throws RailkvError NOT_SOLD or ALREADY_REFUNDED.
+   */
+  refund(reference: string, refund: RefundRequest, options?: OrderOptions): Promise<Order>;
+
+  /** Records whether the provider paid out a refund. A failed refund waits for an operator (see `payments.retryRefunds`). */
+  recordRefund(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
+
+  /** Records that the buyer was notified of the order's changes up to a revision, or that delivery was given up. */
+  recordNotification(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order>;
+
+  /**
+   * Subscribes to the outbox and calls `handler` for each task until the subscription is stopped.
+   *
+   * Delivery is at-least-once. A task is delivered again until a command such as `recordNotification` completes it: for example after
+   * `handler` threw or took longer than a minute, and to another consumer after this process exits. One subscription never runs
+   * `handler` twice concurrently for the same task.
+   * @throws RailkvError INVALID_REQUEST or SHUTTING_DOWN.
+   */
+  subscribe(options: SubscribeOptions, handler: (task: OutboxTask) => Promise<void>): Subscription;
+
+  /** Lists the outbox tasks of all nodes: those that are pending, and those that were given up. */
+  listOutbox(options?: ListOutboxOptions): Promise<OutboxList>;
+
+  /** Alias of `recordRefund`. */
+  moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
+
+  /** Alias of `recordNotification`. */
+  told(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order>;
+
+  /** Alias of `subscribe`, with other names for two options. */
+  follow(options: FollowOptions, handler: (task: OutboxTask) => Promise<void>): Subscription;
+
+  /** Alias of `listOutbox`. */
+  owed(options?: ListOutboxOptions): Promise<OutboxList>;
+}
+
+/** The price of an order. */
+export interface Price {
+  /** The fare of each passenger, in the order of `passengers`. */
+  readonly fares: readonly number[];
+  /** The ISO 4217 currency code, such as `CNY`. */
+  readonly currency: string;
+}
+
+/** A payment that the provider reports as received. */
+export interface ReceivedPayment {
+  /** The provider's id of the payment. */
+  readonly payment: string;
+  /** The amount received, in the currency's smallest unit. */
+  readonly amount: number;
+  /** The ISO 4217 code of the currency that was received. */
+  readonly currency: string;
+}
+
+/** The tickets to cancel, and the amount to refund for them. */
+export interface RefundRequest {
+  /** The amount to refund, in the currency's smallest unit. It may be 0. */
+  readonly owed: number;
+  /** The ids of the passengers whose tickets are cancelled. Defaults to all passengers. */
+  readonly passengers?: readonly string[];
+}
+
+/** The result of a refund at the provider. */
+export interface RefundResult {
+  /** The `number` of the refund record in the order's `money.debts`. */
+  readonly debt: number;
+  /** The provider's id of the refund. */
+  readonly refund?: string;
+  /** Why the refund failed. Omit it if the refund succeeded. */
+  readonly failure?: string;
+}
+
+/** The result of notifying a buyer. */
+export interface NotificationResult {
+  /** The newest revision of the order that this result covers. */
+  readonly revision: number;
+  /** Why delivery was given up. Omit it if the notification was delivered. */
+  readonly failure?: string;
+}
+
+/** The kind of an outbox task: `money` is an overdue payment to close or a refund to issue, and `messages` is a buyer to notify. */
+export type OutboxKind = 'money' | 'messages';
+
+/** Options of `ledger.subscribe`. */
+export interface SubscribeOptions {
+  /** The kinds of tasks to receive. With an empty list, the subscription only advertises `address`. */
+  readonly kinds: readonly OutboxKind[];
+  /** The maximum number of concurrent handler calls. It must be at least 1. */
+  readonly concurrency: number;
+  /** The `host:port` at which this process serves buyers. Nodes advertise it to clients that look for the services. */
+  readonly address?: string;
+  /** Called when the stream to a node fails. The SDK keeps reconnecting, and does not report consecutive failures with one reason. */
+  readonly onError?: (node: string, error: RailkvError) => void;
+}
+
+/** A running subscription to the outbox. */
+export interface Subscription {
+  /** Stops receiving tasks. Resolves once the handler calls in progress have finished. */
+  stop(): Promise<void>;
+}
+
+/** An order with pending work of one kind. */
+export interface OutboxTask {
+  /** The kind of work that is pending. */
+  readonly kind: OutboxKind;
+  /** The buyer who owns the order. Pass it as the `buyer` option of commands on this order. */
+  readonly buyer: string;
+  /** The order as it was when the task was dispatched. */
+  readonly order: Order;
+  /** The time of the oldest order change that is still pending, in milliseconds since the epoch. */
+  readonly sinceMs: number;
+  /** True if this may be a redelivery: an earlier consumer disconnected or timed out, and may already have done the work. */
+  readonly again?: boolean;
+}
+
+/** Options of `ledger.listOutbox`. */
+export interface ListOutboxOptions extends CallOptions {
+  /** The kinds of tasks to list. Defaults to both. */
+  readonly kinds?: readonly OutboxKind[];
+  /** Lists only dead letters: tasks that were given up and need an operator. */
+  readonly givenUp?: boolean;
+  /** The maximum number of tasks to return, up to 1,000. Defaults to 100. */
+  readonly limit?: number;
+}
+
+/** The result of `ledger.listOutbox`. */
+export interface OutboxList {
+  /** The tasks, oldest first. */
+  readonly orders: readonly OutboxTask[];
+  /** The total number of pending tasks of the requested kinds. */
+  readonly waiting: number;
+  /** The total number of tasks that were given up. */
+  readonly givenUp: number;
+  /** Since when the oldest task has been pending, in milliseconds since the epoch. Absent if no task is pending. */
+  readonly oldestMs?: number;
+  /** The nodes that did not respond. Tasks of the groups that they lead are missing from the result. Absent if all responded. */
+  readonly unanswered?: readonly string[];
+}
+
+/** Options of `ledger.follow`: `SubscribeOptions` with other names for two options. */
+export interface FollowOptions extends Pick<SubscribeOptions, 'kinds' | 'address'> {
+  /** Alias of `SubscribeOptions.concurrency`. */
+  readonly atOnce: number;
+  /** Alias of `SubscribeOptions.onError`. */
+  readonly trouble?: (node: string, error: RailkvError) => void;
+}
+
+/** Alias of `ReceivedPayment`. */
+export type PaidMoney = ReceivedPayment;
+
+/** Alias of `RefundRequest`. */
+export type MoneyRefund = RefundRequest;
+
+/** Alias of `RefundResult`. */
+export type MoneyBack = RefundResult;
+
+/** Alias of `NotificationResult`. */
+export type ToldResult = NotificationResult;
+
+/** Alias of `OutboxKind`. */
+export type OwedKind = OutboxKind;
+
+/** Alias of `Subscription`. */
+export type Following = Subscription;
+
+/** Alias of `OutboxTask`. */
+export type OwedOrder = OutboxTask;
+
+/** Alias of `ListOutboxOptions`. */
+export type OwedOptions = ListOutboxOptions;
+
+/** Alias of `OutboxList`. */
+export type OwedList = OutboxList;

@@ -1,0 +1,162 @@
+/** Implements `LedgerApi`: commands that record payments, refunds and notifications on an order, and access to the outbox. */
+import { RailkvError } from '../../proto/errors.js';
+import { OWED } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
+import type { ClientContext } from '../context.js';
+import { amountOf, numberOf } from '../orders/money-results.js';
+import type { Placement } from '../routing/placement.js';
+import type { OrderCommands, OrderOptions } from '../tickets/order-commands.js';
+import type { HoldRequest, Order } from '../tickets/ticket-types.js';
+import type {
+  FollowOptions,
+  HoldOptions,
+  LedgerApi,
+  ListOutboxOptions,
+  NotificationResult,
+  OutboxList,
+  OutboxTask,
+  Price,
+  ReceivedPayment,
+  RefundRequest,
+  RefundResult,
+  SubscribeOptions,
+  Subscription,
+} from './ledger-api.js';
+import { OutboxConsumer } from './outbox-consumer.js';
+import { mergeOutboxLists, OUTBOX_KINDS } from './outbox-results.js';
+
+const DEFAULT_LIST_LIMIT = 100;
+
+export class Ledger implements LedgerApi {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+    private readonly orders: OrderCommands,
+  ) {}
+
+  async hold(request: HoldRequest & Price & OrderOptions & HoldOptions): Promise<Order> {
+    const { holdMs, fares, currency } = request;
+    if (!(holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
+    if (fares.length !== request.passengers.length)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `${fares.length} fares for ${request.passengers.length} passengers: give one for each`,
+        { metadata: { field: 'fares' } },
+      );
+    const price = { fares: fares.map((fare) => amountOf(fare, 'fares')), currency };
+    await this.placement.requireLevel(
+      LEVEL_OF.ledger,
+      'the order has a price',
+      this.context.readDeadline(request),
+    );
+    return this.orders.purchase(request, holdMs, price);
+  }
+
+  openPayment(reference: string, payment: string, options: OrderOptions = {}): Promise<Order> {
+    return this.orders.change(reference, (order) => ({ openPayment: { order, payment } }), options);
+  }
+
+  paid(
+    reference: string,
+    { payment, amount, currency }: ReceivedPayment,
+    options: OrderOptions = {},
+  ): Promise<Order> {
+    return this.orders.change(
+      reference,
+      (order) => ({ paid: { order, payment, amount: amountOf(amount, 'amount'), currency } }),
+      options,
+    );
+  }
+
+  unpaid(reference: string, payment: string, options: OrderOptions = {}): Promise<Order> {
+    return this.orders.change(reference, (order) => ({ unpaid: { order, payment } }), options);
+  }
+
+  refund(
+    reference: string,
+    { owed, passengers = [] }: RefundRequest,
+    options: OrderOptions = {},
+  ): Promise<Order> {
+    return this.orders.change(
+      reference,
+      (order) => ({ refund: { order, passengerIds: [...passengers], owed: amountOf(owed, 'owed') } }),
+      options,
+    );
+  }
+
+  recordRefund(
+    reference: string,
+    { debt, refund = '', failure = '' }: RefundResult,
+    options: OrderOptions = {},
+  ): Promise<Order> {
+    return this.orders.change(
+      reference,
+      (order) => ({ moneyBack: { order, debt: numberOf(debt, 'debt'), refund, failure } }),
+      options,
+    );
+  }
+
+  recordNotification(
+    reference: string,
+    { revision, failure = '' }: NotificationResult,
+    options: OrderOptions = {},
+  ): Promise<Order> {
+    return this.orders.change(
+      reference,
+      (order) => ({ told: { order, revision: numberOf(revision, 'revision'), failure } }),
+      options,
+    );
+  }
+
+  subscribe(options: SubscribeOptions, handler: (task: OutboxTask) => Promise<void>): Subscription {
+    return new OutboxConsumer(this.context, options, handler);
+  }
+
+  /** Queries every node, because each one knows only the outbox of the groups that it leads. */
+  async listOutbox({
+    kinds = [],
+    givenUp = false,
+    limit = DEFAULT_LIST_LIMIT,
+    ...call
+  }: ListOutboxOptions = {}): Promise<OutboxList> {
+    const { directory, transport } = this.context;
+    const deadline = this.context.readDeadline(call);
+    const [only, other] = kinds;
+    const kind = only !== undefined && other === undefined ? OUTBOX_KINDS[only] : 0;
+    const nodes = [...directory.nodes];
+    const answers = await Promise.allSettled(
+      nodes.map(([, address]) =>
+        transport.unary(
+          address,
+          OWED.listOwed,
+          { kind, givenUp, limit },
+          deadline.attempt(this.context.metadata),
+        ),
+      ),
+    );
+    deadline.throwIfEnded();
+    return mergeOutboxLists(
+      nodes.map(([node]) => node),
+      answers,
+      limit,
+    );
+  }
+
+  moneyBack(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order> {
+    return this.recordRefund(reference, result, options);
+  }
+
+  told(reference: string, result: NotificationResult, options?: OrderOptions): Promise<Order> {
+    return this.recordNotification(reference, result, options);
+  }
+
+  follow(options: FollowOptions, handler: (task: OutboxTask) => Promise<void>): Subscription {
+    const { kinds, atOnce, address = '' } = options;
+    const onError = (node: string, error: RailkvError): void => options.trouble?.(node, error);
+    return this.subscribe({ kinds, concurrency: atOnce, address, onError }, handler);
+  }
+
+  owed(options?: ListOutboxOptions): Promise<OutboxList> {
+    return this.listOutbox(options);
+  }
+}

@@ -1,0 +1,100 @@
+/** Decodes an order's payment, refund and notification fields, and validates the numbers that ledger commands send. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import type { Order } from '../tickets/ticket-types.js';
+import type { FailedNotification, OrderChange, OrderMoney, RefundRecord } from './money-types.js';
+
+type LedgerFields = Pick<Order, 'money' | 'changes' | 'told' | 'untold'>;
+
+export function ledgerFieldsFrom({
+  money,
+  changes = [],
+  told,
+  untold = [],
+}: pb.Order.$Properties): LedgerFields {
+  return {
+    ...(money && { money: moneyFrom(money) }),
+    ...(changes && changes.length > 0 && { changes: changes.map(changeFrom), told: told ?? 0 }),
+    ...(untold && untold.length > 0 && { untold: untold.map(failedNotificationFrom) }),
+  };
+}
+
+const MONEY_STATES: readonly OrderMoney['state'][] = ['due', 'open', 'closing', 'paid', 'unpaid'];
+const REFUND_STATES: readonly RefundRecord['state'][] = ['owed', 'back', 'failed'];
+
+function moneyFrom(money: pb.Money.$Properties): OrderMoney {
+  return {
+    currency: money.currency ?? '',
+    fares: [...(money.fares ?? [])],
+    ...(money.payment && { payment: money.payment }),
+    state: known(MONEY_STATES, money.state, 'payment'),
+    paid: money.paid ?? 0,
+    debts: (money.debts ?? []).map((debt) => refundRecordFrom(debt, money.currency)),
+  };
+}
+
+function refundRecordFrom(
+  debt: pb.Debt.$Properties,
+  currency: pb.Money.$Properties['currency'],
+): RefundRecord {
+  return {
+    number: debt.number ?? 0,
+    payment: debt.payment ?? '',
+    amount: debt.amount ?? 0,
+    ...(debt.currency && debt.currency !== currency && { currency: debt.currency }),
+    state: known(REFUND_STATES, debt.state, 'refund'),
+    ...(debt.refund && { refund: debt.refund }),
+    ...(debt.failure && { failure: debt.failure }),
+  };
+}
+
+function changeFrom({ kind, atMs, amount, passengerIds }: pb.OrderChange.$Properties): OrderChange {
+  return {
+    kind: kind ?? '',
+    atMs: atMs ?? 0,
+    ...(amount && { amount }),
+    ...(passengerIds && passengerIds.length > 0 && { passengers: [...passengerIds] }),
+  };
+}
+
+const failedNotificationFrom = ({ revision, failure }: pb.Untold.$Properties): FailedNotification => ({
+  revision: revision ?? 0,
+  failure: failure ?? '',
+});
+
+function known<T extends string>(states: readonly T[], state: string | null | undefined, subject: string): T {
+  const found = states.find((each) => each === state);
+  if (found !== undefined) return found;
+  throw new RailkvError(
+    'INTERNAL',
+    `the node returned the unknown ${subject} state ${state}: upgrade this client`,
+  );
+}
+
+/**
+ * Validates an amount. The encoder would otherwise truncate a fraction and turn a negative amount into a large one.
+ * @throws RailkvError INVALID_REQUEST.
+ */
+export function amountOf(amount: number, field: string): number {
+  if (Number.isSafeInteger(amount) && amount >= 0) return amount;
+  throw new RailkvError(
+    'INVALID_REQUEST',
+    `${field} is ${amount}: pass a non-negative integer in the currency's smallest unit, such as 55300 for CNY 553.00`,
+    { metadata: { field } },
+  );
+}
+
+/**
+ * Validates the number of a refund record or revision, which starts at 1.
+ * @throws RailkvError INVALID_REQUEST.
+ */
+export function numberOf(number: number, field: string): number {
+  if (Number.isInteger(number) && number >= 1 && number < 2 ** 32) return number;
+  throw new RailkvError(
+    'INVALID_REQUEST',
+    `${field} is ${number}: pass one of the numbers listed in the order, which start at 1`,
+    {
+      metadata: { field },
+    },
+  );
+}

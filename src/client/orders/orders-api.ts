@@ -1,0 +1,179 @@
+/** Types of the orders API, which sells tickets at a price through the order and payment services. */
+import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { BuyRequest, Order, Trip } from '../tickets/ticket-types.js';
+
+/**
+ * Sells tickets at a price: fares, orders, payments and refunds. Amounts are integers in the currency's smallest unit, and
+ * `formatAmount` formats them for display. Calls discover the services automatically, and reject with SERVICES_AWAY if none is
+ * running.
+ */
+export interface OrdersApi {
+  /** Returns true if an order service is running, which means that tickets are sold at a price. */
+  available(options?: CallOptions): Promise<boolean>;
+
+  /** Returns the fares per passenger for each trip, in the order of `trips`. Any `Offer` from a search is a valid trip. */
+  fares(trips: readonly Trip[], options?: CallOptions): Promise<readonly TripFares[]>;
+
+  /**
+   * Places an order, which holds seats until it is paid or its payment deadline passes.
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, or a reason of `tickets.buy`. After UNKNOWN the order may exist:
+   *   repeat the call with the error's `metadata.requestId` as `key` to find out.
+   */
+  place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder>;
+
+  /**
+   * Returns the payment link of an order. The call is idempotent: it always returns the same payment.
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED or NOT_A_HOLD.
+   */
+  pay(reference: string, options?: CallOptions & BuyerOption): Promise<PaymentLink>;
+
+  /**
+   * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
+   * @throws RailkvError ORDER_NOT_FOUND.
+   */
+  get(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
+
+  /** Returns one page of a buyer's orders, newest first. */
+  list(options?: ListOrdersOptions): Promise<OrderPage>;
+
+  /**
+   * Cancels an order that has not been paid.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_A_HOLD or ALREADY_CANCELLED.
+   */
+  cancel(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
+
+  /**
+   * Calculates the refund that cancelling the tickets would yield now. It changes nothing.
+   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or DEPARTED.
+   */
+  quoteRefund(reference: string, options?: RefundOptions): Promise<RefundQuote>;
+
+  /**
+   * Cancels tickets and refunds the amount that `quoteRefund` returned.
+   * @throws RailkvError PRICE_CHANGED if the amount has changed since the quote, or a reason of `quoteRefund`.
+   */
+  refund(reference: string, quote: Pick<RefundQuote, 'back'>, options?: RefundOptions): Promise<PlacedOrder>;
+
+  /** Returns the contact details to which the buyer's notifications are sent. */
+  contact(options?: CallOptions & BuyerOption): Promise<OrderContact>;
+
+  /**
+   * Replaces the buyer's contact details. If the call generates a webhook secret, the result contains it. It is never returned
+   * again.
+   * @throws RailkvError INVALID_REQUEST.
+   */
+  setContact(contact: Partial<OrderContact>, options?: CallOptions & BuyerOption): Promise<OrderContact>;
+}
+
+/** The fares of one trip. */
+export interface TripFares {
+  /** The ISO 4217 currency code, such as `CNY`. */
+  readonly currency: string;
+  /** The fare per passenger for each class. Classes without a fare are omitted. */
+  readonly classes: readonly { readonly class: string; readonly amount: number }[];
+}
+
+/** Options of `orders.place`. */
+export interface PlaceOptions extends CallOptions, BuyerOption {
+  /**
+   * The idempotency key, which becomes the order's id (1 to 64 printable ASCII characters). The same key always yields the same
+   * order. By default the SDK generates one. Pass your own to be able to repeat the call after a crash.
+   */
+  readonly key?: string;
+  /**
+   * Set it when you repeat a key of your own that another client may still be placing, for example after a crash. SOLD_OUT is
+   * then final for the key: the earlier attempt cannot take a seat that is freed later. A client recognises its own retries
+   * without it.
+   */
+  readonly retry?: boolean;
+  /** The total price that the buyer was shown. If the current price differs, the call fails with PRICE_CHANGED. */
+  readonly price?: number;
+  /**
+   * The maximum time to hold the seats for payment, in milliseconds. The railway's own limit applies if it is shorter or this is
+   * absent.
+   */
+  readonly holdMs?: number;
+}
+
+/** An order with its price and payment deadline. */
+export interface PlacedOrder {
+  /** The order and its tickets. */
+  readonly order: Order;
+  /** The total price of all tickets when the order was placed. */
+  readonly price: number;
+  /** The payment deadline, in milliseconds since the epoch. Absent if there is nothing left to pay. */
+  readonly payByMs?: number;
+}
+
+/** A payment at the provider, with the page on which the buyer completes it. */
+export interface PaymentLink {
+  /** The provider's id of the payment. */
+  readonly payment: string;
+  /** The URL of the provider's checkout page. */
+  readonly url: string;
+  /** The amount to pay, in the currency's smallest unit. */
+  readonly amount: number;
+  /** The ISO 4217 currency code, such as `CNY`. */
+  readonly currency: string;
+  /** The state at the provider: `open`, `pending` (submitted, and the bank is deciding), `paid` or `closed`. */
+  readonly state: string;
+}
+
+/** Alias of `PaymentLink`. */
+export type PaymentWay = PaymentLink;
+
+/** Options of `orders.list`. */
+export interface ListOrdersOptions extends CallOptions, BuyerOption {
+  /** The page size, up to 100. Defaults to 20. */
+  readonly limit?: number;
+  /** The pagination cursor: `next` of the previous page. */
+  readonly before?: number;
+}
+
+/** One page of a buyer's orders. */
+export interface OrderPage {
+  /** The orders, newest first. */
+  readonly orders: readonly PlacedOrder[];
+  /** The references of this page's orders that could not be read at the moment. */
+  readonly unanswered: readonly string[];
+  /** The cursor to pass as `before` for the next page. Absent on the last page. */
+  readonly next?: number;
+}
+
+/** Options of `orders.quoteRefund` and `orders.refund`. */
+export interface RefundOptions extends CallOptions, BuyerOption {
+  /** The ids of the passengers whose tickets are refunded. Defaults to all passengers. */
+  readonly passengers?: readonly string[];
+}
+
+/** The refund that cancelling tickets would yield. Amounts are in the currency's smallest unit. */
+export interface RefundQuote {
+  /** The amount that was paid for these tickets. */
+  readonly paid: number;
+  /** The cancellation fee. */
+  readonly fee: number;
+  /** The amount that is refunded: `paid` minus `fee`. */
+  readonly back: number;
+  /** The ISO 4217 currency code. Empty if the order has no price. */
+  readonly currency: string;
+  /** A human-readable explanation of the fee. */
+  readonly rule: string;
+  /** When the quote expires, in milliseconds since the epoch. The refund is smaller after that. */
+  readonly goodUntilMs?: number;
+}
+
+/** The contact details to which a buyer's notifications are sent. */
+export interface OrderContact {
+  /** The e-mail address for notifications. */
+  readonly email?: string;
+  /** The https URL that receives notifications. */
+  readonly webhook?: string;
+  /** The secret with which webhook requests are signed (`whsec_...`). */
+  readonly secret?: string;
+  /** The language of e-mails, such as `zh` or `en`. */
+  readonly language?: string;
+  /** When the webhook responded with 410 Gone, in milliseconds since the epoch. It receives nothing until it is set again. */
+  readonly webhookGoneMs?: number;
+  /** True if no mail server is configured for the services. E-mails are queued until one is. */
+  readonly mailWaits?: true;
+}

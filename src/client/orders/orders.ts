@@ -1,0 +1,240 @@
+/** Implements `OrdersApi` with calls to the order and payment services. */
+import { RailkvError } from '../../proto/errors.js';
+import { pb } from '../../proto/index.js';
+import { formatOrderReference } from '../../proto/order-reference.js';
+import { ORDERS, PAYMENTS } from '../../proto/services.js';
+import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import { makeOrderId } from '../delivery/request-id.js';
+import { type OrderCommands, passengerOf } from '../tickets/order-commands.js';
+import { orderFrom } from '../tickets/ticket-results.js';
+import type { BuyRequest, Trip } from '../tickets/ticket-types.js';
+import { OrderKeys } from './order-keys.js';
+import type {
+  ListOrdersOptions,
+  OrderContact,
+  OrderPage,
+  OrdersApi,
+  PaymentLink,
+  PlacedOrder,
+  PlaceOptions,
+  RefundOptions,
+  RefundQuote,
+  TripFares,
+} from './orders-api.js';
+import type { ServiceCalls } from './service-calls.js';
+
+/** The service's limit on journeys per Fares request. */
+const TRIPS_MAX = 256;
+
+export class Orders implements OrdersApi {
+  readonly #keys = new OrderKeys();
+
+  constructor(
+    private readonly context: ClientContext,
+    private readonly services: ServiceCalls,
+    private readonly commands: OrderCommands,
+  ) {}
+
+  async available(options: CallOptions = {}): Promise<boolean> {
+    try {
+      await this.services.ask(ORDERS.fares, { journeys: [] }, options);
+      return true;
+    } catch (error) {
+      if (error instanceof RailkvError && error.reason === 'SERVICES_AWAY') return false;
+      throw error;
+    }
+  }
+
+  async fares(trips: readonly Trip[], options: CallOptions = {}): Promise<readonly TripFares[]> {
+    const found: TripFares[] = [];
+    for (let at = 0; at < trips.length; at += TRIPS_MAX) {
+      const journeys = trips.slice(at, at + TRIPS_MAX).map(({ run, from, to }) => ({
+        run: { line: run.line, train: run.train, date: run.date },
+        fromStop: from.stop,
+        toStop: to.stop,
+      }));
+      const { currency, journeys: priced } = await this.services.ask(ORDERS.fares, { journeys }, options);
+      for (const { classes } of priced)
+        found.push({
+          currency,
+          classes: (classes ?? []).map((each) => ({ class: each.class ?? '', amount: each.amount ?? 0 })),
+        });
+    }
+    return found;
+  }
+
+  async place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder> {
+    const deadline = this.context.commandDeadline(request);
+    const { run, from, to } = await this.commands.tripOf(request, deadline.remainingMs);
+    const key = request.key ?? makeOrderId(this.context.env.random);
+    const purchase: pb.Purchase.$Properties = {
+      run: { line: run.line, train: run.train, date: run.date },
+      fromStop: from.stop,
+      toStop: to.stop,
+      fromStation: from.station,
+      toStation: to.station,
+      class: request.class,
+      passengers: request.passengers.map(passengerOf),
+      holdMs: Math.max(0, Math.ceil(request.holdMs ?? 0)),
+    };
+    const isGiven = request.key !== undefined;
+    const keyUse = isGiven ? this.#keys.begin(key, request.retry === true) : pb.KeyUse.KEY_USE_NEW;
+    const message = { key, keyUse, buyer: request.buyer ?? '', purchase, price: request.price ?? 0 };
+    const call = { ...request, timeoutMs: deadline.remainingMs };
+    let maybeDone = false;
+    const failed = (error: RailkvError): void => {
+      maybeDone ||= mayBeDone(error);
+      if (maybeDone) message.keyUse = pb.KeyUse.KEY_USE_OPEN;
+      else if (message.keyUse === pb.KeyUse.KEY_USE_NEW) message.keyUse = pb.KeyUse.KEY_USE_SETTLED;
+    };
+    try {
+      const placed = placedFrom(await this.services.ask(ORDERS.place, message, call, failed));
+      if (isGiven) this.#keys.settle(key);
+      return placed;
+    } catch (error) {
+      if (error instanceof RailkvError && isCertain(error, maybeDone)) {
+        if (isGiven) this.#keys.settle(key);
+        throw error;
+      }
+      const reference = formatOrderReference({ ...run, orderId: key });
+      throw new RailkvError(
+        'UNKNOWN',
+        `order ${reference} may or may not have been placed: read the order, or place it again with the same key`,
+        { metadata: { requestId: key, reference }, cause: error },
+      );
+    }
+  }
+
+  async pay(reference: string, options: CallOptions & BuyerOption = {}): Promise<PaymentLink> {
+    const link = await this.services.ask(PAYMENTS.begin, orderRequest(reference, options), options);
+    const { payment, url, amount, currency, state } = link;
+    return { payment, url, amount, currency, state };
+  }
+
+  async get(reference: string, options: CallOptions & BuyerOption = {}): Promise<PlacedOrder> {
+    return placedFrom(await this.services.ask(ORDERS.get, orderRequest(reference, options), options));
+  }
+
+  async list(options: ListOrdersOptions = {}): Promise<OrderPage> {
+    const { buyer = '', limit = 0, before = 0 } = options;
+    const page = await this.services.ask(ORDERS.list, { buyer, limit, before }, options);
+    return {
+      orders: page.orders.map(placedFrom),
+      unanswered: [...page.unanswered],
+      ...(page.next > 0 && { next: page.next }),
+    };
+  }
+
+  cancel(reference: string, options: CallOptions & BuyerOption = {}): Promise<PlacedOrder> {
+    return this.#atMostOnce('ALREADY_CANCELLED', reference, options, (failed) =>
+      this.services.ask(ORDERS.cancel, orderRequest(reference, options), options, failed),
+    );
+  }
+
+  async quoteRefund(reference: string, options: RefundOptions = {}): Promise<RefundQuote> {
+    const message = { ...orderRequest(reference, options), passengerIds: [...(options.passengers ?? [])] };
+    const quote = await this.services.ask(ORDERS.quoteRefund, message, options);
+    const { paid, fee, back, currency, rule, goodUntilMs } = quote;
+    return { paid, fee, back, currency, rule, ...(goodUntilMs > 0 && { goodUntilMs }) };
+  }
+
+  refund(
+    reference: string,
+    { back }: Pick<RefundQuote, 'back'>,
+    options: RefundOptions = {},
+  ): Promise<PlacedOrder> {
+    const message = {
+      ...orderRequest(reference, options),
+      passengerIds: [...(options.passengers ?? [])],
+      back,
+    };
+    return this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
+      this.services.ask(ORDERS.refund, message, options, failed),
+    );
+  }
+
+  async contact(options: CallOptions & BuyerOption = {}): Promise<OrderContact> {
+    const { buyer = '' } = options;
+    return contactFrom(await this.services.ask(ORDERS.getContact, { buyer }, options));
+  }
+
+  async setContact(
+    contact: Partial<OrderContact>,
+    options: CallOptions & BuyerOption = {},
+  ): Promise<OrderContact> {
+    const { email = '', webhook = '', secret = '', language = '' } = contact;
+    const message = { buyer: options.buyer ?? '', email, webhook, secret, language };
+    return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
+  }
+
+  /**
+   * Cancels or refunds with retries. If an attempt took effect but its response was lost, the retry is rejected with
+   * `alreadyDoneReason`. That counts as success.
+   */
+  async #atMostOnce(
+    alreadyDoneReason: string,
+    reference: string,
+    options: CallOptions & BuyerOption,
+    ask: (failed: (error: RailkvError) => void) => Promise<pb.PlacedOrder>,
+  ): Promise<PlacedOrder> {
+    let maybeDone = false;
+    try {
+      return placedFrom(await ask((error) => (maybeDone ||= mayBeDone(error))));
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      if (maybeDone && error.reason === alreadyDoneReason) return this.get(reference, options);
+      if (isCertain(error, maybeDone)) throw error;
+      throw new RailkvError(
+        'UNKNOWN',
+        `the change to order ${reference} may or may not have been applied: read the order, or repeat the call, which takes effect at most once`,
+        { metadata: { reference }, cause: error },
+      );
+    }
+  }
+}
+
+/** Returns true if the service may have carried out the request although this attempt failed. */
+const mayBeDone = ({ reason }: RailkvError): boolean =>
+  reason === 'UNREACHABLE' || reason === 'DEADLINE_EXCEEDED' || reason === 'UNKNOWN' || reason === 'INTERNAL';
+
+/**
+ * Returns true if the last error of a call proves that the call had no effect. A rejected token proves nothing about an earlier
+ * attempt.
+ * @param maybeDone True if an earlier attempt may have taken effect.
+ */
+function isCertain(error: RailkvError, maybeDone: boolean): boolean {
+  if (mayBeDone(error)) return false;
+  const isAboutCaller = error.reason === 'TOKEN_EXPIRED' || error.reason === 'UNAUTHENTICATED';
+  return !maybeDone || (error.retry === 'never' && !isAboutCaller);
+}
+
+const orderRequest = (
+  reference: string,
+  { buyer = '' }: BuyerOption,
+): { reference: string; buyer: string } => ({
+  reference,
+  buyer,
+});
+
+function placedFrom({ order, price, payByMs }: pb.PlacedOrder.$Properties): PlacedOrder {
+  return { order: orderFrom(order), price: price ?? 0, ...(payByMs && { payByMs }) };
+}
+
+function contactFrom({
+  email,
+  webhook,
+  secret,
+  language,
+  webhookGoneMs,
+  mailWaits,
+}: pb.Contact): OrderContact {
+  return {
+    ...(email && { email }),
+    ...(webhook && { webhook }),
+    ...(secret && { secret }),
+    ...(language && { language }),
+    ...(webhookGoneMs > 0 && { webhookGoneMs }),
+    ...(mailWaits && { mailWaits }),
+  };
+}

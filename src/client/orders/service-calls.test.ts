@@ -1,0 +1,116 @@
+import { describe, expect, it } from 'vitest';
+import { RailkvError } from '../../proto/errors.js';
+import { CALLS, NOTIFICATIONS, ORDERS, PAYMENTS, PLACEMENT } from '../../proto/services.js';
+import { addressOf, NODES } from '../testing/fake-cluster.js';
+import { testClient } from '../testing/test-client.js';
+import { SERVICES_REFRESH_MS, UNSUPPORTED_MS } from './service-directory.js';
+
+const MESSAGE = { id: 'jinghu/G1/2026-12-01/o1#1', state: 'told', kind: 'sold', revision: 1 };
+
+/** A cluster that services follow at these addresses. */
+async function withServices(...services: string[]) {
+  const client = await testClient();
+  client.cluster.answer(PLACEMENT.getCluster, () => ({
+    clusterId: 'test',
+    revision: 1,
+    nodes: NODES.map((nodeId) => ({ nodeId, clientAddress: addressOf(nodeId), placement: true })),
+    services,
+  }));
+  client.cluster.answer(NOTIFICATIONS.listMessages, (_, address) => {
+    if (address === 'payments.test:1') throw new RailkvError('NOT_IMPLEMENTED', 'only payments are here');
+    return { messages: [MESSAGE] };
+  });
+  const asked = () =>
+    client.cluster.calls
+      .filter(({ path }) => path === NOTIFICATIONS.listMessages.path)
+      .map(({ address }) => address);
+  return { ...client, asked, services };
+}
+
+describe('a call of a service', () => {
+  it('goes to an address that the nodes report', async () => {
+    const { railkv, run, asked } = await withServices('a.test:1');
+    expect(await run(railkv.messages.list())).toMatchObject([{ id: MESSAGE.id, state: 'told' }]);
+    expect(asked()).toEqual(['a.test:1']);
+  });
+
+  it('fails over if a process does not respond or lacks the service', async () => {
+    const { railkv, run, cluster, asked } = await withServices('payments.test:1', 'gone.test:1', 'a.test:1');
+    cluster.down.add('gone.test:1');
+    expect(await run(railkv.messages.list())).toHaveLength(1);
+    expect(asked().at(-1)).toBe('a.test:1');
+  });
+
+  it('fails immediately if no process runs the service', async () => {
+    for (const services of [[], ['payments.test:1']]) {
+      const { railkv, run, clock } = await withServices(...services);
+      const beganMs = clock.wallMs();
+      await expect(run(railkv.messages.list())).rejects.toMatchObject({ reason: 'SERVICES_AWAY' });
+      expect(clock.wallMs() - beganMs).toBeLessThan(1_000);
+    }
+  });
+});
+
+describe('the payments API', () => {
+  it.each(['retryRefunds', 'payBackAgain'] as const)('retries failed refunds with %s', async (method) => {
+    const { railkv, run, cluster } = await withServices('a.test:1');
+    const reference = 'jinghu/G1/2026-12-01/o1';
+    cluster.answer(PAYMENTS.payBackAgain, () => ({ order: { reference, state: 'refunded' } }));
+    expect(await run(railkv.payments[method](reference, { buyer: 'bob' }))).toMatchObject({ reference });
+    expect(cluster.calls.at(-1)?.request).toMatchObject({ reference, buyer: 'bob' });
+  });
+
+  it.each([
+    [{}, false],
+    [{ dryRun: true }, true],
+    [{ onlyLook: true }, true],
+    [{ dryRun: false, onlyLook: true }, true],
+  ])('reconciles with the options %j as a dry run: %s', async (options, expected) => {
+    const { railkv, run, cluster } = await withServices('a.test:1');
+    const dryRuns: boolean[] = [];
+    cluster.answer(PAYMENTS.reconcile, ({ onlyLook }) => {
+      dryRuns.push(onlyLook);
+      return { compared: 1, done: true };
+    });
+    await run(railkv.payments.reconcile(options)[Symbol.asyncIterator]().next());
+    expect(dryRuns).toEqual([expected]);
+  });
+});
+
+describe('the list of services', () => {
+  it('gains a process that was started later, which then takes its share of the calls', async () => {
+    const { railkv, run, clock, asked, services } = await withServices('a.test:1');
+    await run(railkv.messages.list());
+    services.push('b.test:1');
+    await clock.advance(SERVICES_REFRESH_MS);
+    await run(railkv.messages.list());
+    await clock.advance(10);
+    for (let call = 0; call < 4; call += 1) {
+      await run(railkv.messages.list());
+      await run(railkv.cluster.describe()); // calls to nodes must not shift the turn
+    }
+    expect(asked().slice(2).sort()).toEqual(['a.test:1', 'a.test:1', 'b.test:1', 'b.test:1']);
+  });
+
+  it('keeps a process that answers while a restarted node lists none', async () => {
+    const { railkv, run, clock, services } = await withServices('a.test:1');
+    await run(railkv.messages.list());
+    services.pop();
+    for (let call = 0; call < 3; call += 1) {
+      await clock.advance(SERVICES_REFRESH_MS);
+      expect(await run(railkv.messages.list())).toHaveLength(1);
+    }
+  });
+});
+
+it('a process without the stream gets unary calls, and is offered the stream again later', async () => {
+  const { railkv, run, clock, cluster } = await withServices('a.test:1');
+  cluster.answer(ORDERS.get, () => ({ order: { state: 'held' }, price: 7 }));
+  const get = async () => (await run(railkv.orders.get('jinghu/G1/2026-12-01/o1'))).price;
+  expect([await get(), await get()]).toEqual([7, 7]);
+  await clock.advance(UNSUPPORTED_MS);
+  await get();
+  const [stream, unary] = [CALLS.stream.path, ORDERS.get.path];
+  const paths = cluster.calls.filter(({ address }) => address === 'a.test:1').map(({ path }) => path);
+  expect(paths).toEqual([stream, unary, unary, stream, unary]);
+});

@@ -1,0 +1,204 @@
+/** Calls the placement driver. Any node serves reads, and writes go to the leader of group 0. */
+
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { compareKeys, PLACEMENT_GROUP } from '../../proto/keys.js';
+import { type Method, PLACEMENT } from '../../proto/services.js';
+import { levelFromWire } from '../../proto/versions.js';
+import { clusterFrom, routeFrom } from '../admin/cluster-results.js';
+import type { Cluster, Route } from '../admin/cluster-types.js';
+import type { ClientContext } from '../context.js';
+import type { Deadline } from '../delivery/deadline.js';
+import { callWithRetries, isTransient } from '../delivery/retrying.js';
+
+/** Nodes serve these reads from memory, so a node that takes longer is unhealthy. */
+const READ_ATTEMPT_MS = 1_500;
+/** Creating groups takes several log entries. */
+const WRITE_ATTEMPT_MS = 10_000;
+
+/** A route takes about 100 bytes. */
+const ROUTES_PER_PAGE = 1_000;
+
+/** A response that states which revision of group 0 it reflects. */
+interface Revised {
+  readonly revision: number;
+}
+
+export class Placement {
+  /** The newest revision that this client has written. Responses from nodes that are behind it are rejected (read-your-writes). */
+  #revisionSeen = 0;
+  #cluster: Promise<Cluster> | undefined;
+  /** The cluster level as last read. */
+  #level = 0;
+
+  constructor(private readonly context: ClientContext) {}
+
+  /**
+   * Reads from any node, with retries.
+   * @param among Uses only these addresses while any of them is available. An empty list allows every node.
+   * @param revision The minimum revision of group 0 that the response must reflect.
+   */
+  read<Q, DQ extends Q, R, DR extends R & Revised>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    deadline: Deadline,
+    among: readonly string[] = [],
+    revision = 0,
+  ): Promise<DR> {
+    const { directory, queries } = this.context;
+    return callWithRetries<DR>(this.context, deadline, {
+      attemptTimeoutMs: READ_ATTEMPT_MS,
+      choose: async (tried) => {
+        const address = directory.pickAmong(among, tried);
+        return {
+          address,
+          send: async (attempt) => {
+            const response = await queries.ask(address, method, request, attempt);
+            this.#checkRevision(response.revision, revision);
+            return response;
+          },
+          learn: () => false,
+        };
+      },
+    });
+  }
+
+  /**
+   * Fetches routes in key order, in pages, because a cluster may have more routes than fit in a message. No page is older than
+   * the previous one, whichever node serves it.
+   * @param deadline Returns the deadline for each page.
+   */
+  async routes(asked: pb.GetRoutesRequest.$Properties, deadline: () => Deadline): Promise<readonly Route[]> {
+    const routes = new Map<number, Route>();
+    let pageStart: Uint8Array = new Uint8Array(0);
+    let revision = 0;
+    for (;;) {
+      const request = { ...asked, limit: ROUTES_PER_PAGE, pageStart };
+      const page = await this.read(PLACEMENT.getRoutes, request, deadline(), [], revision);
+      // A range may appear twice if groups changed between two pages.
+      for (const route of page.routes)
+        if (!routes.has(route.group ?? 0)) routes.set(route.group ?? 0, routeFrom(route));
+      if (page.next.length === 0) return [...routes.values()];
+      if (compareKeys(page.next, pageStart) <= 0)
+        throw new RailkvError('INTERNAL', 'the node returned a page of routes whose cursor does not advance');
+      ({ next: pageStart, revision } = page);
+    }
+  }
+
+  /** @throws RailkvError GROUP_NOT_FOUND if the cluster has no such group. */
+  async routeOf(group: number, deadline: Deadline): Promise<Route> {
+    const routes = await this.routes({ groups: [group] }, () => deadline);
+    const route = routes.find((each) => each.group === group); // An older node returns all routes.
+    if (route !== undefined) return route;
+    throw new RailkvError(
+      'GROUP_NOT_FOUND',
+      `the cluster has no group ${group}: list the groups with railkv group list`,
+    );
+  }
+
+  /**
+   * Returns the client addresses of a group's nodes. It refreshes the node list first if an address is unknown or none of the
+   * nodes responds, because a node may have restarted at another address.
+   */
+  async addressesOf({ replicas }: Route, deadline: Deadline): Promise<readonly string[]> {
+    const { directory } = this.context;
+    const known = directory.addressesOf(replicas);
+    if (known.length === replicas.length && !directory.areUnavailable(replicas)) return known;
+    try {
+      await this.cluster(deadline);
+    } catch (error) {
+      // No node responds at the moment, so fall back to the known addresses.
+      if (!isTransient(error, deadline)) throw error;
+    }
+    return directory.addressesOf(replicas);
+  }
+
+  /**
+   * Sends a write to the leader of group 0. The write must be idempotent, because an attempt with an unknown outcome is simply
+   * retried.
+   */
+  async write<Q, DQ extends Q, R, DR extends R & Revised>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    deadline: Deadline,
+  ): Promise<DR> {
+    const response = await this.ask(method, request, deadline);
+    this.#revisionSeen = Math.max(this.#revisionSeen, response.revision);
+    return response;
+  }
+
+  /** Calls the leader of group 0. The request must be idempotent. */
+  ask<Q, DQ extends Q, R, DR extends R>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    deadline: Deadline,
+  ): Promise<DR> {
+    const { directory, leaders, transport } = this.context;
+    return callWithRetries<DR>(this.context, deadline, {
+      attemptTimeoutMs: WRITE_ATTEMPT_MS,
+      choose: async (tried) => {
+        const address =
+          leaders.usableAddress(PLACEMENT_GROUP, tried) ??
+          directory.pickAmong(directory.placementNodes(), tried);
+        return {
+          address,
+          send: (attempt) => transport.unary(address, method, request, attempt),
+          learn: (error) => {
+            leaders.learn(PLACEMENT_GROUP, error, address);
+            // This leader may be partitioned from its group, in which case it would return this error forever.
+            if (error.reason === 'ACK_QUORUM_AWAY') leaders.forget(PLACEMENT_GROUP, address);
+            return false;
+          },
+        };
+      },
+    });
+  }
+
+  /**
+   * Ensures that the cluster has reached a level. An older leader would execute the fields of a command that it knows and
+   * silently drop the rest.
+   * @param what Describes the feature for the error message.
+   * @throws RailkvError VERSION_TOO_OLD.
+   */
+  async requireLevel(needed: number, what: string, deadline: Deadline): Promise<void> {
+    if (this.#level >= needed) return; // The level never decreases.
+    this.#level = levelFromWire((await this.read(PLACEMENT.getCluster, {}, deadline)).level);
+    if (this.#level >= needed) return;
+    throw new RailkvError(
+      'VERSION_TOO_OLD',
+      `${what}, which the cluster cannot store at level ${this.#level}: upgrade every node (railkv status shows their versions)`,
+    );
+  }
+
+  /**
+   * Fetches the cluster's id and nodes, and updates the node directory. Concurrent callers share one request.
+   * @throws RailkvError WRONG_CLUSTER.
+   */
+  cluster(deadline: Deadline): Promise<Cluster> {
+    this.#cluster ??= this.#loadCluster().finally(() => {
+      this.#cluster = undefined;
+    });
+    return deadline.wait(this.#cluster);
+  }
+
+  async #loadCluster(): Promise<Cluster> {
+    const response = await this.read(PLACEMENT.getCluster, {}, this.context.readDeadline({}));
+    const cluster = clusterFrom(response);
+    this.context.joinCluster(cluster.clusterId);
+    this.context.directory.learnNodes(cluster.nodes, cluster.revision);
+    return cluster;
+  }
+
+  #checkRevision(revision: number, atLeast: number): void {
+    if (revision < atLeast)
+      throw new RailkvError(
+        'READ_TOO_OLD',
+        `the node is at placement revision ${revision}, but another node already returned ${atLeast}`,
+      );
+    if (revision >= this.#revisionSeen) return;
+    throw new RailkvError(
+      'READ_TOO_OLD',
+      `the node is at placement revision ${revision}, but this client already wrote ${this.#revisionSeen}`,
+    );
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Caches which group holds which keys, and which node leads it. It follows the region cache of TiKV's client-go: an older epoch
+ * never replaces a newer one, and a newer route evicts every route that it overlaps.
+ */
+import { compareEpochs } from '../../proto/epoch.js';
+import { RangeMap } from '../../proto/range-map.js';
+import type { Route } from '../admin/cluster-types.js';
+
+interface CachedRoute {
+  readonly route: Route;
+  /** When the route must be looked up again, in monotonic milliseconds. */
+  readonly expiresMs: number;
+}
+
+export interface Insertion {
+  /** True if the route was new to the cache. */
+  readonly changed: boolean;
+  /** The other groups whose ranges the new route took over, in whole or in part. */
+  readonly tookFrom: readonly number[];
+}
+
+const UNCHANGED: Insertion = { changed: false, tookFrom: [] };
+
+export class RouteCache {
+  readonly #routes = new RangeMap<CachedRoute>();
+  /** The presumed leader's node id for each group, including groups without a cached range, such as the placement driver. */
+  readonly leaders = new Map<number, string>();
+
+  /** Returns the route whose range contains `key`, unless it has expired. */
+  lookup(key: Uint8Array, nowMs: number): Route | undefined {
+    const cached = this.#routes.find(key);
+    return cached !== undefined && nowMs < cached.expiresMs ? cached.route : undefined;
+  }
+
+  /** Inserts a route, unless it overlaps a cached route with a newer epoch. */
+  insert(route: Route, expiresMs: number): Insertion {
+    const overlapped = this.#routes.within(route.range);
+    if (overlapped.some((cached) => isOlder(route, cached.route))) return UNCHANGED;
+    const same = overlapped.find((cached) => cached.route.group === route.group);
+    for (const cached of overlapped) this.#routes.delete(cached.route.range.start);
+    this.#routes.add(route.range, { route, expiresMs });
+    this.learnLeader(route);
+    if (same !== undefined && compareEpochs(same.route.epoch, route.epoch) === 'same') return UNCHANGED;
+    const others = overlapped.map((cached) => cached.route.group).filter((group) => group !== route.group);
+    return { changed: true, tookFrom: others };
+  }
+
+  /** Forgets a group's route and leader. */
+  invalidate(group: number): void {
+    this.leaders.delete(group);
+    const cached = this.#routes.values().find(({ route }) => route.group === group);
+    if (cached !== undefined) this.#routes.delete(cached.route.range.start);
+  }
+
+  /** Records the route's leader hint, if it has one. */
+  learnLeader({ group, replicas, leaderReplicaId }: Route): void {
+    const leader = replicas.find(({ replicaId }) => replicaId === leaderReplicaId);
+    if (leader !== undefined) this.leaders.set(group, leader.nodeId);
+  }
+
+  get size(): number {
+    return this.#routes.size;
+  }
+}
+
+function isOlder(route: Route, than: Route): boolean {
+  if (route.epoch.rangeVersion < than.epoch.rangeVersion) return true;
+  return route.group === than.group && route.epoch.confVersion < than.epoch.confVersion;
+}

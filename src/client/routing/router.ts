@@ -1,0 +1,252 @@
+/**
+ * Finds the group that holds a key, from the route cache or the placement driver. Concurrent lookups are batched into one
+ * request, and lookups of the same key are deduplicated.
+ */
+import { RailkvError } from '../../proto/errors.js';
+import { decodeKey, inRange, SPACE_LINES } from '../../proto/keys.js';
+import { PLACEMENT } from '../../proto/services.js';
+import { routeFrom } from '../admin/cluster-results.js';
+import type { Route } from '../admin/cluster-types.js';
+import type { ClientContext } from '../context.js';
+import { Backoff } from '../delivery/backoff.js';
+import type { Deadline } from '../delivery/deadline.js';
+import { isTransient } from '../delivery/retrying.js';
+import type { Placement } from './placement.js';
+import type { Session } from './session.js';
+
+const TTL_MS = 600_000;
+const TTL_JITTER_MS = 60_000;
+/** The timeout of one lookup. A call that has more time left starts another. */
+const LOOKUP_MS = 2_000;
+const KEYS_PER_LOOKUP_MAX = 256;
+/** How long other replicas get to report the leader. They respond from memory, and the old leader may be retried in the meantime. */
+const LEADER_CHECK_TIMEOUT_MS = 1_000;
+/** How long their response is reused for all commands that the leader rejects. */
+const LEADER_CHECK_TTL_MS = 250;
+
+interface Lookup {
+  readonly key: Uint8Array;
+  /** Called with true if some range contains the key. */
+  readonly resolve: (found: boolean) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** A check on a leader that reported that it cannot reach its ack quorum. */
+interface LeaderCheck {
+  readonly address: string;
+  readonly sinceMs: number;
+  /** Resolves to true if another node has become the leader. */
+  readonly replaced: Promise<boolean>;
+}
+
+/** A key's route, with the addresses at which its group can be reached. */
+export interface Located {
+  readonly route: Route;
+  /** The known client addresses of the group's nodes. There is at least one. */
+  readonly addresses: readonly string[];
+}
+
+export class Router {
+  readonly #inProgress = new Map<string, Promise<boolean>>();
+  /** The latest leader check of each group. */
+  readonly #leaderChecks = new Map<number, LeaderCheck>();
+  #batch: Lookup[] = [];
+
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+    private readonly session: Session,
+  ) {}
+
+  /**
+   * Returns the route of a key.
+   * @throws RailkvError LINE_NOT_FOUND if no range contains the key, or the error with which the deadline ends the call.
+   */
+  async routeFor(key: Uint8Array, deadline: Deadline): Promise<Route> {
+    let backoff: Backoff | undefined;
+    let last: RailkvError | undefined;
+    for (;;) {
+      const route = this.known(key);
+      if (route !== undefined) return route;
+      try {
+        const found = await deadline.wait(this.#load(key));
+        if (!found) throw notFound(key);
+      } catch (error) {
+        if (deadline.remainingMs <= 0 && last !== undefined) throw last;
+        if (!isTransient(error, deadline)) throw error;
+        last = error;
+      }
+      // The cache may have rejected the response, because it has meanwhile learned a newer route from an error.
+      backoff ??= new Backoff(this.context.env.random);
+      if (this.known(key) === undefined) await deadline.sleep(backoff.next());
+    }
+  }
+
+  /**
+   * Returns the route of a key with the addresses of its nodes. If none of those nodes is in the cluster any more, the group was
+   * moved while this client was idle, and the route is looked up again.
+   * @throws The same errors as `routeFor`.
+   */
+  async located(key: Uint8Array, deadline: Deadline): Promise<Located> {
+    let backoff: Backoff | undefined;
+    for (;;) {
+      const route = await this.routeFor(key, deadline);
+      const addresses = await this.placement.addressesOf(route, deadline);
+      if (addresses.length > 0) return { route, addresses };
+      this.context.routes.invalidate(route.group);
+      backoff ??= new Backoff(this.context.env.random);
+      const waitMs = backoff.next();
+      if (waitMs >= deadline.remainingMs)
+        throw new RailkvError('UNREACHABLE', `no node of group ${route.group} has a client address`);
+      await deadline.sleep(waitMs);
+    }
+  }
+
+  /** Updates routes and leaders from the error of a failed attempt. Returns true if the routing information changed. */
+  learn(error: RailkvError, route: Route, address: string): boolean | Promise<boolean> {
+    const { directory, leaders, routes } = this.context;
+    switch (error.reason) {
+      case 'EPOCH_STALE':
+        if (error.routes.length > 0) return this.insert(error.routes.map(routeFrom));
+        routes.invalidate(route.group);
+        return false;
+      case 'GROUP_NOT_FOUND':
+        routes.invalidate(route.group);
+        return false;
+      case 'ACK_QUORUM_AWAY':
+        return this.#isReplaced(route, address);
+      default:
+        leaders.learn(route.group, error, address);
+        // All of the group's nodes may have been replaced while this client was idle, so none of them can redirect it.
+        if (error.reason === 'UNREACHABLE' && directory.areUnavailable(route.replicas))
+          routes.invalidate(route.group);
+        return false;
+    }
+  }
+
+  /**
+   * Checks whether a leader that cannot reach its ack quorum has been replaced. It may be partitioned from the other replicas,
+   * which may have elected a new leader, so one of them is asked for the route. The command itself is not sent there, because a
+   * lost response would turn a certain failure into an unknown outcome.
+   */
+  #isReplaced(route: Route, address: string): Promise<boolean> {
+    const nowMs = this.context.env.clock.monotonicMs();
+    const known = this.#leaderChecks.get(route.group);
+    if (known?.address === address && nowMs - known.sinceMs < LEADER_CHECK_TTL_MS) return known.replaced;
+    const replaced = this.#checkLeaderWithPeers(route, address).catch(() => false);
+    this.#leaderChecks.set(route.group, { address, sinceMs: nowMs, replaced });
+    return replaced;
+  }
+
+  async #checkLeaderWithPeers({ group, range, replicas }: Route, address: string): Promise<boolean> {
+    const { directory, leaders } = this.context;
+    const others = directory.addressesOf(replicas).filter((other) => other !== address);
+    await this.#fetchRoutes(
+      [range.start],
+      this.context.readDeadline({ timeoutMs: LEADER_CHECK_TIMEOUT_MS }),
+      others,
+    );
+    const leader = leaders.addressOf(group);
+    return leader !== undefined && leader !== address;
+  }
+
+  /** Caches routes from a response or an error. Returns true if any of them was new. */
+  insert(routes: readonly Route[]): boolean {
+    const { env, routes: cache } = this.context;
+    let changed = false;
+    for (const route of routes) {
+      const expiresMs = env.clock.monotonicMs() + TTL_MS + env.random.next() * TTL_JITTER_MS;
+      this.session.recordRoute(route);
+      const insertion = cache.insert(route, expiresMs);
+      changed ||= insertion.changed;
+      for (const parent of insertion.tookFrom) this.session.inherit(parent, route.group);
+    }
+    return changed;
+  }
+
+  /** Returns the cached route of a key, without making a request. */
+  known(key: Uint8Array): Route | undefined {
+    return this.context.routes.lookup(key, this.context.env.clock.monotonicMs());
+  }
+
+  /** Resolves to true if some range contains the key. Its route is then cached, unless the cache has a newer one. */
+  #load(key: Uint8Array): Promise<boolean> {
+    const name = Buffer.from(key).toString('latin1');
+    const inProgress = this.#inProgress.get(name);
+    if (inProgress !== undefined) return inProgress;
+    const load = new Promise<boolean>((resolve, reject) => {
+      this.#batch.push({ key, resolve, reject });
+      if (this.#batch.length === 1) this.context.env.clock.soon(() => this.#loadBatch());
+    }).finally(() => this.#inProgress.delete(name));
+    this.#inProgress.set(name, load);
+    return load;
+  }
+
+  #loadBatch(): void {
+    const lookups = this.#batch;
+    this.#batch = [];
+    for (let at = 0; at < lookups.length; at += KEYS_PER_LOOKUP_MAX) {
+      const part = lookups.slice(at, at + KEYS_PER_LOOKUP_MAX);
+      this.#lookUp(part).catch((error: unknown) => {
+        for (const lookup of part) lookup.reject(error);
+      });
+    }
+  }
+
+  /**
+   * Looks up routes at any node, and then looks up the missing keys at a node that hosts the placement driver, because other
+   * nodes may not know a new line yet.
+   */
+  async #lookUp(lookups: readonly Lookup[]): Promise<void> {
+    const missing = await this.#resolveFound(lookups);
+    if (missing.length === 0) return;
+    const unknown = await this.#resolveFound(missing, this.context.directory.placementNodes());
+    for (const lookup of unknown) lookup.resolve(false);
+  }
+
+  /** Resolves the lookups for which a route is found, and returns the others. */
+  async #resolveFound(lookups: readonly Lookup[], among?: readonly string[]): Promise<readonly Lookup[]> {
+    const deadline = this.context.readDeadline({ timeoutMs: LOOKUP_MS });
+    const keys = lookups.map(({ key }) => key);
+    const routes = await this.#fetchRoutes(keys, deadline, among);
+    const missing: Lookup[] = [];
+    for (const lookup of lookups) {
+      if (routes.some(({ range }) => inRange(lookup.key, range.start, range.end))) lookup.resolve(true);
+      else missing.push(lookup);
+    }
+    return missing;
+  }
+
+  async #fetchRoutes(
+    keys: readonly Uint8Array[],
+    deadline: Deadline,
+    among?: readonly string[],
+  ): Promise<readonly Route[]> {
+    const response = await this.placement.read(PLACEMENT.getRoutes, { keys: [...keys] }, deadline, among);
+    const routes = response.routes.map(routeFrom);
+    this.insert(routes);
+    return routes;
+  }
+}
+
+function notFound(key: Uint8Array): RailkvError {
+  const line = lineOf(key);
+  if (line === undefined) return new RailkvError('GROUP_NOT_FOUND', 'no group holds this key yet; try again');
+  return new RailkvError(
+    'LINE_NOT_FOUND',
+    `no line ${line} is registered: the railway must register it first`,
+    {
+      metadata: { line },
+    },
+  );
+}
+
+/** Returns the line of a key. Returns undefined for a plain key, and for the end of a range, which need not be a valid key. */
+function lineOf(key: Uint8Array): string | undefined {
+  try {
+    const { space, components } = decodeKey(key);
+    return space === SPACE_LINES ? components[0] : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Tracks what this client has seen, so that a session read never returns older data: the highest log index of each group, and the
+ * ranges that came from splits.
+ */
+import { overlaps } from '../../proto/range-map.js';
+import type { Route } from '../admin/cluster-types.js';
+
+/** The version of a range that was never split and did not come from a split. */
+const FIRST_RANGE_VERSION = 1;
+
+export class Session {
+  readonly #highest = new Map<number, number>();
+  /** The routes created by splits, keyed by group and range version. There are few, because groups are rarely split. */
+  readonly #splitRoutes = new Map<string, Pick<Route, 'group' | 'range' | 'epoch'>>();
+
+  /** Records that a response reflected `index` of the group's log. */
+  saw(group: number, index: number): void {
+    if (index > this.seen(group)) this.#highest.set(group, index);
+  }
+
+  /** Returns the highest index seen of the group, or 0 if there is none. */
+  seen(group: number): number {
+    return this.#highest.get(group) ?? 0;
+  }
+
+  /**
+   * Records that keys of group `from` now belong to group `to`. A child's log begins at the index of the split, and no response
+   * under the old epoch is later than the split. The index seen of the parent is therefore valid for the child too.
+   */
+  inherit(from: number, to: number): void {
+    this.saw(to, this.seen(from));
+  }
+
+  /** Remembers a route that came from a split. */
+  recordRoute({ group, range, epoch }: Route): void {
+    if (epoch.rangeVersion > FIRST_RANGE_VERSION)
+      this.#splitRoutes.set(`${group} ${epoch.rangeVersion}`, { group, range, epoch });
+  }
+
+  /**
+   * Returns true if `route` predates a split, and this client has already seen a newer group that holds part of its range. The
+   * whole range counts, because a scan returns more than the key by which it is routed.
+   *
+   * A replica on the old route may not have applied the split yet, and no log index of its own group can reveal that. Nodes that
+   * learn of new ranges late return such routes. The old route cannot simply be discarded, because it may be correct again after
+   * a recovery from lost quorum. The caller therefore makes a linearizable read instead.
+   */
+  predatesSeenSplit(route: Route): boolean {
+    for (const { group, range, epoch } of this.#splitRoutes.values()) {
+      const isNewer = epoch.rangeVersion > route.epoch.rangeVersion;
+      if (isNewer && this.seen(group) > 0 && overlaps(range, route.range)) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,130 @@
+/** Builds the commands that create and change orders. Orders with and without a price share this code. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { parseOrderReference } from '../../proto/order-reference.js';
+import { matchingTrains } from '../../proto/train-names.js';
+import type { BuyerOption, CallOptions, CommandOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { CommandBody } from '../delivery/command.js';
+import type { Commands, ResultMapping } from '../delivery/commands.js';
+import { runSubject } from '../delivery/unknown-outcome.js';
+import type { HoldOptions } from '../ledger/ledger-api.js';
+import type { Search } from './search.js';
+import { orderFrom } from './ticket-results.js';
+import type { BuyRequest, Order, Passenger, RunKey, Trip, TripChoice } from './ticket-types.js';
+
+export type OrderOptions = CommandOptions & BuyerOption;
+
+const ORDER: ResultMapping<Order> = { result: ({ order }) => orderFrom(order) };
+const NEW_ORDER: ResultMapping<Order> = {
+  result: ({ order, repeated, requestId }) => {
+    if (repeated !== true) return orderFrom(order);
+    const metadata = { requestId: requestId ?? '', reference: order?.reference ?? '' };
+    throw new RailkvError('REQUEST_ID_REUSED', `order ${metadata.reference} was already placed`, {
+      metadata,
+    });
+  },
+};
+
+export class OrderCommands {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly commands: Commands,
+    private readonly search: Search,
+  ) {}
+
+  /**
+   * @param holdMs How long the seats are held, or 0 to buy them immediately.
+   * @param price Omit it for an order without a price.
+   */
+  async purchase(
+    request: BuyRequest & OrderOptions & HoldOptions,
+    holdMs: number,
+    price: Pick<pb.Purchase.$Properties, 'fares' | 'currency'> = {},
+  ): Promise<Order> {
+    const deadline = this.context.commandDeadline(request);
+    const trip = 'offer' in request ? request.offer : await this.#find(request, deadline.remainingMs);
+    const { line, train, date } = trip.run;
+    const purchase: pb.Purchase.$Properties = {
+      run: { line, train, date },
+      fromStop: trip.from.stop,
+      toStop: trip.to.stop,
+      fromStation: trip.from.station,
+      toStation: trip.to.station,
+      class: request.class,
+      passengers: request.passengers.map(passengerOf),
+      holdMs,
+      ...price,
+    };
+    const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
+    return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
+  }
+
+  /**
+   * Returns the request's offer, or searches for its train.
+   * @throws RailkvError RUN_NOT_FOUND, or INVALID_REQUEST if several trains have that number.
+   */
+  async tripOf(request: TripChoice & CallOptions, timeoutMs: number): Promise<Trip> {
+    return 'offer' in request ? request.offer : await this.#find(request, timeoutMs);
+  }
+
+  async change(
+    reference: string,
+    body: (order: pb.OrderRef.$Properties) => CommandBody,
+    options: OrderOptions,
+  ): Promise<Order> {
+    const { run, orderId } = requireOrderAddress(reference);
+    return await this.commands.execute(runSubject(run), body({ run, orderId }), options, ORDER);
+  }
+
+  async #find(
+    request: Exclude<TripChoice, { readonly offer: Trip }> & CallOptions,
+    timeoutMs: number,
+  ): Promise<Trip> {
+    const { train, date, from, to, signal } = request;
+    const { offers, unanswered } = await this.search.run({
+      train,
+      date,
+      from,
+      to,
+      read: 'session',
+      timeoutMs,
+      ...(signal && { signal }),
+    });
+    const matches = matchingTrains(offers, train, ({ run }) => run.train);
+    const [offer] = matches;
+    const names = new Set(matches.map(({ run }) => `${run.train} of line ${run.line}`));
+    if (names.size > 1)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `${names.size} trains are called ${train}: ${[...names].join(', ')}; search first, and buy one of the offers`,
+        { metadata: { field: 'train' } },
+      );
+    if (offer !== undefined) return offer;
+    const [failedLine] = unanswered;
+    if (failedLine !== undefined) {
+      throw new RailkvError('UNREACHABLE', `line ${failedLine.line} did not respond: ${failedLine.message}`);
+    }
+    throw new RailkvError('RUN_NOT_FOUND', `no train ${train} runs from ${from} to ${to} on ${date}`, {
+      metadata: { train, date, from, to },
+    });
+  }
+}
+
+export function passengerOf(passenger: Passenger | string): pb.Passenger.$Properties {
+  if (typeof passenger === 'string') return { passengerId: passenger };
+  return { passengerId: passenger.id, preference: passenger.preference ?? '' };
+}
+
+/**
+ * Parses an order reference.
+ * @throws RailkvError INVALID_REQUEST.
+ */
+export function requireOrderAddress(reference: string): { readonly run: RunKey; readonly orderId: string } {
+  const address = parseOrderReference(reference);
+  if (address === undefined) {
+    throw new RailkvError('INVALID_REQUEST', `${reference} is not an order reference (line/train/date/id)`);
+  }
+  const { line, train, date, orderId } = address;
+  return { run: { line, train, date }, orderId };
+}

@@ -1,0 +1,49 @@
+/**
+ * Splits line registrations into messages that the placement driver accepts. A line with too many stations is sent in several
+ * parts, whose stations the driver merges.
+ */
+import type { pb } from '../../proto/index.js';
+import type { LineRegistration, Station } from './ticket-types.js';
+
+/** The placement driver's limit on lines per message. */
+const LINES_MAX = 256;
+/** A node accepts messages of 1 MiB by default. `limits.clientMessage` can lower that to 16 KiB. */
+const BYTES_MAX = 256 * 1_024;
+
+type Entry = pb.LineCatalogueEntry.$Properties & { readonly stations: pb.Station.$Properties[] };
+
+export function* registrationBatches(lines: readonly LineRegistration[]): Generator<readonly Entry[]> {
+  /** The stations whose alternative names have already been sent. */
+  const sentStations = new Set<string>();
+  let batch: Entry[] = [];
+  let bytes = 0;
+  for (const { line, name, stations } of lines) {
+    let entry: Entry = { line, name, stations: [] };
+    if (batch.length === LINES_MAX) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(entry);
+    bytes += sizeOf(line, name);
+    for (const station of stations) {
+      const sent = stationToWire(station, sentStations.has(station.code));
+      const size = sizeOf(station.code, station.name, ...(sent.also ?? []));
+      if (bytes + size > BYTES_MAX && entry.stations.length > 0) {
+        yield batch;
+        entry = { line, name, stations: [] };
+        [batch, bytes] = [[entry], sizeOf(line, name)];
+      }
+      entry.stations.push(sent);
+      bytes += size;
+      sentStations.add(station.code);
+    }
+  }
+  if (batch.length > 0) yield batch;
+}
+
+const stationToWire = ({ code, name, also = [] }: Station, isKnown: boolean): pb.Station.$Properties =>
+  isKnown || also.length === 0 ? { code, name } : { code, name, also: [...also] };
+
+/** An upper bound on the encoded size: three bytes of UTF-8 per UTF-16 code unit, plus framing. */
+const sizeOf = (...texts: readonly string[]): number =>
+  texts.reduce((sum, text) => sum + 3 * text.length + 4, 8);

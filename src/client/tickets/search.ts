@@ -1,0 +1,202 @@
+/**
+ * Searches for trains: finds the lines that serve both stations, queries each line, and merges the offers by departure time. If a
+ * name matches several stations, every pair is queried. A `wider` search also includes stations whose names begin with the given
+ * name, but only for trains that do not stop at an exact match.
+ */
+import { RailkvError } from '../../proto/errors.js';
+import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
+import { PLACEMENT, TICKETS } from '../../proto/services.js';
+import type { ReadLevel } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Deadline } from '../delivery/deadline.js';
+import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';
+import type { Placement } from '../routing/placement.js';
+import { offerFrom, stationLinesFrom } from './ticket-results.js';
+import type {
+  Offer,
+  SearchRequest,
+  SearchResult,
+  Station,
+  StationLines,
+  UnansweredLine,
+} from './ticket-types.js';
+
+/**
+ * The maximum number of prefix matches per name in a wider search. Each pair of stations costs a query to every line that serves
+ * both.
+ */
+const WIDER_MAX = 12;
+
+/** The query that is sent to one line. */
+interface LineQuery {
+  readonly line: string;
+  readonly fromStation: string;
+  readonly toStation: string;
+  readonly date: string;
+  readonly train: string;
+}
+
+export class Search {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+    private readonly reads: Reads,
+  ) {}
+
+  async run(request: SearchRequest): Promise<SearchResult> {
+    const deadline = this.context.readDeadline(request);
+    const level = request.read ?? 'stale';
+    const { wider = false } = request;
+    const found = await this.stations([...new Set([request.from, request.to])], deadline, level, wider);
+    const [from, to] = [matchStations(found, request.from), matchStations(found, request.to)];
+    const queries = queriesFor(request, from.known, to.known);
+    const asked = await Promise.allSettled(queries.map((query) => this.#line(query, level, deadline)));
+    deadline.throwIfEnded();
+    const result = merge(queries, asked);
+    if (!wider) return result;
+    const notSearched = [...from.tooMany, ...to.tooMany];
+    return { ...result, offers: closestMatches(result.offers, from.known, to.known), notSearched };
+  }
+
+  async stations(
+    asked: readonly string[],
+    deadline: Deadline,
+    level: ReadLevel = 'stale',
+    wider = false,
+  ): Promise<readonly StationLines[]> {
+    const request = { stations: [...asked], level: LEVELS[level], wider };
+    const response = await this.placement.read(PLACEMENT.findStations, request, deadline);
+    return response.stations.map(stationLinesFrom);
+  }
+
+  /** Queries one line. A line that has been split is queried one range after another. */
+  async #line(query: LineQuery, level: ReadLevel, deadline: Deadline): Promise<readonly Offer[]> {
+    const offers: Offer[] = [];
+    const end = prefixEnd(lineKey(query.line));
+    let at = lineKey(query.line);
+    for (;;) {
+      const { response, route } = await this.reads.at(at, level, deadline, TICKETS.queryLine, (read) => ({
+        ...query,
+        ...read,
+      }));
+      const asOf = asOfFrom(response.asOf);
+      for (const offer of response.offers) offers.push(offerFrom(offer, asOf));
+      if (route.range.end.length === 0 || compareKeys(route.range.end, end) >= 0) return offers;
+      at = route.range.end;
+    }
+  }
+}
+
+interface KnownStation {
+  readonly station: Station;
+  readonly lines: readonly string[];
+  readonly wider: boolean;
+}
+
+interface MatchedStations {
+  readonly known: readonly KnownStation[];
+  readonly tooMany: readonly Station[];
+}
+
+/**
+ * Returns the stations that match a code or name.
+ * @throws RailkvError STATION_NOT_FOUND, with suggestions of similar names.
+ */
+function matchStations(found: readonly StationLines[], asked: string): MatchedStations {
+  const answers = found.filter((answer) => answer.asked === asked);
+  const known = answers.flatMap(({ station, lines, wider = false }) =>
+    station === undefined ? [] : [{ station, lines, wider }],
+  );
+  if (known.length > 0) {
+    const wider = known.filter((each) => each.wider).sort((a, b) => b.lines.length - a.lines.length);
+    return {
+      known: [...known.filter((each) => !each.wider), ...wider.slice(0, WIDER_MAX)],
+      tooMany: wider.slice(WIDER_MAX).map(({ station }) => station),
+    };
+  }
+  const near = answers.flatMap((answer) => answer.near).map(({ code, name }) => `${name} (${code})`);
+  const hint = near.length === 0 ? '' : `; did you mean ${near.join(', ')}?`;
+  throw new RailkvError('STATION_NOT_FOUND', `no station is called ${asked}, by code or by name${hint}`, {
+    metadata: { station: asked, near: near.join(', ') },
+  });
+}
+
+function queriesFor(
+  { date, train = '' }: SearchRequest,
+  from: readonly KnownStation[],
+  to: readonly KnownStation[],
+): readonly LineQuery[] {
+  return from.flatMap((origin) =>
+    to.flatMap((destination) =>
+      origin.station.code === destination.station.code
+        ? []
+        : origin.lines
+            .filter((line) => destination.lines.includes(line))
+            .map((line) => ({
+              line,
+              fromStation: origin.station.code,
+              toStation: destination.station.code,
+              date,
+              train,
+            })),
+    ),
+  );
+}
+
+/** For each train, keeps only the offers whose stations match the requested names most exactly. */
+function closestMatches(
+  offers: readonly Offer[],
+  from: readonly KnownStation[],
+  to: readonly KnownStation[],
+): readonly Offer[] {
+  const isWider = (known: readonly KnownStation[], code: string): boolean =>
+    known.some(({ station, wider }) => wider && station.code === code);
+  const distance = (offer: Offer): number =>
+    Number(isWider(from, offer.from.station)) + Number(isWider(to, offer.to.station));
+  const nameOf = ({ run }: Offer): string => `${run.line}/${run.train}/${run.date}`;
+  const least = new Map<string, number>();
+  for (const offer of offers)
+    least.set(nameOf(offer), Math.min(distance(offer), least.get(nameOf(offer)) ?? Infinity));
+  return offers.filter((offer) => distance(offer) === least.get(nameOf(offer)));
+}
+
+/** Merges the results of all lines. Throws the first error if no line responded. */
+function merge(
+  queries: readonly LineQuery[],
+  asked: readonly PromiseSettledResult<readonly Offer[]>[],
+): SearchResult {
+  const offers: Offer[] = [];
+  const unanswered: UnansweredLine[] = [];
+  let ageMs = 0;
+  let firstError: Error | undefined;
+  asked.forEach((result, at) => {
+    if (result.status === 'fulfilled') {
+      offers.push(...result.value);
+      for (const offer of result.value) ageMs = Math.max(ageMs, offer.asOf.ageMs);
+      return;
+    }
+    const reason: unknown = result.reason;
+    if (!(reason instanceof RailkvError)) throw reason instanceof Error ? reason : new Error(String(reason));
+    firstError ??= reason;
+    unanswered.push({ line: queries[at]?.line ?? '', reason: reason.reason, message: reason.message });
+  });
+  if (firstError !== undefined && unanswered.length === queries.length) throw firstError;
+  return { offers: offers.sort(byDeparture), unanswered, ageMs };
+}
+
+/** A total order, so that the result does not depend on which line responded first. */
+function byDeparture(a: Offer, b: Offer): number {
+  return (
+    a.departureMs - b.departureMs ||
+    compareText(a.run.train, b.run.train) ||
+    compareText(a.run.date, b.run.date) ||
+    compareText(a.run.line, b.run.line) ||
+    a.from.stop - b.from.stop ||
+    a.to.stop - b.to.stop
+  );
+}
+
+function compareText(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}

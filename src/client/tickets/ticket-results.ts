@@ -1,0 +1,252 @@
+/** Converts between the protobuf messages of the Tickets service and the SDK's plain types. */
+import { RailkvError } from '../../proto/errors.js';
+import { pb } from '../../proto/index.js';
+import type { AsOf } from '../call-options.js';
+import { asOfFrom } from '../delivery/reads.js';
+import { ledgerFieldsFrom } from '../orders/money-results.js';
+import type {
+  ClassInventory,
+  Coach,
+  Line,
+  Offer,
+  OfferStop,
+  Order,
+  OrderState,
+  RunDetail,
+  RunKey,
+  RunPlan,
+  RunSummary,
+  Station,
+  StationLines,
+  StopTime,
+  StopUse,
+  Ticket,
+} from './ticket-types.js';
+
+type Maybe<T> = T | null | undefined;
+
+function runKeyFrom(run: Maybe<pb.RunKey.$Properties>): RunKey {
+  return { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' };
+}
+
+export function offerFrom(offer: pb.TrainOffer.$Properties, asOf: AsOf): Offer {
+  return {
+    run: runKeyFrom(offer.run),
+    ...endsFrom(offer, offer.timezone),
+    departureMs: offer.departureMs ?? 0,
+    arrivalMs: offer.arrivalMs ?? 0,
+    timezone: offer.timezone ?? '',
+    open: offer.open ?? false,
+    classes: (offer.classes ?? []).map((each) => ({
+      class: each.class ?? '',
+      seatsLeft: each.seatsLeft ?? 0,
+      seatsTotal: each.seatsTotal ?? 0,
+    })),
+    asOf,
+  };
+}
+
+interface End {
+  readonly station: Maybe<string>;
+  readonly name: Maybe<string>;
+  readonly stop: Maybe<number>;
+  readonly timezone: Maybe<string>;
+  readonly use: Maybe<pb.StopUse>;
+}
+
+function endFrom({ station, name, stop, timezone, use }: End): OfferStop {
+  const asked = stopUseFrom(use);
+  return {
+    station: station ?? '',
+    name: name ?? '',
+    stop: stop ?? 0,
+    ...(timezone && { timezone }),
+    ...((asked === 'phone' || asked === 'driver') && { onRequest: asked }),
+  };
+}
+
+/** @param timezone The fallback for a node that does not return the time zones of individual stops. */
+function endsFrom(
+  trip: pb.TrainOffer.$Properties | pb.Order.$Properties,
+  timezone: Maybe<string>,
+): { from: OfferStop; to: OfferStop } {
+  return {
+    from: endFrom({
+      station: trip.fromStation,
+      name: trip.fromName,
+      stop: trip.fromStop,
+      timezone: trip.fromTimezone || timezone,
+      use: trip.boarding,
+    }),
+    to: endFrom({
+      station: trip.toStation,
+      name: trip.toName,
+      stop: trip.toStop,
+      timezone: trip.toTimezone || timezone,
+      use: trip.alighting,
+    }),
+  };
+}
+
+const STOP_USES: Readonly<Record<StopUse, pb.StopUse>> = {
+  none: pb.StopUse.STOP_USE_NONE,
+  phone: pb.StopUse.STOP_USE_PHONE,
+  driver: pb.StopUse.STOP_USE_DRIVER,
+};
+
+const stopUseFrom = (use: Maybe<pb.StopUse>): StopUse | undefined =>
+  use ? (['none', 'phone', 'driver'] as const).find((word) => STOP_USES[word] === use) : undefined;
+
+export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
+  if (!order) throw new RailkvError('INTERNAL', "the node's response contains no order");
+  const state = orderState(order.state);
+  const { from, to } = endsFrom(order, undefined);
+  return {
+    reference: order.reference ?? '',
+    run: runKeyFrom(order.ref?.run),
+    orderId: order.ref?.orderId ?? '',
+    state,
+    class: order.class ?? '',
+    from,
+    to,
+    tickets: (order.tickets ?? []).map(ticketFrom),
+    createdMs: order.createdMs ?? 0,
+    departureMs: order.departureMs ?? 0,
+    arrivalMs: order.arrivalMs ?? 0,
+    ...(state === 'held' && { holdUntilMs: order.deadlineMs ?? 0 }),
+    ...ledgerFieldsFrom(order),
+  };
+}
+
+function ticketFrom(ticket: pb.Ticket.$Properties): Ticket {
+  return {
+    passengerId: ticket.passengerId ?? '',
+    coach: ticket.coach ?? 0,
+    seat: ticket.seat ?? '',
+    state: orderState(ticket.state),
+  };
+}
+
+function orderState(state: Maybe<string>): OrderState {
+  switch (state) {
+    case 'held':
+    case 'sold':
+    case 'expired':
+    case 'cancelled':
+    case 'refunded':
+      return state;
+    default:
+      throw new RailkvError(
+        'INTERNAL',
+        `the node returned the unknown order state ${state}: upgrade this client`,
+      );
+  }
+}
+
+export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
+  return {
+    run: runKeyFrom(response.run),
+    stops: response.stops.map(stopFrom),
+    coaches: response.coaches.map(coachFrom),
+    dayStartMs: response.dayStartMs,
+    timezone: response.timezone,
+    open: response.open,
+    planVersion: response.planVersion,
+    inventory: response.inventory.map(inventoryFrom),
+    asOf: asOfFrom(response.asOf),
+  };
+}
+
+function stopFrom(stop: pb.StopTime.$Properties): StopTime {
+  const [boarding, alighting] = [stopUseFrom(stop.boarding), stopUseFrom(stop.alighting)];
+  return {
+    station: stop.station ?? '',
+    name: stop.name ?? '',
+    arrivalS: stop.arrivalS ?? 0,
+    departureS: stop.departureS ?? 0,
+    ...(boarding && { boarding }),
+    ...(alighting && { alighting }),
+    ...(stop.timezone && { timezone: stop.timezone }),
+  };
+}
+
+function coachFrom(coach: pb.Coach.$Properties): Required<Coach> {
+  return {
+    number: coach.number ?? 0,
+    class: coach.class ?? '',
+    rows: coach.rows ?? 0,
+    letters: coach.letters ?? '',
+    missing: [...(coach.missing ?? [])],
+    windows: coach.windows ?? '',
+    aisles: coach.aisles ?? '',
+  };
+}
+
+function inventoryFrom(inventory: pb.ClassInventory.$Properties): ClassInventory {
+  return {
+    class: inventory.class ?? '',
+    published: inventory.published ?? 0,
+    free: [...(inventory.free ?? [])],
+    held: [...(inventory.held ?? [])],
+    sold: [...(inventory.sold ?? [])],
+  };
+}
+
+export function runSummaryFrom(run: pb.RunSummary.$Properties): RunSummary {
+  return {
+    run: runKeyFrom(run.run),
+    fromName: run.fromName ?? '',
+    toName: run.toName ?? '',
+    departureMs: run.departureMs ?? 0,
+    arrivalMs: run.arrivalMs ?? 0,
+    stops: run.stops ?? 0,
+    ...(run.fromTimezone && { fromTimezone: run.fromTimezone }),
+    ...(run.toTimezone && { toTimezone: run.toTimezone }),
+    ...(run.closedStops && { closedStops: run.closedStops }),
+  };
+}
+
+export function lineFrom(line: pb.Line.$Properties): Line {
+  return { line: line.line ?? '', name: line.name ?? '', group: line.group ?? 0 };
+}
+
+export function stationLinesFrom(found: pb.StationLines.$Properties): StationLines {
+  const { station } = found;
+  return {
+    asked: found.asked ?? '',
+    lines: [...(found.lines ?? [])],
+    ...(station && { station: stationFrom(station) }),
+    near: (found.near ?? []).map(stationFrom),
+    ...(found.wider && { wider: true }),
+  };
+}
+
+function stationFrom({ code, name, also }: pb.Station.$Properties): Station {
+  return { code: code ?? '', name: name ?? '', ...((also ?? []).length > 0 && { also: [...(also ?? [])] }) };
+}
+
+export function publishFrom({ run, stops, coaches, dayStartMs, timezone }: RunPlan): pb.Publish.$Properties {
+  return {
+    run: { line: run.line, train: run.train, date: run.date },
+    stops: stops.map(({ station, name, arrivalS, departureS, boarding, alighting, timezone: own }) => ({
+      station,
+      name,
+      arrivalS,
+      departureS,
+      ...(boarding && { boarding: STOP_USES[boarding] }),
+      ...(alighting && { alighting: STOP_USES[alighting] }),
+      ...(own && { timezone: own }),
+    })),
+    coaches: coaches.map((coach) => ({
+      number: coach.number,
+      class: coach.class,
+      rows: coach.rows,
+      letters: coach.letters,
+      missing: [...(coach.missing ?? [])],
+      windows: coach.windows ?? '',
+      aisles: coach.aisles ?? '',
+    })),
+    dayStartMs,
+    timezone,
+  };
+}

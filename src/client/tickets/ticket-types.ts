@@ -1,0 +1,363 @@
+/** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
+import type { AsOf, ReadCallOptions } from '../call-options.js';
+import type { FailedNotification, OrderChange, OrderMoney } from '../orders/money-types.js';
+
+/** Identifies a run: one train on one date of origin. */
+export interface RunKey {
+  /** The id of the line, such as `jinghu`. */
+  readonly line: string;
+  /** The train number as published, such as `C2909/C2912`. A search finds such a train by either number. */
+  readonly train: string;
+  /** The date on which the train leaves its first stop, as `YYYY-MM-DD`. */
+  readonly date: string;
+}
+
+/** The parameters of `tickets.search`. */
+export interface SearchRequest extends ReadCallOptions {
+  /**
+   * The code or name of the departure station. A name that several stations share matches all of them. Case and accents are
+   * ignored unless two names differ only in them.
+   */
+  readonly from: string;
+  /** The code or name of the arrival station, which is matched like `from`. */
+  readonly to: string;
+  /**
+   * Also searches stations whose names begin with `from` or `to`, such as all stations of a city. They are offered only for
+   * trains that do not stop at an exact match.
+   */
+  readonly wider?: boolean;
+  /** The local date of departure from `from`, as `YYYY-MM-DD`. */
+  readonly date: string;
+  /** Limits the search to this train number. */
+  readonly train?: string;
+}
+
+/** The result of `tickets.search`. */
+export interface SearchResult {
+  /** The matching trains, sorted by departure time and then by train number. */
+  readonly offers: readonly Offer[];
+  /** The lines that did not respond in time, whose trains are missing from `offers`. Empty if the result is complete. */
+  readonly unanswered: readonly UnansweredLine[];
+  /** How out of date the stalest offer may be, in milliseconds. */
+  readonly ageMs: number;
+  /** With `wider`, the stations that were skipped because too many names matched. */
+  readonly notSearched?: readonly Station[];
+}
+
+/** A line whose trains are missing from a search result, because its query failed. */
+export interface UnansweredLine {
+  /** The id of the line, such as `jinghu`. */
+  readonly line: string;
+  /** The reason of the error (see docs/errors.md). */
+  readonly reason: string;
+  /** The message of the error. */
+  readonly message: string;
+}
+
+/** A train between two of its stops, with the seats that are available. */
+export interface Offer {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The stop at which the passenger boards. */
+  readonly from: OfferStop;
+  /** The stop at which the passenger alights. */
+  readonly to: OfferStop;
+  /** The departure time, in milliseconds since the epoch. */
+  readonly departureMs: number;
+  /** The arrival time, in milliseconds since the epoch. */
+  readonly arrivalMs: number;
+  /** The IANA time zone of the run's timetable. The local time zones of the two stops are in `from` and `to`. */
+  readonly timezone: string;
+  /** True if the run is on sale. */
+  readonly open: boolean;
+  /** The availability of each seat class. */
+  readonly classes: readonly ClassOffer[];
+  /** How fresh this data is. */
+  readonly asOf: AsOf;
+}
+
+/** The stop at one end of a journey. */
+export interface OfferStop {
+  /** The station's code. */
+  readonly station: string;
+  /** The display name. */
+  readonly name: string;
+  /** The stop's index in the run. It is needed because a train may serve a station twice. */
+  readonly stop: number;
+  /** The station's IANA time zone. */
+  readonly timezone?: string;
+  /** Present for a request stop. The passenger must phone the railway in advance (`phone`) or ask the staff on board (`driver`). */
+  readonly onRequest?: 'phone' | 'driver';
+}
+
+/** The availability of one seat class on a journey. */
+export interface ClassOffer {
+  /** The seat class: `second`, `first`, `business`, or another name from the coach layout. */
+  readonly class: string;
+  /** The number of seats that are free for the whole journey. */
+  readonly seatsLeft: number;
+  /** The number of seats that the train has in this class. */
+  readonly seatsTotal: number;
+}
+
+/** A passenger in a purchase. */
+export interface Passenger {
+  /** A stable pseudonym for the passenger's travel document (1 to 64 characters). */
+  readonly id: string;
+  /** The preferred kind of seat, which is not guaranteed. */
+  readonly preference?: 'window' | 'aisle';
+}
+
+/** The fields of an offer that a purchase needs. Every `Offer` is a `Trip`. */
+export interface Trip {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The stop at which the passenger boards. */
+  readonly from: { readonly station: string; readonly stop: number };
+  /** The stop at which the passenger alights. */
+  readonly to: { readonly station: string; readonly stop: number };
+}
+
+/**
+ * Selects the journey to buy: either an offer from `search`, or a train number, date and two stations, which the SDK looks up
+ * first.
+ */
+export type TripChoice =
+  | { readonly offer: Trip }
+  | { readonly train: string; readonly date: string; readonly from: string; readonly to: string };
+
+/** The parameters of `tickets.buy`. */
+export type BuyRequest = TripChoice & {
+  /** The seat class, such as `second`. */
+  readonly class: string;
+  /** The 1 to 5 passengers. Either all of them get a seat or none does. A string is a passenger id without a seat preference. */
+  readonly passengers: readonly (Passenger | string)[];
+};
+
+/** The parameters of `tickets.hold`. */
+export type HoldRequest = BuyRequest & {
+  /** How long the seats are held, in milliseconds. */
+  readonly holdMs: number;
+};
+
+/** The state of an order or ticket. A hold ends as `sold`, `expired` or `cancelled`, and a sold ticket can become `refunded`. */
+export type OrderState = 'held' | 'sold' | 'expired' | 'cancelled' | 'refunded';
+
+/** One passenger's seat in an order. */
+export interface Ticket {
+  /** The id of the passenger. */
+  readonly passengerId: string;
+  /** The number of the coach. */
+  readonly coach: number;
+  /** The row and letter of the seat, such as `23B`. */
+  readonly seat: string;
+  /** The state of this ticket, which differs from the order's after a partial refund. */
+  readonly state: OrderState;
+}
+
+/** A purchase or hold of seats on one run. */
+export interface Order {
+  /** The printable order reference (`line/train/date/id`), which all later calls on this order take. */
+  readonly reference: string;
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The id of the order, which is the request id of the purchase. */
+  readonly orderId: string;
+  /** The state of the order. */
+  readonly state: OrderState;
+  /** The seat class, such as `second`. */
+  readonly class: string;
+  /** The stop at which the passenger boards. */
+  readonly from: OfferStop;
+  /** The stop at which the passenger alights. */
+  readonly to: OfferStop;
+  /** One ticket for each passenger. */
+  readonly tickets: readonly Ticket[];
+  /** When the order was placed, in milliseconds since the epoch. */
+  readonly createdMs: number;
+  /** The departure time, in milliseconds since the epoch. */
+  readonly departureMs: number;
+  /** The arrival time, in milliseconds since the epoch. */
+  readonly arrivalMs: number;
+  /** When the hold expires, in milliseconds since the epoch. Present only in the state `held`. */
+  readonly holdUntilMs?: number;
+  /** The price, payment and refunds. Absent if the order has no price. */
+  readonly money?: OrderMoney;
+  /** The change history. Absent if notifications are not enabled. */
+  readonly changes?: readonly OrderChange[];
+  /** The revision up to which notifications are finished: delivered, given up, or not needed. */
+  readonly told?: number;
+  /** The notifications whose delivery was given up. */
+  readonly untold?: readonly FailedNotification[];
+}
+
+/**
+ * The final outcome of a command that failed with UNKNOWN: it succeeded (`done`), was rejected (`refused`), or never ran
+ * (`never`).
+ */
+export type Settlement =
+  | { readonly outcome: 'done'; readonly order?: Order }
+  | { readonly outcome: 'refused'; readonly reason: string; readonly message: string }
+  /** The command never ran and can no longer run. */
+  | { readonly outcome: 'never' };
+
+/** One stop in a run's timetable. */
+export interface StopTime {
+  /** The station's code. */
+  readonly station: string;
+  /** The display name. */
+  readonly name: string;
+  /** The arrival time in seconds since `dayStartMs`. It exceeds 86,400 on later days. */
+  readonly arrivalS: number;
+  /** The departure time in seconds since `dayStartMs`. */
+  readonly departureS: number;
+  /** Restricts boarding. By default any passenger may board. */
+  readonly boarding?: StopUse;
+  /** Restricts alighting. By default any passenger may alight. */
+  readonly alighting?: StopUse;
+  /**
+   * The station's IANA time zone, which defaults to the run's. It determines the local departure date, but does not affect stop
+   * times.
+   */
+  readonly timezone?: string;
+}
+
+/**
+ * A restriction on boarding or alighting at a stop.
+ * - `none`: not allowed. Such journeys are neither offered nor sold.
+ * - `phone`: sold, but the passenger must phone the railway in advance.
+ * - `driver`: sold, but the passenger must arrange it with the staff on board.
+ */
+export type StopUse = 'none' | 'phone' | 'driver';
+
+/** The seat layout of one coach. Each row has one seat for each of `letters`, except for the seats in `missing`. */
+export interface Coach {
+  /** The number of the coach. */
+  readonly number: number;
+  /** The seat class, such as `second`. */
+  readonly class: string;
+  /** The number of rows. Rows are numbered from 1. */
+  readonly rows: number;
+  /** The seat letters of a row, such as `ABCDF`. */
+  readonly letters: string;
+  /** The seats that do not exist, such as `['1A']`. */
+  readonly missing?: readonly string[];
+  /** The letters of the window seats. */
+  readonly windows?: string;
+  /** The letters of the aisle seats. */
+  readonly aisles?: string;
+}
+
+/** The timetable and seat layout of a run, as passed to `tickets.publish`. */
+export interface RunPlan {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The 2 to 256 stops, in order of travel. */
+  readonly stops: readonly StopTime[];
+  /** The coaches of the train. */
+  readonly coaches: readonly Coach[];
+  /** The time from which stop times are counted, in milliseconds since the epoch. */
+  readonly dayStartMs: number;
+  /** The IANA time zone of the timetable. */
+  readonly timezone: string;
+}
+
+/** The seat counts of one class. Segment i lies between stops i and i + 1. On each segment, free + held + sold = published. */
+export interface ClassInventory {
+  /** The seat class, such as `second`. */
+  readonly class: string;
+  /** The total number of seats. */
+  readonly published: number;
+  /** The number of free seats on each segment. */
+  readonly free: readonly number[];
+  /** The number of held seats on each segment. */
+  readonly held: readonly number[];
+  /** The number of sold seats on each segment. */
+  readonly sold: readonly number[];
+}
+
+/** A run's plan with its current seat inventory. */
+export interface RunDetail extends RunPlan {
+  /** True if the run is on sale. */
+  readonly open: boolean;
+  /** The version of the run's plan. */
+  readonly planVersion: number;
+  /** The seat counts of each class. */
+  readonly inventory: readonly ClassInventory[];
+  /** How fresh this data is. */
+  readonly asOf: AsOf;
+}
+
+/** A run as listed by `tickets.runs`. */
+export interface RunSummary {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The name of the first stop. */
+  readonly fromName: string;
+  /** The name of the last stop. */
+  readonly toName: string;
+  /** The departure time, in milliseconds since the epoch. */
+  readonly departureMs: number;
+  /** The arrival time, in milliseconds since the epoch. */
+  readonly arrivalMs: number;
+  /** The number of stops. */
+  readonly stops: number;
+  /** The IANA time zone of the first stop. */
+  readonly fromTimezone?: string;
+  /** The IANA time zone of the last stop. */
+  readonly toTimezone?: string;
+  /** The number of intermediate stops at which boarding or alighting is not allowed. Absent if there are none. */
+  readonly closedStops?: number;
+}
+
+/** A station in the catalogue. */
+export interface Station {
+  /** A unique code, such as the railway's telegraph code. */
+  readonly code: string;
+  /** The display name. */
+  readonly name: string;
+  /** Up to 32 alternative names by which the station can be found, such as translations or platform names. */
+  readonly also?: readonly string[];
+}
+
+/** One result of `tickets.stations`. A name that several stations share yields one result for each station. */
+export interface StationLines {
+  /** The code or name that was looked up. */
+  readonly asked: string;
+  /** The matching station. Absent if none matches. */
+  readonly station?: Station;
+  /** The ids of the lines that serve the station. */
+  readonly lines: readonly string[];
+  /** If no station matches, stations with similar names, best match first. */
+  readonly near: readonly Station[];
+  /** True if the station matched only because its name begins with `asked`. */
+  readonly wider?: boolean;
+}
+
+/** A line to register. A line must be registered before runs are published on it. */
+export interface LineRegistration {
+  /** The id of the line, such as `jinghu`. It becomes part of keys and order references. */
+  readonly line: string;
+  /** The display name. */
+  readonly name: string;
+  /** Every station that a run of the line serves. Extra stations are harmless, but searches cannot find a station that is missing. */
+  readonly stations: readonly Station[];
+}
+
+/** A registered line. */
+export interface Line {
+  /** The id of the line, such as `jinghu`. */
+  readonly line: string;
+  /** The display name. */
+  readonly name: string;
+  /** The id of the Raft group. */
+  readonly group: number;
+}
+
+/** The result of `tickets.registerLines`. */
+export interface Registration {
+  /** The lines, in the order of the request. */
+  readonly lines: readonly Line[];
+  /** The number of Raft groups that this call created. */
+  readonly created: number;
+}

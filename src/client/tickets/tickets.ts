@@ -1,0 +1,199 @@
+/** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
+import { RailkvError } from '../../proto/errors.js';
+import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
+import { PLACEMENT, TICKETS } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
+import type { TicketsApi } from '../api.js';
+import type {
+  BuyerOption,
+  CallOptions,
+  CommandOptions,
+  ReadCallOptions,
+  SettleOptions,
+} from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Commands, ResultMapping } from '../delivery/commands.js';
+import type { Reads } from '../delivery/reads.js';
+import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
+import type { Placement } from '../routing/placement.js';
+import { type OrderCommands, requireOrderAddress } from './order-commands.js';
+import { registrationBatches } from './registration-batches.js';
+import type { Search } from './search.js';
+import { lineFrom, orderFrom, publishFrom, runDetailFrom, runSummaryFrom } from './ticket-results.js';
+import type {
+  BuyRequest,
+  HoldRequest,
+  Line,
+  LineRegistration,
+  Order,
+  Registration,
+  RunDetail,
+  RunKey,
+  RunPlan,
+  RunSummary,
+  SearchRequest,
+  SearchResult,
+  Settlement,
+  StationLines,
+} from './ticket-types.js';
+
+type OrderOptions = CommandOptions & BuyerOption;
+
+/** A registration waits for new groups to be created and to elect their leaders. */
+const REGISTRATION_TIMEOUT_MS = 30_000;
+
+export class Tickets implements TicketsApi {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+    private readonly commands: Commands,
+    private readonly reads: Reads,
+    private readonly searcher: Search,
+    private readonly orders: OrderCommands,
+  ) {}
+
+  search(request: SearchRequest): Promise<SearchResult> {
+    return this.searcher.run(request);
+  }
+
+  buy(request: BuyRequest & OrderOptions): Promise<Order> {
+    return this.orders.purchase(request, 0);
+  }
+
+  async hold(request: HoldRequest & OrderOptions): Promise<Order> {
+    if (!(request.holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
+    return this.orders.purchase(request, request.holdMs);
+  }
+
+  confirm(reference: string, options: OrderOptions = {}): Promise<Order> {
+    return this.orders.change(reference, (order) => ({ confirm: { order } }), options);
+  }
+
+  cancel(reference: string, options: OrderOptions = {}): Promise<Order> {
+    return this.orders.change(reference, (order) => ({ cancel: { order } }), options);
+  }
+
+  refund(
+    reference: string,
+    options: OrderOptions & { readonly passengers?: readonly string[] } = {},
+  ): Promise<Order> {
+    const passengerIds = [...(options.passengers ?? [])];
+    return this.orders.change(reference, (order) => ({ refund: { order, passengerIds } }), options);
+  }
+
+  async settle(reference: string, options: SettleOptions & BuyerOption = {}): Promise<Settlement> {
+    const { run, orderId } = requireOrderAddress(reference);
+    const { refusal, order } = await this.commands.settle(runSubject(run), orderId, options);
+    if (refusal?.reason === 'ABANDONED') return { outcome: 'never' };
+    if (refusal?.reason === 'REQUEST_EXPIRED') throw expiredError(reference);
+    if (refusal) return { outcome: 'refused', reason: refusal.reason ?? '', message: refusal.message ?? '' };
+    return order ? { outcome: 'done', order: orderFrom(order) } : { outcome: 'done' };
+  }
+
+  async order(reference: string, options: ReadCallOptions & BuyerOption = {}): Promise<Order> {
+    const { run, orderId } = requireOrderAddress(reference);
+    const key = runKey(run.line, run.train, run.date);
+    const deadline = this.context.readDeadline(options);
+    const { response } = await this.reads.at(
+      key,
+      options.read ?? 'session',
+      deadline,
+      TICKETS.getOrder,
+      ({ routed, read }) => ({
+        routed: { ...routed, buyer: options.buyer ?? '' },
+        read,
+        order: { run, orderId },
+      }),
+    );
+    return orderFrom(response.order);
+  }
+
+  async run(run: RunKey, options: ReadCallOptions = {}): Promise<RunDetail> {
+    const { line, train, date } = run;
+    const deadline = this.context.readDeadline(options);
+    const { response } = await this.reads.at(
+      runKey(line, train, date),
+      options.read ?? 'session',
+      deadline,
+      TICKETS.getRun,
+      (read) => ({ ...read, run: { line, train, date } }),
+    );
+    return runDetailFrom(response);
+  }
+
+  async *runs(
+    line: string,
+    options: ReadCallOptions & { readonly date?: string } = {},
+  ): AsyncGenerator<RunSummary, void, undefined> {
+    const end = prefixEnd(lineKey(line));
+    let at = lineKey(line);
+    let after = { train: '', date: '' };
+    for (;;) {
+      const { response, route } = await this.reads.at(
+        at,
+        options.read ?? 'stale',
+        this.context.readDeadline(options),
+        TICKETS.listRuns,
+        (read) => ({
+          ...read,
+          line,
+          date: options.date ?? '',
+          afterTrain: after.train,
+          afterDate: after.date,
+        }),
+      );
+      const page = response.runs.map(runSummaryFrom);
+      yield* page;
+      const last = page.at(-1)?.run;
+      if (response.more && last !== undefined) {
+        after = { train: last.train, date: last.date };
+        at = runKey(line, last.train, last.date);
+        continue;
+      }
+      if (route.range.end.length === 0 || compareKeys(route.range.end, end) >= 0) return;
+      at = route.range.end;
+    }
+  }
+
+  async lines(options: CallOptions = {}): Promise<readonly Line[]> {
+    const deadline = this.context.readDeadline(options);
+    const response = await this.placement.read(PLACEMENT.listLines, {}, deadline);
+    return response.lines.map(lineFrom);
+  }
+
+  stations(asked: readonly string[], options: ReadCallOptions = {}): Promise<readonly StationLines[]> {
+    return this.searcher.stations(asked, this.context.readDeadline(options), options.read);
+  }
+
+  async registerLines(lines: readonly LineRegistration[], options: CallOptions = {}): Promise<Registration> {
+    const deadline = this.context.commandDeadline({ timeoutMs: REGISTRATION_TIMEOUT_MS, ...options });
+    const registered = new Map<string, Line>();
+    let created = 0;
+    for (const batch of registrationBatches(lines)) {
+      const request = { lines: [...batch] };
+      const response = await this.placement.write(PLACEMENT.registerLines, request, deadline);
+      for (const line of response.lines.map(lineFrom)) registered.set(line.line, line);
+      created += response.created;
+    }
+    return { lines: lines.flatMap(({ line }) => registered.get(line) ?? []), created };
+  }
+
+  async publish(plan: RunPlan, options: CommandOptions = {}): Promise<void> {
+    const hasRules = plan.stops.some((stop) => stop.boarding || stop.alighting || stop.timezone);
+    if (hasRules)
+      await this.placement.requireLevel(
+        LEVEL_OF.stopRules,
+        'the run has boarding or alighting restrictions, or time zones for individual stops',
+        this.context.readDeadline(options),
+      );
+    await this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT);
+  }
+
+  async setSale(run: RunKey, open: boolean, options: CommandOptions = {}): Promise<void> {
+    const { line, train, date } = run;
+    const setSale = { run: { line, train, date }, open };
+    await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
+  }
+}
+
+const NO_RESULT: ResultMapping<void> = { result: () => {} };

@@ -1,0 +1,279 @@
+/**
+ * Dispatches one group's outbox tasks of one kind (payments or notifications) to consumers, at least once.
+ *
+ * A task is first dispatched when the order's last change is durable on the ack quorum. Any earlier, a buyer could be notified of
+ * a sale that the loss of a disk would undo. The task is then dispatched again, every minute or two, until a service records its
+ * result in the order. A consumer's acknowledgement therefore only ends a delivery, and never removes the task.
+ *
+ * The pending tasks are part of the replicated state. This class keeps only cursors and the tasks in flight, in memory, so a new
+ * leader simply starts from the beginning. It takes tasks from three sources, in this order: tasks that came back from a
+ * consumer, new tasks, and a periodic retry pass over all older tasks.
+ */
+import type { Clock } from '../../../env/env.js';
+import type { LogIndex } from '../../../raft/ids.js';
+import type { BucketId, RowKey } from '../../../store/state/bucket.js';
+import {
+  listOwed,
+  type OwedOrder,
+  owedOrder,
+  owedOrders,
+  runsToList,
+} from '../../../store/tickets/reads/outbox-reads.js';
+import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
+import type { TicketReplica } from '../commands/proposals.js';
+import { haltIfUnreadable } from '../replica/unreadable.js';
+import type { Consumer, Consumers, Kind } from './consumers.js';
+
+/** The time that a consumer has to acknowledge a task, and the interval between retry passes. */
+export const REDELIVERY_MS = 60_000;
+/** The delay before redelivery after a stream breaks, because the consumer may reconnect and still be working on the task. */
+const LOST_MS = 1_000;
+/** The most tasks that a group dispatches before other groups get their turn. */
+const TASKS_PER_TURN = 64;
+/** The most runs whose older orders are loaded in one turn. The number is small so that loading does not delay sales. */
+const LISTED_RUNS_MAX = 2;
+
+const WIRE: Readonly<Record<Kind, number>> = { money: 1, messages: 2 };
+
+/** Why a turn ended. */
+export type TurnResult = 'nothing to do' | 'no room' | 'turn over';
+
+interface Delivery {
+  readonly run: BucketId;
+  readonly key: RowKey;
+  readonly follower: Consumer;
+  readonly revoke: () => void;
+  /** When the task is revoked unless it has been acknowledged, on the monotonic clock. */
+  untilMs: number;
+  /** True if the order changed after it was dispatched. */
+  hasChanged: boolean;
+}
+
+interface Returned {
+  readonly run: BucketId;
+  readonly key: RowKey;
+  readonly tried?: Consumer;
+}
+
+export class GroupDispatcher {
+  #machine: TicketMachine | undefined;
+  /** The cursor for new tasks: every pending task up to this change number has been dispatched at least once. */
+  #cursor = 0;
+  /** The value of `#cursor` when the last retry pass began. The next pass stops there, so it skips recently dispatched tasks. */
+  #cursorAtLastPass = 0;
+  #pass: { at: number; readonly until: number } | undefined;
+  #nextPassMs: number;
+  readonly #inFlight = new Map<string, Delivery>();
+  #returned: Returned[] = [];
+  #isListing = false;
+  /** When the listing of each run began, oldest first. */
+  readonly #listedMs = new Map<BucketId, number>();
+
+  constructor(
+    readonly kind: Kind,
+    readonly replica: TicketReplica,
+    private readonly followers: Consumers,
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
+    /** Asks the owner to call `advance`, because there may be more tasks to dispatch. */
+    private readonly schedule: (handOut: GroupDispatcher) => void,
+  ) {
+    this.#nextPassMs = clock.monotonicMs() + REDELIVERY_MS;
+  }
+
+  /** Dispatches tasks until none is due, the consumers have no credit, or the turn is over. */
+  advance(): TurnResult {
+    try {
+      return this.#advance();
+    } catch (error) {
+      if (!haltIfUnreadable(this.replica, error)) throw error;
+      return 'nothing to do';
+    }
+  }
+
+  #advance(): TurnResult {
+    const { replica, kind, followers } = this;
+    if (!replica.isCurrentLeader || replica.divergence !== undefined) {
+      this.end();
+      return 'nothing to do';
+    }
+    // During a split the rows of the child may already be gone. The next machine lists what is left.
+    if (replica.machine.splitOrdered !== undefined) return 'nothing to do';
+    if (this.#machine !== replica.machine) this.#reset(replica.machine);
+    const { answerable } = replica.raft;
+    for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
+      if (!followers.hasCredit(kind)) return 'no room';
+      if (!this.#dispatchReturned(answerable) && !this.#dispatchNew(answerable)) {
+        this.#list();
+        const rest = this.#retry(answerable);
+        return rest === 'nothing to do' && this.#returned.length > 0 ? 'no room' : rest;
+      }
+    }
+    return 'turn over';
+  }
+
+  /** Revokes the tasks that timed out and schedules retries. Called about once a second. */
+  sweep(): void {
+    const nowMs = this.clock.monotonicMs();
+    for (const [name, { run, key, follower, untilMs, revoke }] of this.#inFlight) {
+      if (untilMs > nowMs) continue;
+      revoke();
+      this.#inFlight.delete(name);
+      this.#returned.push({ run, key, tried: follower });
+    }
+    if (this.#returned.length > 0 || nowMs >= this.#nextPassMs || this.#pass !== undefined)
+      this.schedule(this);
+  }
+
+  /** Revokes all tasks in flight, because this node has lost the leadership or is discarding this dispatcher. */
+  end(): void {
+    for (const { revoke } of this.#inFlight.values()) revoke();
+    this.#inFlight.clear();
+    this.#returned = [];
+    this.#machine = undefined;
+  }
+
+  #reset(machine: TicketMachine): void {
+    this.#machine = machine;
+    this.#cursor = 0;
+    this.#cursorAtLastPass = 0;
+    this.#pass = undefined;
+    this.#listedMs.clear();
+  }
+
+  /**
+   * Handles one task that came back from a consumer. A task that must go to a different consumer is skipped while that consumer
+   * has no credit, so that it does not block the rest.
+   * @returns false if there was nothing that could be handled
+   */
+  #dispatchReturned(answerable: LogIndex): boolean {
+    for (const [at, returned] of this.#returned.entries()) {
+      const owed = this.#machine && owedOrder(this.#machine, this.kind, returned);
+      // If it is not due, the task is complete, or it has changed and will be dispatched as a new task.
+      const isDue = owed !== undefined && owed.index <= answerable;
+      if (isDue && !this.#dispatch(owed, returned.tried)) continue;
+      this.#returned.splice(at, 1);
+      return true;
+    }
+    return false;
+  }
+
+  #dispatchNew(answerable: LogIndex): boolean {
+    for (;;) {
+      const owed = this.#next(this.#cursor);
+      if (owed === undefined || owed.index > answerable) return false;
+      this.#cursor = owed.number;
+      const given = this.#inFlight.get(nameOf(owed));
+      if (given === undefined) {
+        this.#dispatch(owed);
+        return true;
+      }
+      given.hasChanged = true;
+    }
+  }
+
+  /** Continues the retry pass over tasks that are still pending after a delivery. It leaves half of the credit for new tasks. */
+  #retry(answerable: LogIndex): TurnResult {
+    const nowMs = this.clock.monotonicMs();
+    if (this.#pass === undefined) {
+      if (nowMs < this.#nextPassMs) return 'nothing to do';
+      this.#nextPassMs = nowMs + REDELIVERY_MS;
+      this.#pass = { at: 0, until: this.#cursorAtLastPass };
+      this.#cursorAtLastPass = this.#cursor;
+    }
+    const pass = this.#pass;
+    for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
+      const owed = this.#next(pass.at);
+      if (owed === undefined || owed.number > pass.until) {
+        this.#pass = undefined;
+        return 'nothing to do';
+      }
+      if (!this.followers.hasRetryCredit(this.kind)) return 'no room';
+      pass.at = owed.number;
+      if (owed.index <= answerable && !this.#inFlight.has(nameOf(owed))) this.#dispatch(owed);
+    }
+    return 'turn over';
+  }
+
+  #next(after: number): OwedOrder | undefined {
+    return this.#machine && owedOrders(this.#machine, this.kind, after, 1)[0];
+  }
+
+  /** @returns false if no eligible consumer has credit */
+  #dispatch(owed: OwedOrder, tried?: Consumer): boolean {
+    const name = nameOf(owed);
+    const follower = this.followers.choose(this.kind, name, tried);
+    if (follower === undefined) return false;
+    const { run, key, buyer, order, sinceMs } = owed;
+    const again = tried !== undefined || sinceMs <= this.followers.lastDisconnectMs;
+    const revoke = follower.dispatch(
+      { kind: WIRE[this.kind], buyer, order, sinceMs, again },
+      { done: () => this.#done(name), lost: (orderly) => this.#lost(name, orderly) },
+    );
+    const untilMs = this.clock.monotonicMs() + REDELIVERY_MS;
+    this.#inFlight.set(name, { run, key, follower, revoke, untilMs, hasChanged: false });
+    return true;
+  }
+
+  /**
+   * Handles an acknowledgement. If the order changed during the delivery, it is dispatched again immediately, because the
+   * consumer saw only the old state. Otherwise a task that is still pending waits for a retry pass.
+   */
+  #done(name: string): void {
+    const given = this.#inFlight.get(name);
+    this.#inFlight.delete(name);
+    if (given?.hasChanged !== true) return;
+    this.#returned.push({ run: given.run, key: given.key });
+    this.schedule(this);
+  }
+
+  #lost(name: string, orderly: boolean): void {
+    const given = this.#inFlight.get(name);
+    if (given === undefined) return;
+    if (!orderly) {
+      given.untilMs = this.clock.monotonicMs() + LOST_MS;
+      return;
+    }
+    this.#inFlight.delete(name);
+    this.#returned.push({ run: given.run, key: given.key });
+    this.schedule(this);
+  }
+
+  /**
+   * Loads pending tasks that are only on disk, after a restart or because their queue was evicted from the cache. They all count
+   * as new tasks. A run is therefore listed from its beginning at most once in each retry interval.
+   */
+  #list(): void {
+    const machine = this.#machine;
+    if (this.#isListing || machine === undefined) return;
+    const nowMs = this.clock.monotonicMs();
+    for (const [run, ms] of this.#listedMs) {
+      if (ms + REDELIVERY_MS > nowMs) break;
+      this.#listedMs.delete(run);
+    }
+    const runs: BucketId[] = [];
+    for (const { run, isBegun } of runsToList(machine, this.kind)) {
+      if (!isBegun && this.#listedMs.has(run)) continue;
+      if (!isBegun) this.#listedMs.set(run, nowMs);
+      if (runs.push(run) === LISTED_RUNS_MAX) break;
+    }
+    if (runs.length > 0) void this.#listRuns(machine, runs);
+  }
+
+  async #listRuns(machine: TicketMachine, runs: readonly BucketId[]): Promise<void> {
+    const { replica } = this;
+    this.#isListing = true;
+    try {
+      await replica.load(machine.state.missingRuns(runs, 'orders'));
+      if (machine === replica.machine && machine.splitOrdered === undefined)
+        for (const run of runs) listOwed(machine, run);
+      this.schedule(this);
+    } catch (error) {
+      // Any other error means that the replica has closed or was split, and its next machine begins again.
+      haltIfUnreadable(replica, error);
+    } finally {
+      this.#isListing = false;
+    }
+  }
+}
+
+const nameOf = ({ run, key }: OwedOrder): string => `${run}\0${key}`;

@@ -1,0 +1,40 @@
+/**
+ * Wraps the `state` database so that the directory's format version is raised before the first row that needs the newer format is
+ * written. An older binary then refuses the directory instead of misreading it. For example, it would miss rows that hold several
+ * orders and mark their run as damaged, or rewrite an order without its payment data.
+ */
+import {
+  KEY_TREE_DIRECTORY_FORMAT,
+  LEDGER_DIRECTORY_FORMAT,
+  SHARED_ROWS_DIRECTORY_FORMAT,
+} from '../../proto/versions.js';
+import type { Engine } from '../engine.js';
+import { isKeysRow, isLedgerRow, isOrdersRow } from '../state/physical-key.js';
+import type { OpenIdentity } from './identity.js';
+
+/** Newest format first. Each format includes all older ones. */
+const NEEDS = [
+  { format: KEY_TREE_DIRECTORY_FORMAT, isRow: isKeysRow },
+  { format: LEDGER_DIRECTORY_FORMAT, isRow: isLedgerRow },
+  { format: SHARED_ROWS_DIRECTORY_FORMAT, isRow: isOrdersRow },
+];
+
+export function withFormatUpgrade(engine: Engine, identity: OpenIdentity): Engine {
+  return {
+    write: (ops, options) => {
+      const needed = NEEDS.find(
+        ({ format, isRow }) => identity.current.format < format && ops.some(({ key }) => isRow(key)),
+      );
+      if (needed === undefined) return engine.write(ops, options);
+      return identity.raiseFormat(needed.format).then(() => engine.write(ops, options));
+    },
+    getSync: (key) => engine.getSync(key),
+    getMany: (keys) => engine.getMany(keys),
+    scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
+    clear: (range) => engine.clear(range),
+    snapshot: () => engine.snapshot(),
+    sizeOf: (range) => engine.sizeOf(range),
+    compact: (range) => engine.compact(range),
+    close: () => engine.close(),
+  };
+}

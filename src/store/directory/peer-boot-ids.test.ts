@@ -1,0 +1,86 @@
+import { describe, expect, test } from 'vitest';
+import { DiskError } from '../memory/faults.js';
+import { MemoryDisk } from '../memory/memory-disk.js';
+import { newDisk, openNode, testEnv } from '../testing/world.js';
+import { PEERS_FILE, PeerBootIds } from './peer-boot-ids.js';
+
+const turns = async (): Promise<void> => {
+  for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
+};
+
+const FILE_BYTES = 2 * 64 * 1024;
+
+describe('the boot ids of peers', () => {
+  test('are persisted in batches, and survive a power cut', async () => {
+    const disk = new MemoryDisk();
+    const lives = await PeerBootIds.open(disk, testEnv());
+    lives.record('n2', { incarnation: 5, life: 77 });
+    expect(lives.isDurable('n2', 5)).toBe(false);
+    lives.record('n3', { incarnation: 2, life: 33 });
+    lives.record('n2', { incarnation: 6, life: 78 });
+    await turns();
+    expect([5, 6, 7].map((incarnation) => lives.isDurable('n2', incarnation))).toEqual([true, true, false]);
+    disk.crash();
+    const again = await PeerBootIds.open(disk, testEnv());
+    expect(again.of('n2')).toEqual({ incarnation: 6, life: 78 });
+    expect(again.of('n3')).toEqual({ incarnation: 2, life: 33 });
+    expect(again.isDurable('n3', 2)).toBe(true);
+    expect(again.of('n4')).toBeUndefined();
+  });
+
+  test('are not accepted before they are durable', async () => {
+    const disk = new MemoryDisk();
+    const lives = await PeerBootIds.open(disk, testEnv());
+    lives.record('n2', { incarnation: 5, life: 77 });
+    disk.crash();
+    await turns();
+    expect(lives.isDurable('n2', 5)).toBe(false);
+    expect((await PeerBootIds.open(disk, testEnv())).of('n2')).toBeUndefined();
+  });
+
+  test('the file is created if an older version or a crash left it missing or incomplete', async () => {
+    const disk = await newDisk();
+    await disk.removeFile(PEERS_FILE);
+    expect((await openNode(disk)).peerBootIds.of('n2')).toBeUndefined();
+    disk.crash();
+    await disk.removeFile(PEERS_FILE);
+    const file = await disk.openFile(PEERS_FILE, { create: true });
+    await file.write(0, new Uint8Array(100));
+    expect((await openNode(disk)).peerBootIds.of('n2')).toBeUndefined();
+  });
+
+  test('an unreadable file is rejected with the next step', async () => {
+    const disk = await newDisk();
+    for (const slot of [0, 1]) disk.flipFileBit(PEERS_FILE, slot * (FILE_BYTES / 2) * 8 + 200);
+    await expect(openNode(disk)).rejects.toMatchObject({
+      code: 'DAMAGED',
+      message: expect.stringContaining('delete the file') as string,
+    });
+  });
+
+  test('a failed write ends the process', async () => {
+    const disk = new MemoryDisk();
+    const env = testEnv();
+    const lives = await PeerBootIds.open(disk, env);
+    disk.hooks = {
+      ...disk.hooks,
+      fail: ({ kind }) => (kind === 'fileWrite' ? new DiskError('EIO', 'a write failed') : undefined),
+    };
+    lives.record('n2', { incarnation: 5, life: 77 });
+    await turns();
+    expect(env.fatals).toHaveLength(1);
+    expect(lives.isDurable('n2', 5)).toBe(false);
+  });
+
+  test('the oldest peers are dropped when the file is full', async () => {
+    const lives = await PeerBootIds.open(new MemoryDisk(), testEnv());
+    const name = (at: number): string => `node-${'x'.repeat(100)}-${at}`;
+    for (let at = 0; at < 1_000; at += 1) lives.record(name(at), { incarnation: 1, life: at + 1 });
+    await turns();
+    expect(lives.of(name(0))).toBeUndefined();
+    expect(lives.isDurable(name(999), 1)).toBe(true);
+    lives.record(name(0), { incarnation: 1, life: 1 });
+    await turns();
+    expect(lives.isDurable(name(0), 1)).toBe(true);
+  });
+});

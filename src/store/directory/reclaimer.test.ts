@@ -1,0 +1,102 @@
+/** Disk space of deleted rows comes back, on the real database: the one in memory has none to give. */
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { BoundedRange, Engine } from '../engine.js';
+import { LevelDisk } from '../level/level-disk.js';
+import { testEnv } from '../testing/world.js';
+import { piecesOf } from './range-pieces.js';
+import { type Holding, Reclaimer } from './reclaimer.js';
+
+const MIB = 1 << 20;
+const ROW_BYTES = 16 << 10;
+let directory: string;
+let engine: Engine;
+
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'railkv-reclaim-'));
+  engine = await new LevelDisk(directory).openEngine('state', { create: true });
+});
+afterEach(async () => {
+  await engine.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+const all = (line: string): BoundedRange => ({ gte: Buffer.from(line), lt: Buffer.from(`${line}~`) });
+
+async function fill(line: string, bytes: number): Promise<void> {
+  const rows = Array.from({ length: bytes / ROW_BYTES }, (_, i) => ({
+    type: 'put' as const,
+    key: Buffer.from(`${line}/G${String(i).padStart(6, '0')}`),
+    value: randomBytes(ROW_BYTES),
+  }));
+  await engine.write(rows, { sync: false });
+  await engine.compact(all(line)); // out of memory
+}
+
+const onDisk = (): number => {
+  const folder = join(directory, 'state');
+  const tables = readdirSync(folder).filter((name) => name.endsWith('.ldb'));
+  return tables.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
+};
+
+/** One look, to its end. */
+async function look(holdings: readonly Holding[], worthBytes = 4 * MIB): Promise<Reclaimer> {
+  const env = testEnv();
+  const clock = {
+    ...env.clock,
+    after: (_ms: number, run: () => void) => {
+      run();
+      return { cancel() {} };
+    },
+  };
+  const reclaimer = new Reclaimer({ env: { ...env, clock }, engine, holdings: () => holdings, worthBytes });
+  reclaimer.sweep(0);
+  await reclaimer.settled();
+  return reclaimer;
+}
+
+describe('disk space', () => {
+  test('of deleted rows is freed, and live rows stay', async () => {
+    await fill('jinghu', 12 * MIB);
+    await fill('huning', 2 * MIB);
+    await engine.clear(all('jinghu'));
+    expect(onDisk()).toBeGreaterThan(13 * MIB);
+    const holdings = [
+      { owner: 'nobody', ranges: [all('jinghu')], liveBytes: 0 },
+      { owner: 'group 2', ranges: [all('huning')], liveBytes: 2 * MIB },
+    ];
+    const { reclaimedBytes } = await look(holdings);
+    expect(reclaimedBytes).toBeGreaterThan(11 * MIB);
+    expect(onDisk()).toBeLessThan(3 * MIB);
+    expect(await engine.scan(all('huning'), 1_000, 1e9)).toHaveLength((2 * MIB) / ROW_BYTES);
+  });
+
+  test('is not compacted if little would be freed', async () => {
+    await fill('jinghu', 6 * MIB);
+    const before = onDisk();
+    expect(await look([{ owner: 'group 2', ranges: [all('jinghu')], liveBytes: 4 * MIB }])).toMatchObject({
+      reclaimedBytes: 0,
+    });
+    await engine.clear(all('jinghu'));
+    expect(await look([{ owner: 'nobody', ranges: [all('jinghu')], liveBytes: 0 }], 8 * MIB)).toMatchObject({
+      reclaimedBytes: 0,
+    });
+    expect(onDisk()).toBe(before);
+  });
+
+  test('is compacted in pieces that cover the whole range', async () => {
+    await fill('jinghu', 12 * MIB);
+    const pieces: BoundedRange[] = [];
+    for await (const piece of piecesOf(engine, all('j'), 2 * MIB)) pieces.push(piece);
+    expect(pieces.length).toBeGreaterThanOrEqual(3);
+    expect(pieces[0]?.gte).toEqual(all('j').gte);
+    expect(pieces.at(-1)?.lt).toEqual(all('j').lt);
+    for (const [at, { gte, lt }] of pieces.entries()) {
+      expect(await engine.sizeOf({ gte, lt })).toBeLessThanOrEqual(4 * MIB);
+      if (at > 0) expect(gte).toEqual(pieces[at - 1]?.lt);
+    }
+  });
+});

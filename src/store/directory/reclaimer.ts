@@ -1,0 +1,145 @@
+/**
+ * Frees the disk space of deleted rows.
+ *
+ * LevelDB's compaction is driven by writes and not by deletions. The rows of a replica that moved away, removed orders and old
+ * log entries therefore stay on disk while little is written near them. The reclaimer periodically compares each range's size on
+ * disk with its live data, and compacts ranges that are mostly deleted. It works in pieces with long pauses, because sales use
+ * the same disk.
+ */
+import type { Env } from '../../env/env.js';
+import type { BoundedRange, Engine } from '../engine.js';
+import { piecesOf } from './range-pieces.js';
+
+/** The key ranges of one owner, and the size of the live data in them. */
+export interface Holding {
+  readonly owner: string;
+  readonly ranges: readonly BoundedRange[];
+  readonly liveBytes: number;
+}
+
+export interface ReclaimerParts {
+  readonly env: Env;
+  readonly engine: Engine;
+  /** Returns the holdings whose live size is currently known. */
+  readonly holdings: () => readonly Holding[];
+  /** Nothing is compacted until at least this many bytes can be freed. */
+  readonly worthBytes: number;
+}
+
+const ALL: BoundedRange = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
+const CHECK_INTERVAL_MS = 60_000;
+/** How much is compacted in one step. */
+const PIECE_BYTES = 16 << 20;
+const AGAIN_MS = 15 * 60_000;
+/** The pause after each step, as a multiple of the time that the step took. */
+const REST = 4;
+
+export class Reclaimer {
+  /** The bytes freed since the process started. */
+  reclaimedBytes = 0;
+  /** The size of the database on disk as of the last check. */
+  diskBytes = 0;
+  #nextCheckMs = 0;
+  #running: Promise<void> | undefined;
+  #stopped = false;
+  #endRest: (() => void) | undefined;
+  /** The deleted bytes of each owner as last measured. They are kept because many small amounts together can justify a compaction. */
+  readonly #deleted = new Map<string, { readonly ranges: readonly BoundedRange[]; readonly bytes: number }>();
+  /**
+   * The size of each holding after its last compaction. It counts as live for `REDELIVERY_MS`, because it may belong to a damaged
+   * replica or be pinned by a snapshot, and compacting it again would be futile.
+   */
+  readonly #left = new Map<string, { readonly bytes: number; readonly atMs: number }>();
+
+  constructor(private readonly parts: ReclaimerParts) {}
+
+  /** Starts a check if one is due. Call it periodically. */
+  sweep(nowMs: number): void {
+    if (this.#running !== undefined || this.#stopped || nowMs < this.#nextCheckMs) return;
+    this.#running = this.#check().finally(() => {
+      this.#running = undefined;
+      this.#nextCheckMs = this.parts.env.clock.monotonicMs() + CHECK_INTERVAL_MS;
+    });
+  }
+
+  /** Resolves once the check in progress, if any, has finished. */
+  async settled(): Promise<void> {
+    await this.#running;
+  }
+
+  /** Resolves once no compaction is running. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#endRest?.();
+    await this.#running;
+  }
+
+  async #check(): Promise<void> {
+    this.diskBytes = await this.parts.engine.sizeOf(ALL);
+    for (const { owner, ranges, liveBytes } of this.parts.holdings()) {
+      const size = await this.#sizeOf(ranges);
+      const live = Math.max(liveBytes, this.#leftOf(owner));
+      if (size > 2 * live) this.#deleted.set(owner, { ranges, bytes: size - live });
+      else this.#deleted.delete(owner);
+    }
+    const found = [...this.#deleted];
+    const deleted = found.reduce((sum, [, { bytes }]) => sum + bytes, 0);
+    if (deleted < this.parts.worthBytes) return;
+    this.#deleted.clear();
+    for (const range of joined(found.flatMap(([, { ranges }]) => ranges)))
+      for await (const piece of piecesOf(this.parts.engine, range, PIECE_BYTES)) {
+        if (this.#stopped) return;
+        await this.#compact(piece);
+      }
+    const atMs = this.parts.env.clock.monotonicMs();
+    for (const [owner, { ranges }] of found)
+      this.#left.set(owner, { bytes: await this.#sizeOf(ranges), atMs });
+    const before = this.diskBytes;
+    this.diskBytes = await this.parts.engine.sizeOf(ALL);
+    // Measure the whole database, because compacting a piece also compacts neighbouring keys in the same files.
+    const freedBytes = Math.max(0, before - this.diskBytes);
+    this.reclaimedBytes += freedBytes;
+    this.parts.env.log.info({ freedBytes }, 'disk space of deleted rows reclaimed');
+  }
+
+  #leftOf(owner: string): number {
+    const left = this.#left.get(owner);
+    return left !== undefined && this.parts.env.clock.monotonicMs() - left.atMs < AGAIN_MS ? left.bytes : 0;
+  }
+
+  async #compact(piece: BoundedRange): Promise<void> {
+    const { engine, env } = this.parts;
+    const beganMs = env.clock.monotonicMs();
+    await engine.compact(piece);
+    await this.#rest(REST * (env.clock.monotonicMs() - beganMs));
+  }
+
+  async #sizeOf(ranges: readonly BoundedRange[]): Promise<number> {
+    let size = 0;
+    for (const range of ranges) size += await this.parts.engine.sizeOf(range);
+    return size;
+  }
+
+  #rest(forMs: number): Promise<void> {
+    if (this.#stopped) return Promise.resolve();
+    return new Promise((resolve) => {
+      const timer = this.parts.env.clock.after(forMs, resolve);
+      this.#endRest = () => {
+        timer.cancel();
+        resolve();
+      };
+    });
+  }
+}
+
+/** Merges adjacent ranges, because every compaction call flushes LevelDB's write buffer. */
+function joined(ranges: readonly BoundedRange[]): BoundedRange[] {
+  const sorted = [...ranges].sort((a, b) => Buffer.compare(a.gte, b.gte));
+  const whole: BoundedRange[] = [];
+  for (const range of sorted) {
+    const last = whole.at(-1);
+    if (last === undefined || Buffer.compare(last.lt, range.gte) < 0) whole.push(range);
+    else if (Buffer.compare(last.lt, range.lt) < 0) whole[whole.length - 1] = { gte: last.gte, lt: range.lt };
+  }
+  return whole;
+}

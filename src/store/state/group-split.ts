@@ -1,0 +1,174 @@
+/**
+ * Splits a group in the `state` database. One synced batch writes the parent's dirty rows, its applied index and the child's
+ * first rows. No other row moves, because the database key of a row does not contain its group.
+ */
+
+import { fail } from '../../env/invariant.js';
+import type { KeyRange } from '../../proto/range-map.js';
+import type { GroupId } from '../../raft/ids.js';
+import { verifyChecksum, withChecksum } from '../checksum.js';
+import type { Op } from '../engine.js';
+import { toLatin1 } from '../latin1.js';
+import { StoreError } from '../store-error.js';
+import type { BucketId, RowKey } from './bucket.js';
+import {
+  type BucketDigest,
+  type CutDigests,
+  decodeBucketDigest,
+  EMPTY_BUCKET,
+  minusRow,
+  plusRow,
+} from './bucket-digest.js';
+import { addDigest, type Digest, rowHash, sameDigest, subtractDigest, ZERO_DIGEST } from './digest.js';
+import type { GroupMeta, GroupSeed } from './group-meta.js';
+import type { GroupState, Position } from './group-state.js';
+import { digestOp } from './loaded-bucket.js';
+import {
+  bucketCutAt,
+  decodeDigestKey,
+  digestKey,
+  ownedSpans,
+  owns,
+  rowKey,
+  TABLE_DIGESTS,
+} from './physical-key.js';
+import { metaOp, type StateStore } from './state-store.js';
+
+export interface FirstRow {
+  readonly bucket: BucketId;
+  readonly row: RowKey;
+  readonly value: Uint8Array;
+}
+
+export interface SplitRequest {
+  readonly applied: Position;
+  /** The changes to the parent's metadata. Its new range ends where the child's begins. */
+  readonly parent: Partial<GroupMeta> & Pick<GroupMeta, 'range' | 'epoch'>;
+  /** The child's metadata. Its `applied` is ignored, because the child starts at the position of the split. */
+  readonly child: GroupSeed;
+  /** The child's own first rows (of its group bucket). */
+  readonly rows: readonly FirstRow[];
+  /** If the split cuts the key tree: the digests of its two parts, which the state machine has already written. */
+  readonly keys?: CutDigests | undefined;
+}
+
+/**
+ * @param chain the chain checksum at the start of the child's log. If undefined, the child gets no replica here and its rows are
+ *   deleted.
+ */
+export async function split(
+  state: StateStore,
+  parent: GroupState,
+  request: SplitRequest,
+  chain: number | undefined,
+): Promise<void> {
+  const { child, applied } = request;
+  const old = parent.meta.range;
+  assertCut(old, request.parent.range, child.range);
+  const cut = bucketCutAt(child.range.start);
+  const elsewhere = await digestsOf(state, parent, child.group, child.range, cut);
+  while (cut !== undefined && request.keys === undefined && !parent.isLoaded(cut)) await parent.load(cut); // nothing is awaited between this check and its use
+  const ops: Op[] = [];
+  const meta = parent.beginCheckpoint(applied, request.parent, ops);
+  let moved = elsewhere;
+  if (cut !== undefined) {
+    const part = request.keys ?? partOf(parent, cut, child.group, child.range);
+    moved = addDigest(moved, part.moves.digest);
+    ops.push(digestOp(digestKey(cut, old), part.stays));
+    if (chain !== undefined) ops.push(digestOp(digestKey(cut, child.range), part.moves));
+  }
+  let born: GroupMeta | undefined;
+  if (chain !== undefined) {
+    const first = firstRows(request.rows, child.group, child.range, ops);
+    born = { ...child, applied, chain, digest: addDigest(moved, first) };
+    ops.push(metaOp(born));
+  }
+  await parent.finishCheckpoint({ ...meta, digest: subtractDigest(meta.digest, moved) }, ops);
+  parent.narrow();
+  state.adopt(parent.meta);
+  if (born !== undefined) {
+    state.adopt(born);
+    return;
+  }
+  // Claim the range until it is cleared. Otherwise a replica that is installed there meanwhile would lose its rows.
+  state.claim(child.group, [child.range]);
+  await state.remove(child.group);
+}
+
+function assertCut(old: KeyRange, left: KeyRange, right: KeyRange): void {
+  const same = (a: Uint8Array, b: Uint8Array) => toLatin1(a) === toLatin1(b);
+  if (!same(old.start, left.start) || !same(left.end, right.start) || !same(old.end, right.end))
+    fail('a split cuts the range of the parent in two');
+}
+
+/**
+ * Sums the digests of the buckets that move to the child as a whole. Each bucket is counted once, although queries may load and
+ * unload buckets meanwhile. The buckets that stay are summed too, as a check against the group's digest, because a digest row
+ * that the scan missed would make the child's digest permanently wrong.
+ * @throws StoreError DAMAGED
+ */
+async function digestsOf(
+  state: StateStore,
+  parent: GroupState,
+  child: GroupId,
+  range: KeyRange,
+  cut: BucketId | undefined,
+): Promise<Digest> {
+  const spans = ownedSpans(child, range);
+  let all = ZERO_DIGEST;
+  let moving = ZERO_DIGEST;
+  const counted = new Set<BucketId>();
+  const count = (bucket: BucketId, { digest }: BucketDigest): void => {
+    counted.add(bucket);
+    all = addDigest(all, digest);
+    if (bucket !== cut && owns(spans, bucket, '')) moving = addDigest(moving, digest);
+  };
+  for (const { id, summary } of parent.loadedBuckets()) count(id, summary);
+  for await (const { key, value } of state.rowsOf(TABLE_DIGESTS, parent.spans)) {
+    const bucket = decodeDigestKey(key);
+    if (bucket === undefined || counted.has(bucket)) continue;
+    const bytes = verifyChecksum(key, value);
+    const digest = bytes === undefined ? undefined : decodeBucketDigest(bytes);
+    if (digest === undefined)
+      throw new StoreError('DAMAGED', `the digest at ${Buffer.from(key).toString('hex')} is corrupt`);
+    count(bucket, digest);
+  }
+  if (!sameDigest(all, parent.digest()))
+    throw new StoreError(
+      'DAMAGED',
+      `the digests of the buckets of group ${parent.group} do not add up to its own`,
+    );
+  return moving;
+}
+
+/** Computes the digests of the two parts of a loaded bucket that the split cuts, such as a line's index. */
+function partOf(parent: GroupState, bucket: BucketId, child: GroupId, range: KeyRange): CutDigests {
+  const spans = ownedSpans(child, range);
+  const loaded = parent.bucket(bucket);
+  if (loaded === undefined) fail('a bucket that is cut is loaded');
+  let stays = loaded.summary;
+  let moves = EMPTY_BUCKET;
+  for (const [row, hash] of loaded.rowHashes()) {
+    if (!owns(spans, bucket, row)) continue;
+    stays = minusRow(stays, hash);
+    moves = plusRow(moves, hash);
+  }
+  return { stays, moves };
+}
+
+function firstRows(rows: readonly FirstRow[], child: GroupId, range: KeyRange, ops: Op[]): Digest {
+  const spans = ownedSpans(child, range);
+  const buckets = new Map<BucketId, BucketDigest>();
+  for (const { bucket, row, value } of rows) {
+    if (!owns(spans, bucket, row)) fail(`a first row of group ${child} is not its own`);
+    const key = rowKey(bucket, row);
+    ops.push({ type: 'put', key, value: withChecksum(key, value) });
+    buckets.set(bucket, plusRow(buckets.get(bucket) ?? EMPTY_BUCKET, rowHash(key, value)));
+  }
+  let sum = ZERO_DIGEST;
+  for (const [bucket, digest] of buckets) {
+    ops.push(digestOp(digestKey(bucket, range), digest));
+    sum = addDigest(sum, digest.digest);
+  }
+  return sum;
+}

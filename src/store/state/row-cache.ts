@@ -1,0 +1,200 @@
+/**
+ * The node's cache of decoded rows: runs, nodes of key trees and outbox queues of all replicas, evicted by recency across the node.
+ *
+ * The cache holds no data itself. It only orders the items that state machines hold, adds up their weights, and asks the least
+ * recently used ones to leave. Eviction happens only in `trim`, which the node calls between entries, so an item never disappears
+ * in the middle of a state transition. Between two calls the cache may therefore exceed its limit.
+ */
+import type { Clock } from '../../env/env.js';
+
+/** Something that a state machine has decoded and can decode again. */
+export interface CacheItem {
+  /** The approximate size in memory. It is asked again at the first `trim` after each use. */
+  weigh(): number;
+  /** Encodes pending changes and drops the decoded form. @returns false if the item has to stay for now */
+  evict(): boolean;
+}
+
+/**
+ * Outbox queues are evicted separately from rows, because a queue that is evicted is listed again only after a minute. If rows
+ * could push queues out, every busy node with a full cache would deliver its messages late.
+ */
+export type CachePool = 'rows' | 'outbox';
+
+/** The part of the limit that outbox queues may take. */
+const OUTBOX_FRACTION = 0.25;
+
+/** An item's position in the recency order. */
+export class CacheEntry {
+  older: CacheEntry | undefined;
+  newer: CacheEntry | undefined;
+  bytes = 0;
+  /** True if the item was used after `bytes` was taken. */
+  isStale = true;
+  isRemoved = false;
+
+  constructor(
+    readonly item: CacheItem,
+    readonly owner: CacheOwner,
+    private readonly list: RecencyList,
+  ) {}
+
+  /** Makes the item the most recently used one. */
+  use(): void {
+    if (!this.isRemoved) this.list.use(this);
+  }
+
+  /** Takes the item out of the cache without calling `evict`. */
+  remove(): void {
+    if (this.isRemoved) return;
+    this.isRemoved = true;
+    this.list.remove(this);
+  }
+}
+
+class RecencyList {
+  bytes = 0;
+  #oldest: CacheEntry | undefined;
+  #newest: CacheEntry | undefined;
+
+  use(entry: CacheEntry): void {
+    entry.isStale = true;
+    if (entry === this.#newest) return;
+    this.#unlink(entry);
+    entry.older = this.#newest;
+    if (this.#newest === undefined) this.#oldest = entry;
+    else this.#newest.newer = entry;
+    this.#newest = entry;
+  }
+
+  remove(entry: CacheEntry): void {
+    this.bytes -= entry.bytes;
+    this.#unlink(entry);
+  }
+
+  #unlink(entry: CacheEntry): void {
+    const { older, newer } = entry;
+    if (older !== undefined) older.newer = newer;
+    if (newer !== undefined) newer.older = older;
+    if (entry === this.#oldest) this.#oldest = newer;
+    if (entry === this.#newest) this.#newest = older;
+    entry.older = undefined;
+    entry.newer = undefined;
+  }
+
+  removeAllOf(owner: CacheOwner): void {
+    for (let entry = this.#oldest; entry !== undefined; ) {
+      const next = entry.newer;
+      if (entry.owner === owner) entry.remove();
+      entry = next;
+    }
+  }
+
+  /** @returns the number of items evicted */
+  trim(bytesMax: number): number {
+    // The entries that were used since the last call are the newest ones, so an idle node does no work here.
+    for (let entry = this.#newest; entry?.isStale; entry = entry.older) {
+      const bytes = entry.item.weigh();
+      this.bytes += bytes - entry.bytes;
+      entry.bytes = bytes;
+      entry.isStale = false;
+    }
+    // The newest item stays even if it exceeds the limit by itself, because it would otherwise be loaded again for every entry.
+    const spared = bytesMax > 0 ? this.#newest : undefined;
+    let evicted = 0;
+    let kept: CacheEntry | undefined;
+    while (this.bytes > bytesMax) {
+      // An eviction may remove further entries, so the position is looked up again each time.
+      const entry = kept === undefined || kept.isRemoved ? this.#oldest : kept.newer;
+      if (entry === undefined || entry === spared) break;
+      if (entry.owner.evict(entry)) evicted += 1;
+      else kept = entry;
+    }
+    return evicted;
+  }
+}
+
+/** One state machine's access to the cache. */
+export class CacheOwner {
+  #isClosed = false;
+
+  /** @param onFault called if one of its items fails to encode its changes */
+  constructor(
+    private readonly cache: RowCache,
+    private readonly onFault: (error: unknown) => void,
+  ) {}
+
+  add(item: CacheItem, pool: CachePool = 'rows'): CacheEntry {
+    const entry = new CacheEntry(item, this, this.cache.pools[pool]);
+    if (this.#isClosed) entry.isRemoved = true;
+    entry.use();
+    return entry;
+  }
+
+  hit(): void {
+    this.cache.hits += 1;
+  }
+
+  /** Counts a miss, and the time that `load` takes to read and decode. */
+  miss<T>(load: () => T): T {
+    const { cache } = this;
+    const startMs = cache.clock.monotonicMs();
+    const loaded = load();
+    cache.countMiss(cache.clock.monotonicMs() - startMs);
+    return loaded;
+  }
+
+  evict(entry: CacheEntry): boolean {
+    try {
+      if (!entry.item.evict()) return false;
+    } catch (error) {
+      this.onFault(error);
+    }
+    entry.remove();
+    return true;
+  }
+
+  /** Removes all of its items without calling `evict`. */
+  close(): void {
+    this.#isClosed = true;
+    for (const list of Object.values(this.cache.pools)) list.removeAllOf(this);
+  }
+}
+
+export class RowCache {
+  readonly pools: Readonly<Record<CachePool, RecencyList>> = {
+    rows: new RecencyList(),
+    outbox: new RecencyList(),
+  };
+  hits = 0;
+  misses = 0;
+  evictions = 0;
+  /** The time spent reading and decoding rows on misses. */
+  loadMs = 0;
+
+  constructor(
+    readonly bytesMax: number,
+    readonly clock: Pick<Clock, 'monotonicMs'>,
+  ) {}
+
+  /** The weight of all items as of the last `trim`. */
+  get bytes(): number {
+    return this.pools.rows.bytes + this.pools.outbox.bytes;
+  }
+
+  owner(onFault: (error: unknown) => void): CacheOwner {
+    return new CacheOwner(this, onFault);
+  }
+
+  countMiss(loadMs: number): void {
+    this.misses += 1;
+    this.loadMs += loadMs;
+  }
+
+  /** Evicts the least recently used items until the rest fit. Never call it while an entry is being applied. */
+  trim(bytesMax = this.bytesMax): void {
+    const { rows, outbox } = this.pools;
+    this.evictions += outbox.trim(bytesMax * OUTBOX_FRACTION);
+    this.evictions += rows.trim(Math.max(bytesMax - outbox.bytes, bytesMax * (1 - OUTBOX_FRACTION)));
+  }
+}

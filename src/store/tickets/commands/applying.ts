@@ -1,0 +1,31 @@
+/** The context in which a command is applied: its sender, the effective time and the log position. */
+
+import type { EntryEvents } from '../entry-events.js';
+import type { TicketState } from '../ticket-state.js';
+import type { CommandHash } from './command-hash.js';
+
+/** The context that all commands of an entry share. */
+export interface Applying {
+  readonly state: TicketState;
+  readonly nowMs: number;
+  readonly group: number;
+  readonly index: number;
+  /** Undefined from format 10 on. */
+  readonly events: EntryEvents | undefined;
+  /** Whether GetOutcome extends the lifetime of the record that it returns. In entries of older formats it does not. */
+  readonly keepsOutcomes: boolean;
+  /** Whether new orders of a run share rows. In entries of older formats each order gets its own row. */
+  readonly sharesRows: boolean;
+  /** Whether a caller on this node waits for the answers. */
+  readonly needsAnswers: boolean;
+}
+
+/** The context of one command whose fields, key range and request id have been checked. */
+export interface ApplyingCommand extends Applying {
+  readonly caller: string;
+  readonly requestId: string;
+  readonly notAfterMs: number;
+  readonly hash: CommandHash;
+  /** The row key of its request id. */
+  readonly rowKey: string;
+}

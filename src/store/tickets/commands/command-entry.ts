@@ -1,0 +1,173 @@
+/**
+ * Encodes and decodes a log entry that holds a batch of commands. The leader of a ticket group writes it, and every replica reads
+ * it.
+ */
+import { pb } from '../../../proto/index.js';
+import {
+  COLUMNS_ENTRY_FORMAT,
+  LEDGER_ENTRY_FORMAT,
+  LONG_RUNS_ENTRY_FORMAT,
+  STOP_RULES_ENTRY_FORMAT,
+  TIME_ENTRY_FORMAT,
+} from '../../../proto/versions.js';
+import type { BucketId } from '../../state/bucket.js';
+import { runBucket } from '../buckets.js';
+import { CALLER_LENGTH_MAX } from '../limits.js';
+import { commandProblem, commandRun } from './command.js';
+import { type CommandHash, commandHash } from './command-hash.js';
+import { dropLedger } from './ledger-rules.js';
+import { dropStopRules, isOfLongRun } from './plan-rules.js';
+import { PurchaseColumns, readPurchases } from './purchase-columns.js';
+
+export interface Sender {
+  readonly caller: string;
+  /** The seller who acts on behalf of the caller. It is empty if the caller acts directly. */
+  readonly seller: string;
+}
+
+export class CommandEntry {
+  readonly #commands: pb.EnvelopedCommand.$Properties[] = [];
+  readonly #purchases = new PurchaseColumns();
+  /** The last caller that passed validation. It is cached because a caller's purchases usually arrive together. */
+  #validCaller = '';
+
+  constructor(
+    private readonly format: number,
+    private readonly rangeVersion: number,
+  ) {}
+
+  /**
+   * @param bytes the encoded command as it was received
+   * @param purchase the decoded and validated command if it is a purchase, otherwise undefined
+   */
+  add(
+    { caller, seller }: Sender,
+    bytes: Uint8Array,
+    maybeDone: boolean,
+    purchase: pb.Command.$Properties | undefined,
+  ): void {
+    const { format, rangeVersion } = this;
+    const purchases = this.#purchases;
+    if (purchase !== undefined && format >= COLUMNS_ENTRY_FORMAT && this.#isValid(caller)) {
+      purchases.add(caller, seller, maybeDone, purchase, bytes);
+      return;
+    }
+    const command: pb.EnvelopedCommand.$Properties = { caller, epoch: { rangeVersion }, command: bytes };
+    // The field is omitted when it is empty, so that such commands are encoded exactly as older versions encode them.
+    if (seller !== '') command.seller = seller;
+    if (maybeDone && format >= TIME_ENTRY_FORMAT) command.maybeDone = true;
+    if (purchases.count > 0) command.place = purchases.count;
+    this.#commands.push(command);
+  }
+
+  #isValid(caller: string): boolean {
+    if (caller !== this.#validCaller && CALLER.test(caller)) this.#validCaller = caller;
+    return caller === this.#validCaller;
+  }
+
+  encode(envelope: {
+    readonly timeMs: number;
+    readonly latestMs: number;
+    readonly nameDigest: boolean;
+    /** Whether orders record their changes so that buyers can be notified. Entries of older formats ignore it. */
+    readonly notes?: boolean;
+  }): Uint8Array {
+    const { format, rangeVersion } = this;
+    const commands = this.#commands;
+    const purchases = this.#purchases;
+    const entry: pb.CommandEntry.$Properties = { format, ...envelope, commands };
+    if (purchases.count > 0) entry.purchases = purchases.finish(rangeVersion);
+    return pb.CommandEntry.encode(entry).finish();
+  }
+}
+
+export interface DecodedEntry {
+  readonly format: number;
+  readonly timeMs: number;
+  readonly latestMs: number;
+  readonly commands: readonly DecodedCommand[];
+  readonly nameDigest: boolean;
+  readonly notes: boolean;
+  readonly migrateKeys: boolean;
+  readonly split: pb.SplitOrder.$Properties | undefined;
+}
+
+export interface DecodedCommand {
+  readonly caller: string;
+  readonly rangeVersion: number;
+  /** Whether this request id was sent before, with the same or another `notAfterMs`. */
+  readonly maybeDone: boolean;
+  readonly hash: CommandHash;
+  /** Undefined if the command is invalid. */
+  readonly command: pb.Command.$Properties | undefined;
+  /** The bucket of the command's run. Undefined for a command on a plain key. */
+  readonly bucket: BucketId | undefined;
+}
+
+/** @returns undefined if the data is not a valid CommandEntry. Every replica reaches the same result. */
+export function decodeCommandEntry(data: Uint8Array): DecodedEntry | undefined {
+  try {
+    const entry = pb.CommandEntry.decode(data);
+    const { format, timeMs, latestMs, commands, nameDigest, notes, migrateKeys, split, purchases } = entry;
+    if (!Number.isSafeInteger(timeMs)) return undefined;
+    const others = commands.map((each) => decodeOne(each, format));
+    return {
+      format,
+      timeMs,
+      latestMs,
+      commands: purchases ? inOrder(readPurchases(purchases, format), others, commands) : others,
+      nameDigest,
+      notes,
+      migrateKeys,
+      split: split ?? undefined,
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Merges an entry's purchases and other commands back into their order of arrival.
+ * @param places for each of `others`, how many purchases precede it
+ */
+export function inOrder<T>(
+  purchases: readonly T[],
+  others: readonly T[],
+  places: readonly pb.EnvelopedCommand.$Properties[],
+): readonly T[] {
+  if (others.length === 0) return purchases;
+  const all: T[] = [];
+  let bought = 0;
+  for (const [at, other] of others.entries()) {
+    const place = places[at]?.place ?? 0;
+    for (; bought < place && bought < purchases.length; bought += 1) all.push(purchases[bought]!);
+    all.push(other);
+  }
+  return all.concat(purchases.slice(bought));
+}
+
+const CALLER = new RegExp(`^\\P{Cs}{0,${CALLER_LENGTH_MAX}}$`, 'u');
+
+function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): DecodedCommand {
+  const bytes = enveloped.command ?? new Uint8Array();
+  const caller = enveloped.caller ?? '';
+  let command: pb.Command.$Properties | undefined;
+  try {
+    command = pb.Command.decode(bytes);
+    if (command.publish && format < STOP_RULES_ENTRY_FORMAT) dropStopRules(command.publish);
+    if (format < LEDGER_ENTRY_FORMAT) dropLedger(command);
+    if (format < LONG_RUNS_ENTRY_FORMAT && isOfLongRun(command)) command = undefined;
+    else if (!CALLER.test(caller) || commandProblem(command) !== undefined) command = undefined;
+  } catch {
+    command = undefined;
+  }
+  const run = command === undefined ? undefined : commandRun(command);
+  return {
+    caller,
+    rangeVersion: enveloped.epoch?.rangeVersion ?? 0,
+    maybeDone: enveloped.maybeDone ?? false,
+    hash: commandHash(bytes),
+    command,
+    bucket: run === undefined ? undefined : runBucket(run.line ?? '', run.train ?? '', run.date ?? ''),
+  };
+}

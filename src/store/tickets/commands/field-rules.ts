@@ -1,0 +1,63 @@
+/** Validation of single fields: names (of lines, trains, stations, classes and passengers), dates and counts. */
+import type { pb } from '../../../proto/index.js';
+import { memoiseLastRun } from '../../../proto/last-run.js';
+import { NAME_LENGTH_MAX } from '../limits.js';
+
+/** An invalid field of a request. It becomes an INVALID_REQUEST error before proposing, or a refusal at apply time. */
+export interface Problem {
+  readonly field: string;
+  readonly message: string;
+}
+
+export function countProblem(
+  field: string,
+  value: number | null | undefined,
+  min: number,
+  max: number,
+): Problem | undefined {
+  const count = value ?? 0;
+  if (Number.isSafeInteger(count) && count >= min && count <= max) return undefined;
+  return { field, message: `must be ${min} to ${max}` };
+}
+
+/**
+ * 1 to 64 characters, which is at most the 256 bytes of UTF-8 that a key component may have. Control characters are excluded, and
+ * so are lone surrogates, because two names with them could encode to the same key. Unicode never changes these two categories,
+ * so all Node.js versions agree.
+ */
+const NAME = /^[^\p{Cc}\p{Cs}]{1,64}$/u;
+const DATE = /^\d{4}-\d{2}-\d{2}$/;
+const ZERO = 0x30;
+const DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+export const isName = (text: string | null | undefined): text is string => NAME.test(text ?? '');
+
+const twoDigits = (text: string, at: number): number =>
+  10 * (text.charCodeAt(at) - ZERO) + text.charCodeAt(at + 1) - ZERO;
+
+export function isDate(text: string | null | undefined): text is string {
+  if (!text || !DATE.test(text)) return false;
+  const year = 100 * twoDigits(text, 0) + twoDigits(text, 2);
+  const month = twoDigits(text, 5);
+  const day = twoDigits(text, 8);
+  const leap = month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+  return day >= 1 && day <= (DAYS[month - 1] ?? 0) + (leap ? 1 : 0);
+}
+
+export function nameProblem(field: string, text: string | null | undefined): Problem | undefined {
+  if (isName(text)) return undefined;
+  return { field, message: `must be 1 to ${NAME_LENGTH_MAX} printable characters` };
+}
+
+const isRun = memoiseLastRun((line, train, date) => isName(line) && isName(train) && isDate(date));
+
+export function runProblem(
+  field: string,
+  run: pb.RunKey.$Properties | null | undefined,
+): Problem | undefined {
+  if (!run) return { field, message: 'is missing' };
+  if (isRun(run.line ?? '', run.train ?? '', run.date ?? '')) return undefined;
+  if (!isName(run.line)) return nameProblem(`${field}.line`, run.line);
+  if (!isName(run.train)) return nameProblem(`${field}.train`, run.train);
+  return { field: `${field}.date`, message: 'must be a date such as 2026-12-01' };
+}

@@ -1,0 +1,136 @@
+/**
+ * Commands with which services report on an order: its payment, its refunds and its notifications.
+ *
+ * They carry no request id. They are idempotent, because the order itself shows whether each was applied. They also never expire,
+ * because rejecting a late retry would report "never done" for something that may have been done.
+ */
+import { fail } from '../../../env/invariant.js';
+import type { pb } from '../../../proto/index.js';
+import { reportOf } from '../../../proto/order-reports.js';
+import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from '../limits.js';
+import { BACK, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from '../orders/money.js';
+import { orderState } from '../orders/order.js';
+import { CHANGES, recordDelivery } from '../orders/order-history.js';
+import { type OrderEvent, transitionFor } from '../orders/order-states.js';
+import { applyStep, changed } from '../orders/order-steps.js';
+import type { OrderRecord } from '../requests/request-record.js';
+import type { Run } from '../runs/run.js';
+import type { Applying } from './applying.js';
+import { findOrder, isRecord, show } from './order-commands.js';
+import { type Result, refuse } from './refusals.js';
+
+export function report(at: Applying, caller: string, run: Run, command: pb.Command.$Properties): Result {
+  const record = findOrder(at, caller, run, reportOf(command)?.order);
+  if (!isRecord(record)) return record;
+  return note(at, run, record, command) ?? (at.needsAnswers ? show(run, record) : {});
+}
+
+/** @returns a refusal, or undefined on success */
+function note(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  { openPayment, paid, unpaid, moneyBack, told }: pb.Command.$Properties,
+): Result | undefined {
+  if (paid) return notePaid(at, run, record, paid);
+  if (told) return noteTold(at, run, record, told);
+  if (openPayment) return noteOpen(at, run, record, openPayment.payment ?? '');
+  if (moneyBack) return noteMoneyBack(at, run, record, moneyBack);
+  if (!unpaid) fail('unknown kind of payment or notification command');
+  if (record.outcome.order.money?.payment === unpaid.payment) follow(at, run, record, 'Unpaid');
+  return undefined;
+}
+
+/** Applies the state transition for an event. @returns whether the order changed, or a refusal */
+function follow(at: Applying, run: Run, record: OrderRecord, on: OrderEvent, amount = 0): Result | boolean {
+  const { order } = record.outcome;
+  const step = transitionFor(order, orderState(order), on);
+  if (typeof step === 'string') return refuse(step);
+  if (step !== undefined) applyStep(at, run, record, step, { amount });
+  return step !== undefined;
+}
+
+/** An order has only one payment. An attempt to open another changes nothing, and the returned order names the first. */
+function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string): Result | undefined {
+  const done = follow(at, run, record, 'OpenPayment');
+  if (typeof done === 'object') return done;
+  if (done) (record.outcome.order.money ?? fail('a payment of an order without a price')).payment = payment;
+  return undefined;
+}
+
+/**
+ * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too
+ * many of those. An amount already recorded for this payment is not counted again, but any excess over it is.
+ */
+function notePaid(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  paid: pb.Paid.$Properties,
+): Result | undefined {
+  const { order } = record.outcome;
+  const { payment = '', amount = 0, currency = '' } = paid as pb.Paid;
+  const money = order.money ?? priceOf(currency, []);
+  const surplus = amount - receivedBy(money, payment, currency);
+  if (surplus === amount && fits(money, paid)) {
+    const step = transitionFor(order, orderState(order), 'Paid');
+    if (typeof step === 'object') {
+      money.payment = payment;
+      money.paid += amount;
+      applyStep(at, run, record, step, { amount });
+      return undefined;
+    }
+  }
+  if (surplus > 0) {
+    if (money.debts.length >= ORDER_DEBTS_MAX) return refuse('TOO_MANY_DEBTS');
+    order.money = money;
+    at.state.useLedger();
+    money.debts.push(debtOf(payment, surplus, currency, at.nowMs, true));
+    if (currency === money.currency) money.paid += surplus;
+    changed(at, run, record, CHANGES.owedBack, { amount: surplus });
+  }
+  // The order's own payment completed without buying the tickets, so it is closed.
+  if (money.payment === payment) follow(at, run, record, 'Unpaid');
+  return undefined;
+}
+
+/** Records the result of a refund. A completed refund may still bounce days later, and a failed one may be retried under a new id. */
+function noteMoneyBack(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  said: pb.MoneyBack.$Properties,
+): Result | undefined {
+  const debt = record.outcome.order.money?.debts[(said.debt ?? 0) - 1];
+  if (debt === undefined) return refuse('DEBT_NOT_FOUND');
+  const refund = said.refund ?? '';
+  const failure = cut(said.failure ?? '');
+  const isSame = debt.refund === refund;
+  const isNew =
+    debt.state === OWED || (failure === '' ? debt.state === FAILED && !(isSame && refund !== '') : isSame);
+  const state = failure === '' ? BACK : FAILED;
+  if (!isNew || debt.state === state) return undefined;
+  Object.assign(debt, { state, refund, failure });
+  changed(at, run, record, failure === '' ? CHANGES.moneyBack : CHANGES.refundFailed, {
+    amount: debt.amount,
+  });
+  return undefined;
+}
+
+function noteTold(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  { revision, failure }: pb.Told.$Properties,
+): Result | undefined {
+  const { history: news } = record.outcome.order;
+  if (news === undefined || (revision ?? 0) > news.changes.length) return refuse('CHANGE_NOT_FOUND');
+  if (recordDelivery(news, revision ?? 0, cut(failure ?? ''))) changed(at, run, record);
+  return undefined;
+}
+
+/** Truncates at a character boundary, because half of a surrogate pair cannot be encoded. */
+const cut = (text: string): string =>
+  text.length <= FAILURE_LENGTH_MAX
+    ? text
+    : [...text.slice(0, 2 * FAILURE_LENGTH_MAX)].slice(0, FAILURE_LENGTH_MAX).join('');

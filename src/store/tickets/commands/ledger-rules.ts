@@ -1,0 +1,88 @@
+/** Validates the payment and notification fields of commands, and removes them for entry formats that predate them. */
+import type { pb } from '../../../proto/index.js';
+import { reportOf } from '../../../proto/order-reports.js';
+import { AMOUNT_MAX, PAYMENT_LENGTH_MAX } from '../limits.js';
+import { countProblem, type Problem } from './field-rules.js';
+
+const CURRENCY = /^[A-Z]{3}$/;
+const PAYMENT = new RegExp(`^[\\x21-\\x7e]{1,${PAYMENT_LENGTH_MAX}}$`);
+const NUMBER_MAX = 2 ** 32 - 1;
+
+/** Whether the command needs an entry format that supports payments and notifications. */
+export function isOfLedger(command: pb.Command.$Properties): boolean {
+  const { purchase, refund } = command;
+  if (purchase) return (purchase.fares?.length ?? 0) > 0 || !!purchase.currency;
+  return typeof refund?.owed === 'number' || reportOf(command) !== undefined;
+}
+
+/** Removes the payment and notification fields, so that the command reads as it does on an older version. */
+export function dropLedger(command: pb.Command.$Properties): void {
+  if (command.purchase) Object.assign(command.purchase, { fares: [], currency: '' });
+  if (command.refund) command.refund.owed = null;
+  Object.assign(command, { openPayment: null, paid: null, unpaid: null, moneyBack: null, told: null });
+}
+
+const currencyProblem = (currency: string | null | undefined): Problem | undefined =>
+  CURRENCY.test(currency ?? '')
+    ? undefined
+    : { field: 'currency', message: 'must be three capital letters, such as CNY' };
+
+/** Checks that the fares, the currency and the hold time of a purchase are consistent. */
+export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
+  const { fares, currency, passengers, holdMs } = purchase;
+  const count = fares?.length ?? 0;
+  if (count === 0)
+    return currency
+      ? { field: 'fares', message: 'must have one fare for each passenger if a currency is given' }
+      : undefined;
+  if (count !== passengers?.length)
+    return { field: 'fares', message: 'must have one fare for each passenger' };
+  let sum = 0;
+  for (const fare of fares ?? []) {
+    const problem = countProblem('fares', fare, 0, AMOUNT_MAX);
+    if (problem !== undefined) return problem;
+    sum += fare;
+  }
+  if (sum === 0) return { field: 'fares', message: 'must not all be 0: omit them for a free order' };
+  if (!holdMs)
+    return {
+      field: 'hold_ms',
+      message: 'must be above 0 if there are fares, because the seats are held until they are paid for',
+    };
+  return currencyProblem(currency);
+}
+
+function paymentProblem(payment: string | null | undefined): Problem | undefined {
+  if (PAYMENT.test(payment ?? '')) return undefined;
+  const message = `must be 1 to ${PAYMENT_LENGTH_MAX} printable ASCII characters without spaces`;
+  return { field: 'payment', message };
+}
+
+/** Checks a payment or notification command, except for its order reference. */
+export function reportProblem(command: pb.Command.$Properties): Problem | undefined {
+  const { requestId, openPayment, paid, unpaid, moneyBack, told } = command;
+  if (requestId)
+    return {
+      field: 'request_id',
+      message: 'must be empty for payment and notification commands, which are idempotent without it',
+    };
+  if (paid)
+    return (
+      paymentProblem(paid.payment) ??
+      countProblem('amount', paid.amount, 1, AMOUNT_MAX) ??
+      currencyProblem(paid.currency)
+    );
+  if (moneyBack) {
+    const { debt, refund } = moneyBack;
+    const problem = countProblem('debt', debt, 1, NUMBER_MAX);
+    if (problem !== undefined || !refund) return problem;
+    return (
+      paymentProblem(refund) && {
+        field: 'refund',
+        message: 'must be empty or have the format of a payment id',
+      }
+    );
+  }
+  if (told) return countProblem('revision', told.revision, 1, NUMBER_MAX);
+  return paymentProblem((openPayment ?? unpaid)?.payment);
+}

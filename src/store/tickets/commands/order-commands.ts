@@ -1,0 +1,100 @@
+/** The commands Confirm, Cancel and Refund. A hold ends exactly once, and a ticket is refunded at most once. */
+
+import { fail } from '../../../env/invariant.js';
+import type { pb } from '../../../proto/index.js';
+import { requestRow } from '../buckets.js';
+import { expireHold } from '../orders/holds.js';
+import { debtOf, PAID, sumOf } from '../orders/money.js';
+import { describeOrder, type Order, orderState, SOLD } from '../orders/order.js';
+import { transitionFor } from '../orders/order-states.js';
+import { applyStep } from '../orders/order-steps.js';
+import { isOrder, type OrderRecord } from '../requests/request-record.js';
+import type { Run } from '../runs/run.js';
+import type { Applying, ApplyingCommand } from './applying.js';
+import { runNotFound } from './purchase.js';
+import { type Result, refuse } from './refusals.js';
+
+/** Returns the caller's order, after expiring it if it is an overdue hold. Returns a refusal if there is no such order. */
+export function findOrder(
+  at: Applying,
+  caller: string,
+  run: Run,
+  ref: pb.OrderRef.$Properties | null | undefined,
+): OrderRecord | Result {
+  if (run.plan === undefined) return runNotFound(at, run);
+  const record = run.requests.get(requestRow(caller, ref?.orderId ?? ''));
+  if (!isOrder(record)) return refuse('ORDER_NOT_FOUND');
+  expireHold(at, run, record);
+  return record;
+}
+
+export const isRecord = (found: OrderRecord | Result): found is OrderRecord => 'outcome' in found;
+
+/** The order as it is now. */
+export function show(run: Run, record: OrderRecord): Result {
+  const plan = run.plan ?? fail('an order of a run without a plan');
+  return { order: describeOrder(run, record.requestId, record.outcome.order, plan, 'now') };
+}
+
+/** Confirms or cancels a hold. */
+export function endHold(
+  at: ApplyingCommand,
+  run: Run,
+  ref: pb.OrderRef.$Properties | null | undefined,
+  on: 'Confirm' | 'Cancel',
+): Result {
+  const record = findOrder(at, at.caller, run, ref);
+  if (!isRecord(record)) return record;
+  const { order } = record.outcome;
+  const step = transitionFor(order, orderState(order), on);
+  if (typeof step === 'string') return refuse(step);
+  applyStep(
+    at,
+    run,
+    record,
+    step ?? fail('confirming or cancelling gave neither a transition nor a refusal'),
+  );
+  return show(run, record);
+}
+
+export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Properties): Result {
+  const record = findOrder(at, at.caller, run, command.order);
+  if (!isRecord(record)) return record;
+  const { order } = record.outcome;
+  const step = transitionFor(order, orderState(order), 'Refund');
+  if (typeof step === 'string') return refuse(step);
+  const named = command.passengerIds ?? [];
+  const tickets: number[] = [];
+  for (const [ticket, ticketState] of order.states.entries())
+    if (ticketState === SOLD && named.length === 0) tickets.push(ticket);
+  for (const passenger of named) {
+    const ticket = order.passengers.indexOf(passenger);
+    if (ticket < 0) return refuse('ORDER_NOT_FOUND', { passenger });
+    if (order.states[ticket] !== SOLD) return refuse('ALREADY_REFUNDED', { passenger });
+    tickets.push(ticket);
+  }
+  if (tickets.length === 0) fail('a sold order without a sold ticket');
+  const refused = oweFor(order, tickets, command.owed, at.nowMs);
+  if (refused !== undefined) return refused;
+  applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
+    tickets,
+    amount: command.owed ?? 0,
+  });
+  return show(run, record);
+}
+
+/** Records a refund of `owed` for these tickets, and retains the rest of their fares as a fee. @returns a refusal, or undefined */
+function oweFor(
+  { money }: Order,
+  tickets: readonly number[],
+  owed: number | null | undefined,
+  nowMs: number,
+): Result | undefined {
+  const paid = money?.state === PAID ? sumOf(tickets.map((ticket) => money.fares[ticket] ?? 0)) : 0;
+  if ((owed ?? 0) > paid) return refuse('REFUND_TOO_HIGH', { paid: String(paid) });
+  if (money?.state !== PAID) return undefined;
+  if (typeof owed !== 'number') return refuse('QUOTE_REQUIRED');
+  money.kept += paid - owed;
+  if (owed > 0) money.debts.push(debtOf(money.payment, owed, money.currency, nowMs, false));
+  return undefined;
+}

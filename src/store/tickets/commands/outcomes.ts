@@ -1,0 +1,105 @@
+/** Records the answer to each request id and replays it for retries. It also implements GetOutcome. */
+
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
+import { describeOrder, recordedPart, stopRulesOf } from '../orders/order.js';
+import { keepUntil, type RequestLog, type RequestRecord } from '../requests/request-record.js';
+import type { Run } from '../runs/run.js';
+import type { ApplyingCommand } from './applying.js';
+import { type Result, refusal } from './refusals.js';
+
+/** @param run the record's run, or undefined for plain keys */
+export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {
+  const { requestId, outcome } = record;
+  const position = { group: record.group, index: record.index };
+  switch (outcome.kind) {
+    case 'answer': {
+      const answer = pb.Answer.decode(outcome.bytes);
+      const { order } = answer;
+      if (!order) return answer;
+      const ends = { fromStop: order.fromStop ?? 0, toStop: order.toStop ?? 0 };
+      // Modify the decoded message, because a copy would lose the default values that its prototype provides.
+      Object.assign(order, stopRulesOf(ends, run?.plan ?? fail('an order without a plan')));
+      return answer;
+    }
+    case 'abandoned':
+      return { requestId, position, refusal: refusal('ABANDONED') };
+    case 'order': {
+      const plan = run?.plan ?? fail('an order without a plan');
+      return {
+        requestId,
+        position,
+        order: describeOrder(run ?? fail('checked'), requestId, outcome.order, plan, 'bought'),
+      };
+    }
+  }
+}
+
+/** Records the answer to a request id that has no record yet, unless the command may be tried again. */
+export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.Answer.$Properties): void {
+  if (answer.unrecorded) return;
+  const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
+  const { order } = answer;
+  const bytes = pb.Answer.encode(order ? { ...answer, order: recordedPart(order) } : answer).finish();
+  table.add({
+    key,
+    caller,
+    requestId,
+    hash,
+    notAfterMs,
+    group,
+    index,
+    untilMs: notAfterMs,
+    outcome: { kind: 'answer', bytes },
+  });
+}
+
+/**
+ * Returns the outcome of another request id, and makes it final. If that request has not run, a record marks it as abandoned. A
+ * delayed copy of it then either finds that record or has expired, so it can never run. GetOutcome needs no record of its own,
+ * because repeating it gives the same result.
+ * @param rowKey the row key of the request id that is asked about
+ */
+export function getOutcome(
+  at: ApplyingCommand,
+  table: RequestLog,
+  run: Run | undefined,
+  asked: pb.GetOutcome.$Properties,
+  rowKey: string,
+): Result {
+  const found = table.get(rowKey);
+  const requestId = asked.askedRequestId ?? '';
+  const { group, index, caller } = at;
+  const askedNotAfterMs = asked.askedNotAfterMs ?? 0;
+  const cannotCome = askedNotAfterMs > 0 && askedNotAfterMs < at.nowMs;
+  // Keep the record until every copy of the request that can exist now has expired.
+  const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + NOT_AFTER_AHEAD_MS_MAX);
+  if (found !== undefined) {
+    if (at.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
+    return { asked: recordedAnswer(found, run) };
+  }
+  // The request has expired and can never run, so no record is needed. If it did run, its record may have been swept.
+  const expired = { requestId, position: { group, index }, refusal: refusal('REQUEST_EXPIRED') };
+  if (cannotCome) {
+    at.state.forget(askedNotAfterMs);
+    return { asked: expired };
+  }
+  // After the group's time was set back, the record may have been swept early, so it is unknown whether the request ran.
+  const isForgotten = at.nowMs <= at.state.forgottenMs;
+  const record: RequestRecord = {
+    key: rowKey,
+    caller,
+    requestId,
+    hash: { low: 0, high: 0 },
+    notAfterMs: askedNotAfterMs,
+    group,
+    index,
+    outcome: isForgotten
+      ? { kind: 'answer', bytes: pb.Answer.encode(expired).finish() }
+      : { kind: 'abandoned' },
+    untilMs,
+  };
+  table.add(record);
+  return { asked: recordedAnswer(record, run) };
+}

@@ -1,0 +1,210 @@
+/**
+ * A columnar encoding of the purchases in an entry. The leader has already decoded and validated each purchase, so replicas
+ * decode each distinct journey only once and do not validate the texts again. They still check everything that could break the
+ * state machine.
+ */
+import type { pb } from '../../../proto/index.js';
+import { LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
+import type { BucketId } from '../../state/bucket.js';
+import { runBucket } from '../buckets.js';
+import { PASSENGERS_MAX, STOPS_MAX } from '../limits.js';
+import { journeyProblem, partyProblem } from './command.js';
+import type { DecodedCommand } from './command-entry.js';
+import { commandHash } from './command-hash.js';
+
+export class PurchaseColumns {
+  readonly #buyers: pb.Purchases.Buyer.$Properties[] = [];
+  readonly #journeys: pb.Purchase.$Properties[] = [];
+  /** Positions in `buyers`. */
+  readonly #buyerByName = new Map<string, number>();
+  /** Positions in `journeys`, by run and then by the two stops. */
+  readonly #journeysByRun = new Map<BucketId, Map<number, number[]>>();
+  readonly #buyer: number[] = [];
+  readonly #journey: number[] = [];
+  readonly #requestId: string[] = [];
+  readonly #hash: number[] = [];
+  readonly #notAfterMs: number[] = [];
+  readonly #holdMs: number[] = [];
+  readonly #maybeDone: boolean[] = [];
+  readonly #party: number[] = [];
+  readonly #passengerId: string[] = [];
+  readonly #preference: string[] = [];
+  readonly #fare: number[] = [];
+
+  get count(): number {
+    return this.#requestId.length;
+  }
+
+  /**
+   * @param command a valid purchase
+   * @param bytes the encoded command as it was received
+   */
+  add(
+    caller: string,
+    seller: string,
+    maybeDone: boolean,
+    command: pb.Command.$Properties,
+    bytes: Uint8Array,
+  ) {
+    const { requestId, notAfterMs, purchase } = command;
+    const { passengers, holdMs, fares } = purchase ?? {};
+    this.#buyer.push(this.#buyerAt(caller, seller));
+    this.#journey.push(this.#journeyAt(purchase ?? {}));
+    this.#requestId.push(requestId ?? '');
+    const { low, high } = commandHash(bytes);
+    this.#hash.push(low, high);
+    this.#notAfterMs.push(notAfterMs ?? 0);
+    this.#holdMs.push(holdMs ?? 0);
+    this.#maybeDone.push(maybeDone);
+    this.#party.push(passengers?.length ?? 0);
+    for (const [at, { passengerId, preference }] of (passengers ?? []).entries()) {
+      this.#passengerId.push(passengerId ?? '');
+      this.#preference.push(preference ?? '');
+      this.#fare.push(fares?.[at] ?? 0);
+    }
+  }
+
+  /** Checks the previous buyer first, because a buyer's purchases usually arrive together. */
+  #buyerAt(caller: string, seller: string): number {
+    const last = this.#buyer.at(-1) ?? 0;
+    const before = this.#buyers[last];
+    if (before?.caller === caller && before.seller === seller) return last;
+    return kept(this.#buyerByName, `${caller}\0${seller}`, () => this.#buyers.push({ caller, seller }) - 1);
+  }
+
+  #journeyAt(of: pb.Purchase.$Properties): number {
+    const { run, fromStop, toStop } = of;
+    const bucket = runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
+    const byStops = kept(this.#journeysByRun, bucket, () => new Map<number, number[]>());
+    const positions = kept(byStops, (fromStop ?? 0) * STOPS_MAX + (toStop ?? 0), (): number[] => []);
+    for (const position of positions) if (isSame(this.#journeys[position]!, of)) return position;
+    positions.push(this.#journeys.length);
+    return this.#journeys.push(journeyOf(of)) - 1;
+  }
+
+  finish(rangeVersion: number): pb.Purchases.$Properties {
+    const buyers = this.#buyers;
+    const journeys = this.#journeys;
+    const buyer = this.#buyer;
+    const journey = this.#journey;
+    const requestId = this.#requestId;
+    const hash = this.#hash;
+    const notAfterMs = this.#notAfterMs;
+    const passengerId = this.#passengerId;
+    return {
+      rangeVersion,
+      buyers,
+      journeys,
+      buyer,
+      journey,
+      requestId,
+      hash,
+      notAfterMs,
+      passengerId,
+      holdMs: unlessAll(0, this.#holdMs),
+      maybeDone: unlessAll(false, this.#maybeDone),
+      party: unlessAll(1, this.#party),
+      preference: unlessAll('', this.#preference),
+      fare: unlessAll(0, this.#fare),
+    };
+  }
+}
+
+function kept<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
+  const found = map.get(key);
+  if (found !== undefined) return found;
+  const made = make();
+  map.set(key, made);
+  return made;
+}
+
+const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
+
+/** The fields of a purchase that many purchases share: all except the passengers, the fares and the hold time. */
+const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
+  run: of.run ?? null,
+  fromStop: of.fromStop ?? 0,
+  toStop: of.toStop ?? 0,
+  fromStation: of.fromStation ?? '',
+  toStation: of.toStation ?? '',
+  class: of.class ?? '',
+  currency: of.currency ?? '',
+});
+
+/** Compares two journeys that are known to have the same run and stops. */
+const isSame = (known: pb.Purchase.$Properties, of: pb.Purchase.$Properties): boolean =>
+  known.class === (of.class ?? '') &&
+  known.fromStation === (of.fromStation ?? '') &&
+  known.toStation === (of.toStation ?? '') &&
+  known.currency === (of.currency ?? '');
+
+interface Journey {
+  readonly bucket: BucketId;
+  readonly run: pb.RunKey.$Properties | null;
+  readonly of: pb.Purchase.$Properties;
+}
+
+/**
+ * @param decoded must come from the protobuf decoder, so that every column is present
+ * @param format the format of the entry
+ * @throws RangeError if the columns are inconsistent. Every replica reaches the same result.
+ */
+export function readPurchases(decoded: pb.Purchases.$Properties, format: number): DecodedCommand[] {
+  const columns = decoded as pb.Purchases;
+  const { rangeVersion, buyers, party, passengerId, preference, fare } = columns;
+  const journeys = columns.journeys.map(readJourney);
+  let passenger = 0;
+  return columns.requestId.map((requestId, at) => {
+    const { bucket, run, of } = valid(journeys[columns.journey[at] ?? -1]);
+    const passengers: pb.Passenger.$Properties[] = [];
+    const price =
+      of.currency && format >= LEDGER_ENTRY_FORMAT ? { fares: [] as number[], currency: of.currency } : {};
+    for (const last = passenger + partySize(party[at] ?? 1); passenger < last; passenger += 1) {
+      passengers.push({
+        passengerId: valid(passengerId[passenger]),
+        preference: preference[passenger] ?? '',
+      });
+      price.fares?.push(fare[passenger] ?? 0);
+    }
+    const command = {
+      requestId,
+      notAfterMs: valid(columns.notAfterMs[at]),
+      purchase: {
+        run,
+        fromStop: of.fromStop ?? 0,
+        toStop: of.toStop ?? 0,
+        fromStation: of.fromStation ?? '',
+        toStation: of.toStation ?? '',
+        class: of.class ?? '',
+        passengers,
+        holdMs: columns.holdMs[at] ?? 0,
+        ...price,
+      },
+    };
+    valid(partyProblem(command.purchase) === undefined ? command : undefined);
+    return {
+      caller: valid(buyers[columns.buyer[at] ?? -1]).caller ?? '',
+      rangeVersion,
+      maybeDone: columns.maybeDone[at] ?? false,
+      hash: { low: valid(columns.hash[2 * at]), high: valid(columns.hash[2 * at + 1]) },
+      command,
+      bucket,
+    };
+  });
+}
+
+function partySize(size: number): number {
+  return valid(size >= 1 && size <= PASSENGERS_MAX ? size : undefined);
+}
+
+/** Validates a journey once for all purchases that share it. */
+function readJourney(of: pb.Purchase.$Properties): Journey {
+  valid(journeyProblem(of) === undefined ? of : undefined);
+  const run = of.run ?? null;
+  return { bucket: runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? ''), run, of };
+}
+
+function valid<T>(value: T | undefined): T {
+  if (value === undefined) throw new RangeError('the columns of an entry are inconsistent');
+  return value;
+}

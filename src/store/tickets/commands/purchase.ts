@@ -1,0 +1,127 @@
+/**
+ * The Purchase command. It is atomic: either every passenger gets a seat, held or sold, or nothing changes. The reasons for a
+ * refusal are checked in a fixed order, so that all replicas and the reference model give the same one.
+ */
+
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import { expireHold } from '../orders/holds.js';
+import { priceOf } from '../orders/money.js';
+import { describeOrder, HELD, type Order, SOLD } from '../orders/order.js';
+import { CHANGES, startHistory } from '../orders/order-history.js';
+import type { OrderRecord } from '../requests/request-record.js';
+import type { Run } from '../runs/run.js';
+import { mayAlight, mayBoard, type RunPlan } from '../runs/run-plan.js';
+import type { Preference } from '../seats/seat-choice.js';
+import type { Applying, ApplyingCommand } from './applying.js';
+import { type Result, refuse, refuseStopUse } from './refusals.js';
+
+export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Properties): Result {
+  const { plan } = run;
+  if (plan === undefined) return runNotFound(at, run);
+  const refused = refusePlan(at, run, plan, wanted) ?? refusePassengers(at, run, wanted);
+  if (refused !== undefined) return refused;
+  const className = wanted.class ?? '';
+  const fromStop = wanted.fromStop ?? 0;
+  const toStop = wanted.toStop ?? 0;
+  const inventory = run.classes.get(className) ?? fail('the class was checked');
+  const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
+  const seats = inventory.choose(fromStop, toStop, (wanted.passengers ?? []).map(preferenceOf));
+  if (seats === undefined) return refuse('SOLD_OUT');
+
+  const holdMs = wanted.holdMs ?? 0;
+  const deadlineMs = holdMs > 0 ? at.nowMs + holdMs : 0;
+  const states = passengers.map(() => (holdMs > 0 ? HELD : SOLD));
+  const { notes } = at.state;
+  if (wanted.currency) at.state.useLedger();
+  const order: Order = {
+    className,
+    fromStop,
+    toStop,
+    createdMs: at.nowMs,
+    deadlineMs,
+    passengers,
+    seats,
+    states,
+    money: wanted.currency ? priceOf(wanted.currency, wanted.fares ?? []) : undefined,
+    history: notes ? startHistory(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
+  };
+  const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
+  const record: OrderRecord = {
+    key,
+    caller,
+    requestId,
+    hash,
+    notAfterMs,
+    group,
+    index,
+    untilMs: 0,
+    outcome: { kind: 'order', order },
+  };
+  run.place(record, at.sharesRows);
+  at.state.runs.orderPlaced(run);
+  if (holdMs > 0) at.state.noteDue(run);
+  const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
+  at.events?.add(kind, run, caller, requestId);
+  return at.needsAnswers ? { order: describeOrder(run, requestId, order, plan, 'bought') } : NO_DETAILS;
+}
+
+const NO_DETAILS: Result = {};
+
+const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
+  preference === 'window' || preference === 'aisle' ? preference : undefined;
+
+/** If the caller gave only one of a train's numbers, the refusal includes the train's published name. */
+export function runNotFound(at: Applying, run: Run): Result {
+  const published = at.state.line(run.line).resolve(run.train, run.date);
+  return refuse('RUN_NOT_FOUND', published === undefined ? {} : { published });
+}
+
+function refusePlan(
+  at: ApplyingCommand,
+  run: Run,
+  plan: RunPlan,
+  wanted: pb.Purchase.$Properties,
+): Result | undefined {
+  if (run.closed) return refuse('SALE_CLOSED');
+  if (!run.classes.has(wanted.class ?? '')) return refuse('CLASS_NOT_FOUND');
+  const fromStop = wanted.fromStop ?? 0;
+  const toStop = wanted.toStop ?? 0;
+  if (fromStop >= toStop) return refuse('FROM_NOT_BEFORE_TO');
+  const refused =
+    refuseStation(plan, fromStop, wanted.fromStation ?? '') ??
+    refuseStation(plan, toStop, wanted.toStation ?? '') ??
+    refuseUse(plan, fromStop, toStop);
+  if (refused !== undefined) return refused;
+  return at.nowMs >= plan.departureMs(fromStop) ? refuse('DEPARTED') : undefined;
+}
+
+function refuseStation(plan: RunPlan, stop: number, station: string): Result | undefined {
+  if (plan.stops[stop]?.station === station) return undefined;
+  const calls = stop < plan.stops.length && plan.stops.some((other) => other.station === station);
+  return refuse(calls ? 'STATION_MISMATCH' : 'STATION_NOT_FOUND', { station });
+}
+
+function refuseUse(plan: RunPlan, fromStop: number, toStop: number): Result | undefined {
+  const from = plan.stops[fromStop] ?? fail('the stop was checked');
+  const to = plan.stops[toStop] ?? fail('the stop was checked');
+  if (!mayBoard(from)) return refuseStopUse(from.station, from.name, 'board');
+  return mayAlight(to) ? undefined : refuseStopUse(to.station, to.name, 'alight');
+}
+
+/**
+ * A passenger may have only one live ticket for a run. An overdue hold that has not been expired yet is expired here and does not
+ * count.
+ */
+function refusePassengers(
+  at: ApplyingCommand,
+  run: Run,
+  wanted: pb.Purchase.$Properties,
+): Result | undefined {
+  for (const { passengerId } of wanted.passengers ?? []) {
+    const live = run.requests.liveOrderOf(passengerId ?? '');
+    if (live === undefined) continue;
+    if (!expireHold(at, run, live)) return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId ?? '' });
+  }
+  return undefined;
+}

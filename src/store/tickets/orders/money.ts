@@ -1,0 +1,130 @@
+/** The price, payment and refunds of an order. Amounts are in the currency's smallest unit. */
+import type { pb } from '../../../proto/index.js';
+
+/** The payment states of an order. The numbers are part of the row format. */
+export const NO_PRICE = 0;
+export const DUE = 1;
+export const OPEN = 2;
+export const CLOSING = 3;
+export const PAID = 4;
+export const UNPAID = 5;
+export type MoneyState =
+  | typeof NO_PRICE
+  | typeof DUE
+  | typeof OPEN
+  | typeof CLOSING
+  | typeof PAID
+  | typeof UNPAID;
+
+export const MONEY_WORDS: Readonly<Record<MoneyState, string>> = {
+  [NO_PRICE]: 'unpaid', // shown only if an order without a price received a payment
+  [DUE]: 'due',
+  [OPEN]: 'open',
+  [CLOSING]: 'closing',
+  [PAID]: 'paid',
+  [UNPAID]: 'unpaid',
+};
+
+/** The states of a refund record (a "debt"): pending, refunded or failed. The numbers are part of the row format. */
+export const OWED = 1;
+export const BACK = 2;
+export const FAILED = 3;
+export type DebtState = typeof OWED | typeof BACK | typeof FAILED;
+
+const DEBT_WORDS: Readonly<Record<DebtState, string>> = {
+  [OWED]: 'owed',
+  [BACK]: 'back',
+  [FAILED]: 'failed',
+};
+
+export interface Debt {
+  readonly payment: string;
+  readonly amount: number;
+  readonly currency: string;
+  readonly atMs: number;
+  /** True if the payment bought nothing. False if the refund is for returned tickets. */
+  readonly surplus: boolean;
+  state: DebtState;
+  /** The provider's id of the latest refund attempt. */
+  refund: string;
+  failure: string;
+}
+
+export interface Money {
+  state: MoneyState;
+  readonly currency: string;
+  /** One fare for each ticket. It is empty if the order has no price. */
+  readonly fares: readonly number[];
+  /** The id of the only payment that can pay for the tickets. It is empty until one is opened, and never changes afterwards. */
+  payment: string;
+  /** Since when the payment has been overdue and waiting for the provider's final result, or 0 if it is not. */
+  lateMs: number;
+  /** The total received in this currency, by any payment. */
+  paid: number;
+  /** The fees retained from refunded tickets. */
+  kept: number;
+  readonly debts: Debt[];
+}
+
+export const priceOf = (currency: string, fares: readonly number[]): Money => ({
+  state: fares.length > 0 ? DUE : NO_PRICE,
+  currency,
+  fares,
+  payment: '',
+  lateMs: 0,
+  paid: 0,
+  kept: 0,
+  debts: [],
+});
+
+export const debtOf = (
+  payment: string,
+  amount: number,
+  currency: string,
+  atMs: number,
+  surplus: boolean,
+): Debt => ({ payment, amount, currency, atMs, surplus, state: OWED, refund: '', failure: '' });
+
+export const sumOf = (amounts: readonly number[]): number => amounts.reduce((sum, each) => sum + each, 0);
+
+/** The amount already recorded as received through a payment. */
+export function receivedBy(money: Money, payment: string, currency: string): number {
+  const bought = money.state === PAID && money.payment === payment && money.currency === currency;
+  let received = bought ? sumOf(money.fares) : 0;
+  for (const debt of money.debts)
+    if (debt.surplus && debt.payment === payment && debt.currency === currency) received += debt.amount;
+  return received;
+}
+
+/** Whether a received payment matches the order's payment id, currency and price. */
+export function fits({ payment: own, currency, fares }: Money, paid: pb.Paid.$Properties): boolean {
+  return (own === '' || own === paid.payment) && currency === paid.currency && sumOf(fares) === paid.amount;
+}
+
+export function describeMoney({
+  state,
+  currency,
+  fares,
+  payment,
+  paid,
+  kept,
+  debts,
+}: Money): pb.Money.$Properties {
+  return {
+    currency,
+    fares: [...fares],
+    payment,
+    state: MONEY_WORDS[state],
+    paid,
+    kept,
+    debts: debts.map((debt, at) => ({
+      number: at + 1,
+      payment: debt.payment,
+      amount: debt.amount,
+      currency: debt.currency,
+      state: DEBT_WORDS[debt.state],
+      refund: debt.refund,
+      failure: debt.failure,
+    })),
+  };
+}

@@ -1,0 +1,118 @@
+/**
+ * The change history of an order, and how far its buyer has been notified. The n-th change is revision n. Delivery is
+ * at-least-once, so each notification carries its revision, which lets the receiver detect duplicates.
+ */
+import type { pb } from '../../../proto/index.js';
+import { NO_CONTACT } from '../../../proto/order-reports.js';
+import { ORDER_CHANGES_MAX } from '../limits.js';
+
+export interface ChangeKind {
+  /** Part of the row format. */
+  readonly number: number;
+  readonly word: string;
+  /** Whether the buyer is notified. Changes that buyers make themselves, or see in a response, are only recorded. */
+  readonly notifies: boolean;
+}
+
+const kind = (number: number, word: string, tells = false): ChangeKind => ({ number, word, notifies: tells });
+
+export const CHANGES = {
+  held: kind(1, 'held'),
+  sold: kind(2, 'sold', true),
+  expired: kind(3, 'expired'),
+  cancelled: kind(4, 'cancelled'),
+  refunded: kind(5, 'refunded', true),
+  paymentOpened: kind(6, 'payment opened'),
+  closing: kind(7, 'closing'),
+  paymentClosed: kind(8, 'payment closed'),
+  owedBack: kind(9, 'owed back', true),
+  moneyBack: kind(10, 'money back', true),
+  refundFailed: kind(11, 'refund failed', true),
+} as const satisfies Record<string, ChangeKind>;
+
+const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));
+export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.get(number);
+
+export interface Change {
+  readonly kind: ChangeKind;
+  readonly atMs: number;
+  /** 0 if the change involves no money. */
+  readonly amount: number;
+  /** The positions of the affected tickets. Empty means all of them. */
+  readonly tickets: readonly number[];
+}
+
+export interface OrderHistory {
+  readonly changes: Change[];
+  /** All revisions up to this one are delivered, abandoned or need no notification. The next one, if any, needs one. */
+  told: number;
+  readonly untold: Untold[];
+}
+
+/** A notification that was not delivered and is no longer retried. */
+export interface Untold {
+  readonly revision: number;
+  readonly failure: string;
+}
+
+/** Whether delivery failed, so that an operator may resend it. It is false if the buyer has no address to notify. */
+export const isGivenUp = ({ failure }: Untold): boolean => failure !== NO_CONTACT;
+
+const ALL: readonly number[] = [];
+
+/** Starts a history with its first change. */
+export function startHistory(change: ChangeKind, atMs: number, amount = 0, tickets = ALL): OrderHistory {
+  return { changes: [{ kind: change, atMs, amount, tickets }], told: change.notifies ? 0 : 1, untold: [] };
+}
+
+/** Appends a change. Changes beyond the limit are not recorded, but the order's tickets and payment still show its state. */
+export function recordChange(
+  news: OrderHistory,
+  change: ChangeKind,
+  atMs: number,
+  amount = 0,
+  tickets = ALL,
+): void {
+  if (news.changes.length >= ORDER_CHANGES_MAX) return;
+  news.changes.push({ kind: change, atMs, amount, tickets });
+  skipSilent(news);
+}
+
+function skipSilent(news: OrderHistory): void {
+  while (news.changes[news.told]?.kind.notifies === false) news.told += 1;
+}
+
+/**
+ * Records that the notifications up to a revision were delivered or, if `failure` is set, abandoned. A repeated or late report
+ * changes nothing, except that a successful delivery clears an earlier failure of that revision.
+ * @returns whether anything changed
+ */
+export function recordDelivery(news: OrderHistory, revision: number, failure: string): boolean {
+  if (revision <= news.told) {
+    const givenUp = news.untold.findIndex((each) => each.revision === revision);
+    if (failure !== '' || givenUp < 0) return false;
+    news.untold.splice(givenUp, 1);
+    return true;
+  }
+  for (let each = news.told + 1; failure !== '' && each <= revision; each += 1)
+    if (news.changes[each - 1]?.kind.notifies === true) news.untold.push({ revision: each, failure });
+  news.told = revision;
+  skipSilent(news);
+  return true;
+}
+
+export function describeHistory(
+  { changes, told, untold }: OrderHistory,
+  passengers: readonly string[],
+): Pick<pb.Order.$Properties, 'changes' | 'told' | 'untold'> {
+  return {
+    changes: changes.map(({ kind: { word }, atMs, amount, tickets }) => ({
+      kind: word,
+      atMs,
+      amount,
+      passengerIds: tickets.map((ticket) => passengers[ticket] ?? ''),
+    })),
+    told,
+    untold: untold.map((each) => ({ ...each })),
+  };
+}

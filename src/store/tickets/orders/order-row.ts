@@ -1,0 +1,143 @@
+/**
+ * Encodes and decodes an order. Absent fields take no bytes, so an order without a price or notifications is encoded exactly as
+ * in the first format.
+ */
+import type { pb } from '../../../proto/index.js';
+import { NO_CONTACT } from '../../../proto/order-reports.js';
+import { damage } from '../damage.js';
+import {
+  BACK,
+  type Debt,
+  type DebtState,
+  FAILED,
+  type Money,
+  type MoneyState,
+  OWED,
+  UNPAID,
+} from './money.js';
+import { addsUp, isTicketStatus, type Order } from './order.js';
+import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
+
+export function decodeOrder(row: pb.OrderRow.$Properties): Order {
+  const states = [...(row.states ?? [])];
+  const passengers = row.passengers ?? [];
+  const seats = row.seats ?? [];
+  if (!states.every(isTicketStatus)) throw damage('an order row with an unknown ticket state');
+  if (states.length === 0 || passengers.length !== states.length || seats.length !== states.length)
+    throw damage('an order row whose passengers, seats and states do not match');
+  const order: Order = {
+    className: row.class ?? '',
+    fromStop: row.fromStop ?? 0,
+    toStop: row.toStop ?? 0,
+    createdMs: row.createdMs ?? 0,
+    deadlineMs: row.deadlineMs ?? 0,
+    passengers,
+    seats,
+    states,
+    money: row.money ? decodeMoney(row.money, states.length) : undefined,
+    history: row.changes && row.changes.length > 0 ? decodeNews(row) : undefined,
+  };
+  if (!addsUp(order)) throw damage('an order row whose money does not add up');
+  return order;
+}
+
+const isMoneyState = (state: number): state is MoneyState => state <= UNPAID;
+const isDebtState = (state: number): state is DebtState =>
+  state === OWED || state === BACK || state === FAILED;
+
+function decodeMoney(row: pb.MoneyRow.$Properties, tickets: number): Money {
+  const state = row.state ?? 0;
+  const fares = row.fares ?? [];
+  if (!isMoneyState(state) || (fares.length !== tickets) !== (state === 0))
+    throw damage('an order row whose money does not match its tickets');
+  return {
+    state,
+    currency: row.currency ?? '',
+    fares,
+    payment: row.payment ?? '',
+    lateMs: row.lateMs ?? 0,
+    paid: row.paid ?? 0,
+    kept: row.kept ?? 0,
+    debts: (row.debts ?? []).map(decodeDebt),
+  };
+}
+
+function decodeDebt(row: pb.DebtRow.$Properties): Debt {
+  const state = row.state ?? 0;
+  if (!isDebtState(state)) throw damage('an order row with an unknown state of a debt');
+  return {
+    state,
+    payment: row.payment ?? '',
+    amount: row.amount ?? 0,
+    currency: row.currency ?? '',
+    atMs: row.atMs ?? 0,
+    surplus: row.surplus ?? false,
+    refund: row.refund ?? '',
+    failure: row.failure ?? '',
+  };
+}
+
+function decodeNews({ changes, told, untold }: pb.OrderRow.$Properties): OrderHistory {
+  return {
+    changes: (changes ?? []).map(decodeChange),
+    told: told ?? 0,
+    untold: (untold ?? []).map(({ revision, failure }) => ({
+      revision: revision ?? 0,
+      failure: failure || NO_CONTACT,
+    })),
+  };
+}
+
+function decodeChange({ kind, atMs, amount, tickets }: pb.ChangeRow.$Properties): Change {
+  const known = changeKind(kind ?? 0);
+  if (known === undefined) throw damage('an order row with an unknown change');
+  return { kind: known, atMs: atMs ?? 0, amount: amount ?? 0, tickets: tickets ?? [] };
+}
+
+/** The cached state arrays of single-passenger orders. Allocating a byte array costs as much as encoding the rest of the row. */
+const ALONE = new Map<number, Uint8Array>();
+
+function bytesOf(states: readonly number[]): Uint8Array {
+  const [only] = states;
+  if (only === undefined || states.length > 1) return Buffer.from(states);
+  if (!ALONE.has(only)) ALONE.set(only, Uint8Array.of(only));
+  return ALONE.get(only)!;
+}
+
+/** Encode the result immediately, because it shares its arrays with the order. */
+export function encodeOrder(order: Order): pb.OrderRow.$Properties {
+  const {
+    className,
+    fromStop,
+    toStop,
+    createdMs,
+    deadlineMs,
+    passengers,
+    seats,
+    states,
+    money,
+    history: news,
+  } = order;
+  const row: pb.OrderRow.$Properties = {
+    class: className,
+    fromStop,
+    toStop,
+    createdMs,
+    deadlineMs,
+    passengers: passengers as string[],
+    seats: seats as number[],
+    states: bytesOf(states),
+  };
+  if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
+  if (news === undefined) return row;
+  row.changes = news.changes.map(({ kind, atMs, amount, tickets }) => ({
+    kind: kind.number,
+    atMs,
+    amount,
+    tickets: [...tickets],
+  }));
+  row.told = news.told;
+  // The failure "nobody to tell" is omitted, because nearly every order has it where buyers give no address.
+  row.untold = news.untold.map((each) => (isGivenUp(each) ? each : { revision: each.revision }));
+  return row;
+}

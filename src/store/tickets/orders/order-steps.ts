@@ -1,0 +1,86 @@
+/**
+ * Carries out a state transition of an order. This is the only place that does so. It updates the tickets, the seats, the payment
+ * state, the change history and the retention time.
+ */
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import type { Applying } from '../commands/applying.js';
+import type { OrderRecord } from '../requests/request-record.js';
+import type { Run } from '../runs/run.js';
+import { CLOSING, type MoneyState, OPEN } from './money.js';
+import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
+import { type ChangeKind, recordChange, startHistory } from './order-history.js';
+import type { Step } from './order-states.js';
+
+interface Details {
+  /** The positions of the affected tickets. If absent, all are affected. */
+  readonly tickets?: readonly number[];
+  /** The amount, if the change involves money. */
+  readonly amount?: number;
+}
+
+/** The event kind for a new ticket state. */
+function eventOf(tickets: TicketStatus): pb.EventKind {
+  if (tickets === SOLD) return pb.EventKind.EVENT_KIND_CONFIRMED;
+  if (tickets === EXPIRED) return pb.EventKind.EVENT_KIND_EXPIRED;
+  return tickets === REFUNDED ? pb.EventKind.EVENT_KIND_REFUNDED : pb.EventKind.EVENT_KIND_CANCELLED;
+}
+
+export function applyStep(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  step: Step,
+  details: Details = {},
+): void {
+  const { order } = record.outcome;
+  const { tickets, money, change } = step;
+  const wasHeld = order.states[0] === HELD;
+  if (tickets === SOLD) run.confirm(record);
+  else if (tickets !== undefined) run.end(record, details.tickets ?? order.states.keys(), tickets);
+  if (money !== undefined) moveMoney(order, money, at.nowMs);
+  if (money === CLOSING) run.noteHold(record);
+  changed(at, run, record, change, details);
+  if (wasHeld) at.state.noteDue(run);
+  if (tickets === undefined) return;
+  const passengers = details.tickets?.map((ticket) => order.passengers[ticket]!);
+  at.events?.add(eventOf(tickets), run, record.caller, record.requestId, passengers);
+}
+
+function moveMoney({ money, states }: Order, to: MoneyState, nowMs: number): void {
+  if (money === undefined) fail('the payment state of an order without a price was changed');
+  money.state = to;
+  const isLate = to === CLOSING || (to === OPEN && !states.some(isLive));
+  if (!isLate) money.lateMs = 0;
+  else if (money.lateMs === 0) money.lateMs = nowMs;
+}
+
+/** Must be called after every change to an order. */
+export function changed(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  change?: ChangeKind,
+  { amount = 0, tickets = [] }: Details = {},
+): void {
+  const { order } = record.outcome;
+  if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
+  if (change !== undefined) noteChange(at, order, change, amount, tickets);
+  run.changed(record, at.nowMs);
+  at.state.runs.touch(run);
+}
+
+/** Records a change. If notifications are off, it instead marks earlier changes as delivered, so that none stays pending. */
+function noteChange(
+  { state, nowMs }: Applying,
+  order: Order,
+  change: ChangeKind,
+  amount: number,
+  tickets: readonly number[],
+): void {
+  const { history: news } = order;
+  if (!state.notes) {
+    if (news !== undefined) news.told = news.changes.length;
+  } else if (news === undefined) order.history = startHistory(change, nowMs, amount, tickets);
+  else recordChange(news, change, nowMs, amount, tickets);
+}

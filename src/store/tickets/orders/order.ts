@@ -1,0 +1,176 @@
+/** An order: the seats that a purchase took, and the state of each ticket. */
+
+import { fail } from '../../../env/invariant.js';
+import type { pb } from '../../../proto/index.js';
+import { formatOrderReference } from '../../../proto/order-reference.js';
+import { CLOSING_MS } from '../limits.js';
+import type { RunPlan } from '../runs/run-plan.js';
+import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
+import { describeHistory, type OrderHistory } from './order-history.js';
+
+/** The states of a ticket. The numbers are part of the row format. */
+export const HELD = 1;
+export const SOLD = 2;
+export const EXPIRED = 3;
+export const CANCELLED = 4;
+export const REFUNDED = 5;
+export type TicketStatus = typeof HELD | typeof SOLD | typeof EXPIRED | typeof CANCELLED | typeof REFUNDED;
+
+export const TICKET_WORDS: Readonly<Record<TicketStatus, string>> = {
+  [HELD]: 'held',
+  [SOLD]: 'sold',
+  [EXPIRED]: 'expired',
+  [CANCELLED]: 'cancelled',
+  [REFUNDED]: 'refunded',
+};
+
+export interface Order {
+  readonly className: string;
+  readonly fromStop: number;
+  readonly toStop: number;
+  createdMs: number;
+  /** The deadline of the hold, or 0 if the order was bought without a hold. */
+  deadlineMs: number;
+  readonly passengers: readonly string[];
+  readonly seats: readonly number[];
+  /** All HELD; or all EXPIRED; or all CANCELLED; or each SOLD or REFUNDED. */
+  readonly states: TicketStatus[];
+  /** Undefined if the order has no price and received no payment. */
+  money: Money | undefined;
+  /** The change history. Undefined unless notifications were enabled when the order changed. */
+  history: OrderHistory | undefined;
+}
+
+export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
+
+/** The state of the whole order, which is SOLD while any ticket is sold. */
+export function orderState(order: Order): TicketStatus {
+  if (order.states.includes(SOLD)) return SOLD;
+  return order.states[0] ?? fail('an order without tickets');
+}
+
+/** Checks the invariant: amount paid = fares of sold tickets + retained fees + refunds, whether pending or done. */
+export function addsUp({ money, states }: Order): boolean {
+  if (money === undefined) return true;
+  const live = money.fares.filter((_, ticket) => states[ticket] === SOLD);
+  const back = money.debts.filter(({ currency }) => currency === money.currency).map(({ amount }) => amount);
+  return money.paid === sumOf(live) + money.kept + sumOf(back);
+}
+
+/**
+ * When the hold expires. A payment that is being closed gets `CLOSING_MS` more. That time counts from the entry that noticed the
+ * deadline and not from the deadline itself, because the group may have been unavailable while the buyer paid.
+ */
+export function heldUntilMs({ deadlineMs, money }: Order): number {
+  return money?.state === CLOSING ? money.lateMs + CLOSING_MS : deadlineMs;
+}
+
+/**
+ * Restarts a hold that lies in the future because the group's time was set back, so that it lasts its original duration from now.
+ * @returns whether the order changed
+ */
+export function restartHold(order: Order, nowMs: number): boolean {
+  const { money, createdMs } = order;
+  const closesAnew = money !== undefined && money.lateMs > nowMs;
+  if (createdMs <= nowMs && !closesAnew) return false;
+  if (createdMs > nowMs) {
+    order.deadlineMs += nowMs - createdMs;
+    order.createdMs = nowMs;
+  }
+  if (closesAnew) money.lateMs = nowMs;
+  return true;
+}
+
+export function isTicketStatus(value: number): value is TicketStatus {
+  return value >= HELD && value <= REFUNDED;
+}
+
+/** Changes a ticket's state, and asserts that an ended ticket never changes again. */
+export function moveTicket(order: Order, at: number, to: TicketStatus): void {
+  const from = order.states[at];
+  const allowed =
+    (from === HELD && (to === SOLD || to === EXPIRED || to === CANCELLED)) ||
+    (from === SOLD && to === REFUNDED);
+  if (!allowed) fail(`a ticket cannot go from ${String(from)} to ${to}`);
+  order.states[at] = to;
+}
+
+/** @param when 'now' describes the current state. 'bought' describes it as of the purchase, so that a retry gets the same bytes. */
+export function describeOrder(
+  run: { readonly line: string; readonly train: string; readonly date: string },
+  orderId: string,
+  order: Order,
+  plan: RunPlan,
+  when: 'now' | 'bought',
+): pb.Order.$Properties {
+  const bought: TicketStatus = order.deadlineMs > 0 ? HELD : SOLD;
+  const layout = plan.layouts.get(order.className) ?? fail('an order of a class the run does not have');
+  const from = plan.stops[order.fromStop] ?? fail('an order from a stop the run does not have');
+  const to = plan.stops[order.toStop] ?? fail('an order to a stop the run does not have');
+  const { line, train, date } = run;
+  const { money, history: news, passengers } = order;
+  const { fromTimezone, toTimezone, boarding, alighting } = stopRulesOf(order, plan);
+  const described: pb.Order.$Properties = {
+    ref: { run: { line, train, date }, orderId },
+    reference: formatOrderReference({ line, train, date, orderId }),
+    state: TICKET_WORDS[when === 'now' ? orderState(order) : bought],
+    class: order.className,
+    fromStop: order.fromStop,
+    toStop: order.toStop,
+    fromStation: from.station,
+    toStation: to.station,
+    tickets: order.passengers.map((passengerId, at) => {
+      const seat = order.seats[at]!;
+      return {
+        passengerId,
+        coach: layout.coach[seat]!,
+        seat: layout.label(seat),
+        state: TICKET_WORDS[when === 'now' ? order.states[at]! : bought],
+      };
+    }),
+    deadlineMs: order.deadlineMs,
+    createdMs: order.createdMs,
+    fromName: from.name,
+    toName: to.name,
+    departureMs: plan.departureMs(order.fromStop),
+    arrivalMs: plan.arrivalMs(order.toStop),
+    fromTimezone,
+    toTimezone,
+    boarding,
+    alighting,
+  };
+  if (when === 'bought') return described;
+  return {
+    ...described,
+    ...(money !== undefined && { money: describeMoney(money) }),
+    ...(news !== undefined && describeHistory(news, passengers)),
+  };
+}
+
+/**
+ * The time zones and boarding rules at both ends of a journey. They are never stored in a recorded answer, because replicas on
+ * older versions do not know them and must have the same rows.
+ */
+export function stopRulesOf(
+  { fromStop, toStop }: { readonly fromStop: number; readonly toStop: number },
+  { stops, timezone }: RunPlan,
+): StopRules {
+  const from = stops[fromStop] ?? fail('an order from a stop the run does not have');
+  const to = stops[toStop] ?? fail('an order to a stop the run does not have');
+  return {
+    fromTimezone: from.timezone || timezone,
+    toTimezone: to.timezone || timezone,
+    boarding: from.boarding,
+    alighting: to.alighting,
+  };
+}
+
+type StopRules = Required<
+  Pick<pb.Order.$Properties, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>
+>;
+
+/** The fields of an order that are stored in a recorded answer. */
+export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties {
+  const { fromTimezone, toTimezone, boarding, alighting, money, changes, told, untold, ...rest } = order;
+  return rest;
+}

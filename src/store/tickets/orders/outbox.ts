@@ -1,0 +1,239 @@
+/**
+ * The outbox: which orders have pending tasks, such as a payment to close, a refund to issue or a notification to send. An order's own
+ * row says so, and the indexes of its run and its line count the tasks. `GroupOutbox` queues the orders for the leader to dispatch.
+ */
+import { partitionPoint } from '../../../env/sorted.js';
+import type { LogIndex } from '../../../raft/ids.js';
+import type { BucketId, RowKey } from '../../state/bucket.js';
+import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
+import { FAILED, OWED } from './money.js';
+import type { Order } from './order.js';
+import { isGivenUp } from './order-history.js';
+
+/** The kinds of outbox task, one bit each. Their order is part of the row format. */
+export const TASK_BITS = {
+  /** An overdue payment has to be closed, or a refund has to be issued. */
+  money: 1,
+  /** The buyer has to be notified. */
+  messages: 2,
+  /** A refund failed and needs an operator. */
+  failedMoney: 4,
+  /** A notification was abandoned and needs an operator. */
+  untold: 8,
+} as const;
+export type OwedKind = keyof typeof TASK_BITS;
+const BITS = Object.values(TASK_BITS);
+/** The pending tasks of a set of orders. Both arrays are indexed by kind, in the order of `TASK_BITS`. */
+export interface Tally {
+  /** How many orders have a task of each kind. */
+  readonly counts: readonly number[];
+  /** The group's time at which the oldest task of each kind arose, or 0 if there is none. */
+  readonly sinceMs: readonly number[];
+}
+
+export const NO_TASKS: Tally = { counts: [], sinceMs: [] };
+
+const at = (numbers: readonly number[], kind: OwedKind): number =>
+  numbers[BITS.indexOf(TASK_BITS[kind])] ?? 0;
+export const countOf = ({ counts }: Tally, kind: OwedKind): number => at(counts, kind);
+export const sinceMsOf = ({ sinceMs }: Pick<Tally, 'sinceMs'>, kind: OwedKind): number => at(sinceMs, kind);
+export const hasTasks = ({ counts }: Tally): boolean => counts.some((count) => count > 0);
+
+const isSame = (a: Tally, b: Tally): boolean =>
+  BITS.every(
+    (_, kind) =>
+      (a.counts[kind] ?? 0) === (b.counts[kind] ?? 0) && (a.sinceMs[kind] ?? 0) === (b.sinceMs[kind] ?? 0),
+  );
+
+/** Lowers each time in `oldest` to the one in `others` if that is earlier. */
+function keepOldest(oldest: number[], others: readonly number[]): void {
+  for (const [kind, sinceMs] of others.entries())
+    if (sinceMs !== 0 && (oldest[kind] === 0 || sinceMs < (oldest[kind] ?? 0))) oldest[kind] = sinceMs;
+}
+
+export function sumOf(tallies: Iterable<Tally>): Tally {
+  const counts = BITS.map(() => 0);
+  const sinceMs = BITS.map(() => 0);
+  for (const tally of tallies) {
+    for (const [kind, count] of tally.counts.entries()) counts[kind] = (counts[kind] ?? 0) + count;
+    keepOldest(sinceMs, tally.sinceMs);
+  }
+  return { counts, sinceMs };
+}
+
+export function pendingTasksOf({ money, history: news }: Order): number {
+  let owes = 0;
+  if (money !== undefined) {
+    if (money.lateMs > 0) owes |= TASK_BITS.money;
+    for (const { state } of money.debts) {
+      if (state === OWED) owes |= TASK_BITS.money;
+      if (state === FAILED) owes |= TASK_BITS.failedMoney;
+    }
+  }
+  if (news !== undefined) {
+    if (news.told < news.changes.length) owes |= TASK_BITS.messages;
+    if (news.untold.some(isGivenUp)) owes |= TASK_BITS.untold;
+  }
+  return owes;
+}
+
+/** When the order's oldest pending task of this kind arose. */
+export function owedSinceMs({ money, history: news }: Order, kind: OwedKind): number {
+  const changeMs = (revision: number | undefined): number => news?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
+  const debtMs = (state: number): number[] =>
+    (money?.debts ?? []).filter((debt) => debt.state === state).map(({ atMs }) => atMs);
+  switch (kind) {
+    case 'money':
+      return Math.min(...(money?.lateMs ? [money.lateMs] : []), ...debtMs(OWED));
+    case 'messages':
+      return changeMs((news?.told ?? 0) + 1);
+    case 'failedMoney':
+      return Math.min(...debtMs(FAILED));
+    case 'untold':
+      return changeMs(news?.untold[0]?.revision);
+  }
+}
+
+const KINDS = Object.keys(TASK_BITS) as readonly OwedKind[];
+
+/** Returns `NO_TASKS` itself if no order has a pending task. */
+export function tallyOf(orders: readonly Order[]): Tally {
+  const tallies: Tally[] = [];
+  for (const order of orders) {
+    const owes = pendingTasksOf(order);
+    if (owes === 0) continue;
+    tallies.push({
+      counts: BITS.map((bit) => (owes & bit ? 1 : 0)),
+      sinceMs: KINDS.map((kind) => (owes & TASK_BITS[kind] ? owedSinceMs(order, kind) : 0)),
+    });
+  }
+  return tallies.length === 0 ? NO_TASKS : sumOf(tallies);
+}
+
+/** The kinds of task that go to services. The others wait for a person. */
+const DISPATCHED = TASK_BITS.money | TASK_BITS.messages;
+
+export const hasDispatched = (tally: Tally): boolean =>
+  countOf(tally, 'money') + countOf(tally, 'messages') > 0;
+
+/** What a queue and each of its entries take in memory. */
+const QUEUE_BYTES = 600;
+const OWING_BYTES = 250;
+
+/** An order with tasks for a service, as of its last change. */
+export interface OutboxEntry {
+  readonly run: BucketId;
+  readonly key: RowKey;
+  readonly owes: number;
+  /** A sequence number that increases across the whole group. */
+  readonly number: number;
+  /** The order has not changed after this position of the log. */
+  readonly index: LogIndex;
+  /** True once the order has no such task any more, or a newer entry stands for it. */
+  isOver: boolean;
+}
+
+/** The queued orders of one run. A queue does not depend on whether its run is in memory. */
+export interface RunQueue {
+  readonly orders: Map<RowKey, OutboxEntry>;
+  readonly cached: CacheEntry;
+  /** False while the run may have orders from before the queue was made that it lacks. */
+  isComplete: boolean;
+  /** The last row whose orders were listed into the queue; empty before the first. */
+  listedTo: RowKey;
+}
+
+/**
+ * An order gets a new number with each change, and the dispatcher asks for the orders after the last number that it has seen. After a
+ * restart or an eviction a queue is incomplete, and the dispatcher lists the run's older orders into it as it finds room for them.
+ */
+export class GroupOutbox {
+  /** The position of the entry that is being applied, or was applied last. */
+  index: LogIndex = 0;
+  /** The tallies in the indexes of the lines. A run without a queue has no more dispatched tasks than its tally says. */
+  readonly runs = new Map<BucketId, Tally>();
+  readonly queues = new Map<BucketId, RunQueue>();
+  #orders: OutboxEntry[] = [];
+  #over = 0;
+  #last = 0;
+
+  /** @param refresh brings the tally of a run in `runs` up to date */
+  constructor(
+    private readonly cache: CacheOwner,
+    private readonly refresh: (run: BucketId) => void,
+  ) {}
+
+  /** @returns whether the tally has changed */
+  setRun(run: BucketId, tally: Tally): boolean {
+    if (!hasDispatched(tally)) this.drop(run);
+    if (isSame(tally, this.runs.get(run) ?? NO_TASKS)) return false;
+    if (hasTasks(tally)) this.runs.set(run, tally);
+    else this.runs.delete(run);
+    return true;
+  }
+
+  /** An order has changed. @param owes as `pendingTasksOf` returns it */
+  changed(run: BucketId, key: RowKey, owes: number): void {
+    const isQueued = (owes & DISPATCHED) !== 0;
+    if (!isQueued && !this.queues.has(run)) return;
+    const { orders } = this.queueOf(run);
+    const known = orders.get(key);
+    if (known !== undefined) this.#end(known);
+    orders.delete(key);
+    if (!isQueued) return;
+    this.#last += 1;
+    const owing: OutboxEntry = { run, key, owes, number: this.#last, index: this.index, isOver: false };
+    orders.set(key, owing);
+    this.#orders.push(owing);
+  }
+
+  queueOf(run: BucketId): RunQueue {
+    let queue = this.queues.get(run);
+    if (queue === undefined) {
+      const orders = new Map<RowKey, OutboxEntry>();
+      const weigh = (): number => QUEUE_BYTES + OWING_BYTES * orders.size;
+      const cached = this.cache.add({ weigh, evict: () => this.#evict(run) }, 'outbox');
+      queue = {
+        orders,
+        cached,
+        isComplete: !hasDispatched(this.runs.get(run) ?? NO_TASKS),
+        listedTo: '',
+      };
+      this.queues.set(run, queue);
+    }
+    queue.cached.use();
+    return queue;
+  }
+
+  #evict(run: BucketId): boolean {
+    this.refresh(run);
+    this.drop(run);
+    return true;
+  }
+
+  /** Forgets the queue of a run whose tally is up to date. */
+  drop(run: BucketId): void {
+    const queue = this.queues.get(run);
+    if (queue === undefined) return;
+    for (const owing of queue.orders.values()) this.#end(owing);
+    queue.cached.remove();
+    this.queues.delete(run);
+  }
+
+  #end(owing: OutboxEntry): void {
+    owing.isOver = true;
+    this.#over += 1;
+    if (2 * this.#over <= this.#orders.length) return;
+    this.#orders = this.#orders.filter(({ isOver }) => !isOver);
+    this.#over = 0;
+  }
+
+  /** The queued orders of a kind after a number, in order. */
+  *after(number: number, kind: OwedKind): Generator<OutboxEntry> {
+    const orders = this.#orders;
+    for (let at = partitionPoint(orders, (each) => each.number <= number); at < orders.length; at += 1) {
+      const owing = orders[at]!;
+      if (!owing.isOver && (owing.owes & TASK_BITS[kind]) !== 0) yield owing;
+    }
+  }
+}

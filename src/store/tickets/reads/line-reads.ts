@@ -1,0 +1,232 @@
+/** Reads of a line: searching for trains between two stations on a date, and listing all runs page by page. */
+
+import { addDays } from '../../../proto/dates.js';
+import { pb } from '../../../proto/index.js';
+import type { BucketId } from '../../state/bucket.js';
+import { runBuckets } from '../buckets.js';
+import { refuseProblem } from '../commands/command.js';
+import { isDate, isName } from '../commands/field-rules.js';
+import { LIST_LIMIT_MAX } from '../limits.js';
+import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from '../runs/line-index.js';
+import type { Run } from '../runs/run.js';
+import { mayAlight, mayBoard, type Stop } from '../runs/run-plan.js';
+import { daysToDeparture } from '../runs/stop-clock.js';
+import type { TicketMachine } from '../ticket-machine.js';
+import type { PreparedAnswer, Question } from './question.js';
+import { limitOf } from './reads.js';
+
+const DAY_S = 86_400;
+
+function checkQuery(request: pb.QueryLineRequest.$Properties): void {
+  const { line, fromStation, toStation, date } = request;
+  for (const [field, text] of [
+    ['line', line],
+    ['from_station', fromStation],
+    ['to_station', toStation],
+  ] as const)
+    if (!isName(text)) refuseProblem({ field, message: 'must be 1 to 64 printable characters' });
+  if (!isDate(date)) refuseProblem({ field: 'date', message: 'must be a date such as 2026-12-01' });
+}
+
+/** A trip on a specific run. */
+interface Leg extends Trip {
+  readonly run: RunDate;
+}
+
+/**
+ * Searches for the trains between two stations on a date, ordered by departure. It includes runs that started on an earlier date
+ * and reach the station after midnight.
+ */
+export function searchQuestion(request: pb.QueryLineRequest.$Properties): Question {
+  const { line, fromStation, toStation, date, train } = request;
+  return {
+    name: JSON.stringify([line, fromStation, toStation, date, train]),
+    line: line ?? '',
+    check: () => checkQuery(request),
+    prepare: (index) => new SearchAnswer(index.line, findLegs(index, request)),
+  };
+}
+
+class SearchAnswer implements PreparedAnswer {
+  readonly runs: readonly BucketId[];
+  readonly #offers: readonly Offer[];
+  #encoded: Buffer | undefined;
+
+  constructor(line: string, legs: readonly Leg[]) {
+    this.runs = runBuckets(
+      line,
+      legs.map(({ train, run }) => [train.name, run.date]),
+    );
+    this.#offers = legs.map((leg) => new Offer(line, leg));
+  }
+
+  encode(runs: readonly Run[]): Buffer {
+    let changed = false;
+    for (const [at, run] of runs.entries()) if (this.#offers[at]!.follow(run)) changed = true;
+    if (changed || this.#encoded === undefined)
+      this.#encoded = Buffer.concat(this.#offers.map(({ encoded }) => encoded));
+    return this.#encoded;
+  }
+}
+
+/** One train in a search result. Its names and times are encoded once, and its seat counts again whenever they change. */
+class Offer {
+  /** Encoded as a response with only this offer. Concatenating protobuf messages merges them, which yields the full response. */
+  encoded: Uint8Array = new Uint8Array();
+  readonly #from: number;
+  readonly #to: number;
+  readonly #journey: Uint8Array;
+  /** Seats left, by class. */
+  readonly #left: number[] = [];
+  #closed: boolean | undefined;
+
+  constructor(line: string, leg: Leg) {
+    this.#from = leg.from;
+    this.#to = leg.to;
+    this.#journey = pb.TrainOffer.encode(journeyOf(line, leg)).finish();
+  }
+
+  /** Updates the offer from the run. @returns whether it changed */
+  follow({ classes, closed }: Run): boolean {
+    let changed = this.#closed !== closed;
+    let at = 0;
+    for (const inventory of classes.values()) {
+      const left = inventory.remaining(this.#from, this.#to);
+      changed ||= this.#left[at] !== left;
+      this.#left[at] = left;
+      at += 1;
+    }
+    if (!changed) return false;
+    this.#closed = closed;
+    const seats = [...classes].map(([name, { published }], which) => ({
+      class: name,
+      seatsLeft: this.#left[which] ?? 0,
+      seatsTotal: published,
+    }));
+    // The encoder copies `$unknowns` verbatim, which splices in the journey that is already encoded.
+    const offer = { classes: seats, open: !closed, $unknowns: [this.#journey] };
+    this.encoded = pb.QueryLineResponse.encode({ offers: [offer] }).finish();
+    return true;
+  }
+}
+
+function findLegs(index: LineIndex, request: pb.QueryLineRequest.$Properties): Leg[] {
+  const only = request.train ?? '';
+  const origins = new Map<number, string>();
+  const daysBefore = (days: number): string => {
+    const known = origins.get(days) ?? addDays(request.date ?? '', -days);
+    origins.set(days, known);
+    return known;
+  };
+  const legs: Leg[] = [];
+  const trips = index.tripsBetween(request.fromStation ?? '', request.toStation ?? '');
+  for (const { train, number, pattern, from, to } of trips) {
+    const origin = pattern.stops[from]!;
+    const around = daysAround(origin);
+    for (const days of around) {
+      const run = train.dates.get(daysBefore(days));
+      if (run?.pattern !== number) continue;
+      if (around.length > 1 && daysToDeparture(run, pattern.timezone, origin) !== days) continue;
+      if (only === '' || index.isCalled(train, only, run.date))
+        legs.push({ train, number, pattern, from, to, run });
+    }
+  }
+  return legs.sort(byDeparture);
+}
+
+/** No daylight saving change is larger. Further than this from midnight, a stop in the run's time zone needs no zone lookup. */
+const CLOCK_CHANGE_S_MAX = 3 * 3_600;
+
+/** The possible numbers of days between the run's date and the local date of the departure. There is one if the number is certain. */
+function daysAround({ departureS, timezone }: Stop): readonly number[] {
+  const days = Math.floor(departureS / DAY_S);
+  const timeS = departureS % DAY_S;
+  const isPlain = timezone === '' && timeS >= CLOCK_CHANGE_S_MAX && timeS < DAY_S - CLOCK_CHANGE_S_MAX;
+  return isPlain ? [days] : [days - 1, days, days + 1];
+}
+
+function byDeparture(a: Leg, b: Leg): number {
+  const earlier = departureOf(a) - departureOf(b);
+  if (earlier !== 0) return earlier;
+  if (a.train !== b.train) return a.train.name < b.train.name ? -1 : 1;
+  return a.from - b.from;
+}
+
+const departureOf = (leg: Leg): number => leg.run.dayStartMs + 1000 * leg.pattern.stops[leg.from]!.departureS;
+
+/** The fields of an offer that never change once the run is published. */
+function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.TrainOffer.$Properties {
+  const [origin, destination] = [pattern.stops[from]!, pattern.stops[to]!];
+  return {
+    run: { line, train: train.name, date: run.date },
+    fromStop: from,
+    toStop: to,
+    departureMs: run.dayStartMs + 1000 * origin.departureS,
+    arrivalMs: run.dayStartMs + 1000 * destination.arrivalS,
+    fromName: origin.name,
+    toName: destination.name,
+    timezone: pattern.timezone,
+    fromStation: origin.station,
+    toStation: destination.station,
+    fromTimezone: origin.timezone || pattern.timezone,
+    toTimezone: destination.timezone || pattern.timezone,
+    boarding: origin.boarding,
+    alighting: destination.alighting,
+  };
+}
+
+// --- all runs ---
+
+export function missingListRuns(
+  { state }: TicketMachine,
+  request: pb.ListRunsRequest.$Properties,
+): readonly BucketId[] {
+  if (!isName(request.line))
+    refuseProblem({ field: 'line', message: 'must be 1 to 64 printable characters' });
+  return state.missingOfLine(request.line ?? '');
+}
+
+/** Lists runs in (train, date) order, using only the line's index. @throws RailkvError INVALID_REQUEST */
+export function listRuns(
+  machine: TicketMachine,
+  request: pb.ListRunsRequest.$Properties,
+): pb.ListRunsResponse.$Properties {
+  const line = request.line ?? '';
+  const limit = limitOf(request.limit, LIST_LIMIT_MAX);
+  if (request.date && !isDate(request.date))
+    refuseProblem({ field: 'date', message: 'must be empty or a date such as 2026-12-01' });
+  const afterTrain = request.afterTrain ?? '';
+  const afterDate = request.afterDate ?? '';
+  const runs: pb.RunSummary.$Properties[] = [];
+  for (const train of machine.state.line(line).inOrder()) {
+    if (train.name < afterTrain) continue;
+    for (const date of datesOf(train, request.date ?? '')) {
+      if (train.name === afterTrain && date <= afterDate) continue;
+      if (runs.length === limit) return { runs, more: true };
+      runs.push(summaryOf(line, train, date));
+    }
+  }
+  return { runs, more: false };
+}
+
+function datesOf(train: Train, date: string): string[] {
+  if (date !== '') return train.dates.has(date) ? [date] : [];
+  return [...train.dates.keys()].sort();
+}
+
+function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Properties {
+  const run = train.dates.get(date)!;
+  const { stops, timezone } = patternOf(train, run);
+  const [first, last] = [stops[0]!, stops[stops.length - 1]!];
+  return {
+    run: { line, train: train.name, date },
+    fromName: first.name,
+    toName: last.name,
+    departureMs: run.dayStartMs + 1000 * first.departureS,
+    arrivalMs: run.dayStartMs + 1000 * last.arrivalS,
+    stops: stops.length,
+    fromTimezone: first.timezone || timezone,
+    toTimezone: last.timezone || timezone,
+    closedStops: stops.filter((stop) => !mayBoard(stop) || !mayAlight(stop)).length,
+  };
+}

@@ -1,0 +1,139 @@
+/**
+ * Reads of the outbox, for the leader that dispatches it.
+ *
+ *    let after = 0; // from 0 again with every new machine: after a start, a split or a snapshot
+ *    for (const owed of owedOrders(machine, 'messages', after, 100)) { after = owed.number; ... }
+ *
+ * That is cheap when nothing is new, and returns only queued orders. `runsToList` names the runs that have more, and `listOwed` queues
+ * them. No order may be dispatched before the position of its last change (`index`) can be acknowledged to the buyer.
+ */
+import { fail } from '../../../env/invariant.js';
+import { compareText } from '../../../env/sorted.js';
+import type { pb } from '../../../proto/index.js';
+import type { BucketId } from '../../state/bucket.js';
+import { describeOrder } from '../orders/order.js';
+import {
+  countOf,
+  hasDispatched,
+  type OutboxEntry,
+  type OwedKind,
+  owedSinceMs,
+  pendingTasksOf,
+  sinceMsOf,
+  sumOf,
+  TASK_BITS,
+  type Tally,
+} from '../orders/outbox.js';
+import { isOrder, type OrderRecord } from '../requests/request-record.js';
+import type { Run } from '../runs/run.js';
+import type { TicketMachine } from '../ticket-machine.js';
+
+/** The rows that one call of `listOwed` reads. That takes about ten milliseconds. */
+const LISTED_ROWS_MAX = 128;
+
+/** A pending task of an order. */
+export interface OwedTask {
+  readonly buyer: string;
+  /** Since when the oldest task of the kind is pending, by the group's time. */
+  readonly sinceMs: number;
+  /** The order as it is now. */
+  readonly order: pb.Order.$Properties;
+}
+
+export type OwedOrder = OwedTask & Pick<OutboxEntry, 'number' | 'index' | 'run' | 'key'>;
+
+/** Every run with pending tasks, once the indexes of the group's lines are loaded. */
+export function runsWithTasks({ state }: TicketMachine): ReadonlyMap<BucketId, Tally> {
+  state.runs.updateOutboxCounts();
+  return state.outbox.runs;
+}
+
+export const owedTally = (machine: TicketMachine): Tally => sumOf(runsWithTasks(machine).values());
+
+/** The runs that may have tasks of the kind which are not queued. `isBegun`: `listOwed` has queued some of them already. */
+export function* runsToList(
+  { state }: TicketMachine,
+  kind: OwedKind,
+): Generator<{ run: BucketId; isBegun: boolean }> {
+  for (const [run, tally] of state.outbox.runs) {
+    const queue = state.outbox.queues.get(run);
+    if (countOf(tally, kind) > 0 && queue?.isComplete !== true) yield { run, isBegun: !!queue?.listedTo };
+  }
+}
+
+/** Queues the next orders of a run that have tasks for a service. It does nothing if the run has to be loaded first. */
+export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
+  const requests = state.runs.open(bucket, 'orders')?.requests;
+  if (requests === undefined) return;
+  const queue = state.outbox.queueOf(bucket);
+  const rows = requests.rowsWith(({ owes }) => hasDispatched(owes)).filter(({ key }) => key > queue.listedTo);
+  rows.sort((a, b) => compareText(a.key, b.key));
+  for (const row of rows.slice(0, LISTED_ROWS_MAX)) {
+    for (const { key, outcome } of requests.ordersOf(row))
+      if (!queue.orders.has(key)) state.outbox.changed(bucket, key, pendingTasksOf(outcome.order));
+    queue.listedTo = row.key;
+  }
+  queue.isComplete = rows.length <= LISTED_ROWS_MAX;
+}
+
+/** The oldest tasks of a kind in one run, which is open. They are all in the rows whose own oldest task is among the oldest. */
+export function owedOfRun(run: Run, kind: OwedKind, max: number): readonly OwedTask[] {
+  return run.requests
+    .rowsWith(({ owes }) => countOf(owes, kind) > 0)
+    .sort((a, b) => sinceMsOf(a.summary.owes, kind) - sinceMsOf(b.summary.owes, kind))
+    .slice(0, max)
+    .flatMap((row) => run.requests.ordersOf(row))
+    .filter(({ outcome }) => (pendingTasksOf(outcome.order) & TASK_BITS[kind]) !== 0)
+    .sort((a, b) => owedSinceMs(a.outcome.order, kind) - owedSinceMs(b.outcome.order, kind))
+    .slice(0, max)
+    .map((record) => taskOf(run, kind, record));
+}
+
+/** The queued orders whose number is higher than `after`, in order. */
+export function owedOrders(
+  machine: TicketMachine,
+  kind: OwedKind,
+  after: number,
+  max: number,
+): readonly OwedOrder[] {
+  const found: OwedOrder[] = [];
+  for (const owing of machine.state.outbox.after(after, kind)) {
+    const owed = describe(machine, kind, owing);
+    if (owed !== undefined && found.push(owed) >= max) break;
+  }
+  return found;
+}
+
+/** Undefined if the order has no task of the kind, or is not queued. */
+export function owedOrder(
+  machine: TicketMachine,
+  kind: OwedKind,
+  { run, key }: Pick<OwedOrder, 'run' | 'key'>,
+): OwedOrder | undefined {
+  const owing = machine.state.outbox.queues.get(run)?.orders.get(key);
+  return owing !== undefined && (owing.owes & TASK_BITS[kind]) !== 0
+    ? describe(machine, kind, owing)
+    : undefined;
+}
+
+function describe({ state }: TicketMachine, kind: OwedKind, owing: OutboxEntry): OwedOrder | undefined {
+  const { run: bucket, key, number, index } = owing;
+  const run = state.runs.open(bucket, 'orders');
+  if (run === undefined) {
+    // The index of the run has become invalid. Without its queue, the run is loaded and listed again.
+    state.outbox.drop(bucket);
+    return undefined;
+  }
+  const record = run.requests.get(key);
+  // An order that only waits for its notification is swept in the end.
+  return isOrder(record) ? { number, index, run: bucket, key, ...taskOf(run, kind, record) } : undefined;
+}
+
+function taskOf(run: Run, kind: OwedKind, { caller, requestId, outcome: { order } }: OrderRecord): OwedTask {
+  const plan = run.plan ?? fail('an order of a run without a plan');
+  return {
+    buyer: caller,
+    sinceMs: owedSinceMs(order, kind),
+    order: describeOrder(run, requestId, order, plan, 'now'),
+  };
+}

@@ -1,0 +1,134 @@
+/**
+ * Reads of runs, orders and plain keys. Each read has a `missing...` function that names the buckets to load first. Call it again
+ * after loading until it returns none, and then read synchronously. The caller adds `asOf` to the response.
+ */
+
+import { fail } from '../../../env/invariant.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
+import type { BucketId } from '../../state/bucket.js';
+import { plainRouteKey, requestRow, runBucket } from '../buckets.js';
+import { keyProblem, refuseProblem } from '../commands/command.js';
+import { runProblem } from '../commands/field-rules.js';
+import { LIST_LIMIT_MAX } from '../limits.js';
+import { describeOrder } from '../orders/order.js';
+import { isOrder } from '../requests/request-record.js';
+import type { LineIndex } from '../runs/line-index.js';
+import type { Run } from '../runs/run.js';
+import type { TicketMachine } from '../ticket-machine.js';
+import type { PreparedAnswer, Question } from './question.js';
+
+/** The bucket of a run. The train may be given by its published name or by one of its numbers. */
+function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Properties): BucketId {
+  return runBucket(index.line, index.resolve(train ?? '', date ?? '') ?? train ?? '', date ?? '');
+}
+
+// --- one run ---
+
+/** Reads the plan and the seat counts of a run. The response is RUN_NOT_FOUND if the run is not published. */
+export function runQuestion({ run }: pb.GetRunRequest.$Properties): Question {
+  const { line, train, date } = run ?? {};
+  return {
+    name: JSON.stringify([line, train, date]),
+    line: line ?? '',
+    check: () => refuseProblem(runProblem('run', run)),
+    prepare: (index) => new RunAnswer(bucketOf(index, run ?? {})),
+  };
+}
+
+class RunAnswer implements PreparedAnswer {
+  readonly runs: readonly BucketId[];
+  /** The encoded plan. */
+  #plan: Uint8Array | undefined;
+
+  constructor(bucket: BucketId) {
+    this.runs = [bucket];
+  }
+
+  encode([run]: readonly [Run]): Buffer {
+    this.#plan ??= encodePlan(run);
+    const seats = pb.GetRunResponse.encode({ open: !run.closed, inventory: inventoryOf(run) }).finish();
+    return Buffer.concat([this.#plan, seats]);
+  }
+}
+
+function encodePlan({ plan, line, train, date }: Run): Uint8Array {
+  if (plan === undefined)
+    throw new RailkvError('RUN_NOT_FOUND', 'no such run is published: check train and date');
+  return pb.GetRunResponse.encode({
+    run: { line, train, date },
+    stops: plan.stops.map((stop) => ({ ...stop })),
+    coaches: plan.publish.coaches ?? [],
+    dayStartMs: plan.dayStartMs,
+    timezone: plan.timezone,
+    planVersion: 1,
+  }).finish();
+}
+
+function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {
+  return [...run.classes].map(([name, inventory]) => ({
+    class: name,
+    published: inventory.published,
+    free: Array.from({ length: inventory.segments }, (_, at) => inventory.remaining(at, at + 1)),
+    held: [...inventory.held],
+    sold: [...inventory.sold],
+  }));
+}
+
+// --- one order ---
+
+export function missingOrder(
+  { state }: TicketMachine,
+  request: pb.GetOrderRequest.$Properties,
+): readonly BucketId[] {
+  refuseProblem(runProblem('order.run', request.order?.run));
+  const run = request.order?.run ?? {};
+  const missing = state.missingOfLine(run.line ?? '');
+  return missing.length > 0
+    ? missing
+    : state.missingRuns([bucketOf(state.line(run.line ?? ''), run)], 'orders');
+}
+
+/**
+ * Only the buyer can read an order. Other callers get ORDER_NOT_FOUND.
+ * @throws RailkvError ORDER_NOT_FOUND, INVALID_REQUEST
+ */
+export function getOrder(
+  { state }: TicketMachine,
+  caller: string,
+  request: pb.GetOrderRequest.$Properties,
+): pb.GetOrderResponse.$Properties {
+  const key = request.order?.run ?? {};
+  const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
+  const record = run.requests.get(requestRow(caller, request.order?.orderId ?? ''));
+  if (!isOrder(record))
+    throw new RailkvError('ORDER_NOT_FOUND', 'you have no such order: check the reference');
+  const plan = run.plan ?? fail('an order of a run without a plan');
+  return { order: describeOrder(run, record.requestId, record.outcome.order, plan, 'now') };
+}
+
+// --- plain keys ---
+
+export function missingKvGet(
+  { state }: TicketMachine,
+  request: pb.KvGetRequest.$Properties,
+): readonly BucketId[] {
+  refuseProblem(keyProblem(request.key));
+  state.refuseForeign(plainRouteKey(request.key ?? ''));
+  return state.missingOfKey(request.key ?? '');
+}
+
+export function kvGet(
+  { state }: TicketMachine,
+  request: pb.KvGetRequest.$Properties,
+): pb.KvGetResponse.$Properties {
+  const value = state.keys.value(request.key ?? '');
+  return value === undefined ? { found: false } : { found: true, value };
+}
+
+/** @throws RailkvError INVALID_REQUEST */
+export function limitOf(limit: number | null | undefined, whenZero: number): number {
+  const count = limit ?? 0;
+  if (count > LIST_LIMIT_MAX) refuseProblem({ field: 'limit', message: `must be at most ${LIST_LIMIT_MAX}` });
+  return count === 0 ? whenZero : count;
+}

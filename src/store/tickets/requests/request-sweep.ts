@@ -1,0 +1,42 @@
+/** Deletes request records that no retry can ask for any more, oldest first and a few with each command. */
+import type { RowKey } from '../../state/bucket.js';
+import type { Due } from '../heap.js';
+import { lastNotAfterMs, type RequestRecord } from './request-record.js';
+
+export interface SweptRecords {
+  get(key: RowKey): RequestRecord | undefined;
+  remove(record: RequestRecord): void;
+}
+
+/** Has an entry for each record that can expire. An entry may be earlier than its record's `untilMs`, but never later. */
+export interface ExpiryQueue {
+  /** @param beforeMs an entry of this time or later is of no interest */
+  peek(beforeMs: number): Due | undefined;
+  pop(): unknown;
+  push(due: Due): void;
+}
+
+/**
+ * Which records are deleted depends only on their times and keys. Replicas agree on that although their queues differ, because an entry
+ * that is too early is put back with the right time.
+ * @returns the latest `notAfter` that a retry of a deleted request can have; 0 if nothing was deleted
+ */
+export function sweepExpired(records: SweptRecords, queue: ExpiryQueue, nowMs: number, max: number): number {
+  let forgottenMs = 0;
+  for (let swept = 0; swept < max; ) {
+    const top = queue.peek(nowMs);
+    if (top === undefined || top.atMs >= nowMs) break;
+    queue.pop();
+    const record = records.get(top.key);
+    // It was swept through another entry, or it is an order that has to stay again.
+    if (record === undefined || record.untilMs === 0) continue;
+    if (record.untilMs > top.atMs) {
+      queue.push({ atMs: record.untilMs, key: top.key });
+      continue;
+    }
+    forgottenMs = Math.max(forgottenMs, lastNotAfterMs(record));
+    records.remove(record);
+    swept += 1;
+  }
+  return forgottenMs;
+}

@@ -1,0 +1,235 @@
+/**
+ * The request ids of one run and their outcomes. The record of a successful purchase is the order itself.
+ *
+ * Only the index is always in memory. A row is read when the index points to it, and is verified against the hash that the index has
+ * for it. A record that a caller holds stays valid until the end of the current entry, because rows are dropped only between entries.
+ */
+import { fail } from '../../../env/invariant.js';
+import type { pb } from '../../../proto/index.js';
+import type { RowKey } from '../../state/bucket.js';
+import { sameDigest } from '../../state/digest.js';
+import type { PagedBucket } from '../../state/paged-bucket.js';
+import type { CacheOwner } from '../../state/row-cache.js';
+import { ordersRow, ordersRowNumber } from '../buckets.js';
+import { COMMAND_SWEEPS_MAX } from '../limits.js';
+import { isLive } from '../orders/order.js';
+import type { Tally } from '../orders/outbox.js';
+import { DeadlineQueue } from './deadline-queue.js';
+import { holdMsOf, ORDERS_PER_ROW, RecordRow, textsOf } from './record-row.js';
+import { isOrder, type OrderRecord, type RequestLog, type RequestRecord } from './request-record.js';
+import { sweepExpired } from './request-sweep.js';
+import type { IndexHead, RunIndex } from './run-index.js';
+import { type IndexedRow, NO_SUMMARY, type Summary } from './run-index-page.js';
+
+/** What a decoded record, and an entry of a deadline queue, take in memory. */
+const RECORD_BYTES = 700;
+const DEADLINE_BYTES = 120;
+
+/** Unchanged rows of one run that stay decoded: enough for two thousand orders that are being paid. */
+const CLEAN_ROWS_MAX = 128;
+
+export type TableHead = IndexHead & Pick<pb.RunIndexHead, 'orderRows' | 'lastPage'>;
+
+export class RequestTable implements RequestLog {
+  /** In the order in which they were read. */
+  readonly #decoded = new Map<IndexedRow, RecordRow>();
+  readonly #dirty = new Set<RecordRow>();
+  /** Dirty rows that have got their last order. */
+  #filled: RecordRow[] = [];
+  /** The newest row of orders. It is kept even when it is empty, because it gives the number of the next one. */
+  #last: IndexedRow | undefined;
+  readonly #expiring: DeadlineQueue;
+  readonly #holds: DeadlineQueue;
+
+  constructor(
+    private readonly bucket: PagedBucket,
+    private readonly cache: CacheOwner,
+    private readonly index: RunIndex,
+    { orderRows, lastPage }: Pick<TableHead, 'orderRows' | 'lastPage'>,
+  ) {
+    if (orderRows > 0)
+      this.#last =
+        index.rowOn(lastPage, ordersRow(orderRows - 1)) ?? fail('the index lacks the last row of orders');
+    const recordsOf = (row: IndexedRow): readonly RequestRecord[] => this.#open(row).records;
+    this.#expiring = new DeadlineQueue({
+      index,
+      field: 'sweepMs',
+      deadlineOf: ({ untilMs }) => untilMs,
+      recordsOf,
+    });
+    this.#holds = new DeadlineQueue({ index, field: 'holdMs', deadlineOf: holdMsOf, recordsOf });
+  }
+
+  // --- reads: each may throw StoreError DAMAGED ---
+
+  /** After changing the record, call `changed`. */
+  get(key: RowKey): RequestRecord | undefined {
+    for (const row of this.index.candidates(key))
+      for (const record of this.#open(row).records) if (record.key === key) return record;
+    return undefined;
+  }
+
+  /** The order in which the passenger has a live ticket. */
+  liveOrderOf(passenger: string): OrderRecord | undefined {
+    for (const row of this.index.candidates(passenger))
+      for (const record of this.#open(row).records) {
+        if (!isOrder(record)) continue;
+        const { passengers, states } = record.outcome.order;
+        const state = states[passengers.indexOf(passenger)];
+        if (state !== undefined && isLive(state)) return record;
+      }
+    return undefined;
+  }
+
+  /** The live hold that ends first, by deadline and then by key. */
+  firstHold(): OrderRecord | undefined {
+    for (let due = this.#holds.peek(); due !== undefined; due = this.#holds.peek()) {
+      const record = this.get(due.key);
+      if (isOrder(record) && holdMsOf(record) === due.atMs) return record;
+      this.#holds.pop();
+    }
+    return undefined;
+  }
+
+  /** The rows whose summary passes a test, changes included. */
+  rowsWith(test: (summary: Summary) => boolean): IndexedRow[] {
+    this.#summariseDirty();
+    return [...this.index.rowsWith(test)];
+  }
+
+  ordersOf(row: IndexedRow): OrderRecord[] {
+    return this.#open(row).records.filter(isOrder);
+  }
+
+  /** The outbox tasks of all orders, changes included. */
+  tally(): Tally {
+    this.#summariseDirty();
+    return this.index.summary.owes;
+  }
+
+  #summariseDirty(): void {
+    for (const row of this.#dirty) this.index.setSummary(row.indexed, row.summarise());
+  }
+
+  #open(indexed: IndexedRow): RecordRow {
+    return this.#decoded.get(indexed) ?? this.#keep(this.cache.miss(() => this.#read(indexed)));
+  }
+
+  #read(indexed: IndexedRow): RecordRow {
+    const { bucket } = this;
+    const value = bucket.read(indexed.key);
+    if (!sameDigest(bucket.hashOf(indexed.key, value), indexed.hash ?? fail('an unwritten row was dropped')))
+      throw bucket.corrupt(indexed.key, 'does not have the hash that the index of its run has for it');
+    return RecordRow.decode(indexed, value);
+  }
+
+  #keep(row: RecordRow): RecordRow {
+    this.#decoded.set(row.indexed, row);
+    return row;
+  }
+
+  // --- changes ---
+
+  /** @param record its key must be new  @param sharesRow it is an order that goes into a row with others */
+  add(record: RequestRecord, sharesRow = false): void {
+    const row = sharesRow
+      ? this.#rowForNextOrder()
+      : this.#keep(new RecordRow(this.index.addRow(record.key)));
+    row.records.push(record);
+    this.#dirty.add(row);
+    for (const text of textsOf(record)) this.index.addText(row.indexed, text);
+    if (record.untilMs > 0) this.#expiring.push({ atMs: record.untilMs, key: record.key });
+  }
+
+  /** Only the log decides when a row is full, not the moment of a flush, so that all replicas have the same rows. */
+  #rowForNextOrder(): RecordRow {
+    let row = this.#last && this.#open(this.#last);
+    if (row === undefined || row.given === ORDERS_PER_ROW) {
+      if (row?.records.length === 0) this.#dirty.add(row);
+      this.#last = this.index.addRow(ordersRow(row === undefined ? 0 : ordersRowNumber(row.key) + 1));
+      row = this.#keep(new RecordRow(this.#last));
+    }
+    row.given += 1;
+    if (row.given === ORDERS_PER_ROW) this.#filled.push(row);
+    return row;
+  }
+
+  changed(record: RequestRecord): void {
+    this.#changeRowOf(record);
+  }
+
+  remove(record: RequestRecord): void {
+    const { records } = this.#changeRowOf(record);
+    records.splice(records.indexOf(record), 1);
+  }
+
+  #changeRowOf(record: RequestRecord): RecordRow {
+    for (const indexed of this.index.candidates(record.key)) {
+      const row = this.#decoded.get(indexed);
+      if (row === undefined || !row.records.includes(record)) continue;
+      row.hasOutdatedTerms = true;
+      this.#dirty.add(row);
+      return row;
+    }
+    fail('a record was changed after its row had been dropped');
+  }
+
+  /** An order has changed. @param untilMs after which it may be swept; 0 while it is live or has outbox tasks */
+  keep(record: RequestRecord, untilMs: number): void {
+    if (untilMs !== record.untilMs && untilMs > 0) this.#expiring.push({ atMs: untilMs, key: record.key });
+    record.untilMs = untilMs;
+    this.changed(record);
+  }
+
+  /** The order is a new hold, or its hold ends at another time than before. */
+  noteHold(record: OrderRecord): void {
+    this.#holds.push({ atMs: holdMsOf(record), key: record.key });
+  }
+
+  sweep(nowMs: number): number {
+    return sweepExpired(this, this.#expiring, nowMs, COMMAND_SWEEPS_MAX);
+  }
+
+  // --- rows ---
+
+  /** Writes the rows that have become full. A row of finished sales is dropped at once, so that its objects die young. */
+  flushFilled(): void {
+    for (const row of this.#filled) {
+      this.#write(row);
+      if (row.indexed.summary === NO_SUMMARY) this.#decoded.delete(row.indexed);
+    }
+    this.#filled = [];
+  }
+
+  /** @returns what the head of the run's index has to say about the table */
+  flush(): TableHead {
+    this.flushFilled();
+    for (const row of this.#dirty) this.#write(row);
+    const last = this.#last;
+    const orderRows = last === undefined ? 0 : ordersRowNumber(last.key) + 1;
+    return { ...this.index.flush(), orderRows, lastPage: last?.page.number ?? 0 };
+  }
+
+  #write(row: RecordRow): void {
+    const { index, bucket } = this;
+    const { indexed, records } = row;
+    const isGone = records.length === 0 && indexed !== this.#last;
+    if (row.hasOutdatedTerms) indexed.terms = records.flatMap(textsOf).map((text) => index.termOf(text));
+    row.hasOutdatedTerms = false;
+    index.setSummary(indexed, row.summarise());
+    index.rowWritten(indexed, bucket.replace(indexed.key, indexed.hash, isGone ? undefined : row.encode()));
+    this.#dirty.delete(row);
+    if (isGone) this.#decoded.delete(indexed);
+  }
+
+  /** Drops the oldest unchanged rows beyond the limit. Never call it while an entry is being applied. @returns the remaining weight */
+  shrink(): number {
+    let bytes = this.index.weigh() + DEADLINE_BYTES * (this.#expiring.size + this.#holds.size);
+    for (const [indexed, row] of this.#decoded) {
+      if (this.#decoded.size - this.#dirty.size > CLEAN_ROWS_MAX && !this.#dirty.has(row))
+        this.#decoded.delete(indexed);
+      else bytes += RECORD_BYTES * row.records.length;
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,168 @@
+/** One page of a run's index. A page stays packed, as it was read, until one of its rows is needed. */
+import { pb } from '../../../proto/index.js';
+import { fromLatin1, toLatin1 } from '../../latin1.js';
+import type { RowKey } from '../../state/bucket.js';
+import type { Digest } from '../../state/digest.js';
+import { hasTasks, NO_TASKS, sumOf, type Tally } from '../orders/outbox.js';
+
+/** Part of the index format. A page is rewritten whenever one of its rows changes, and each page costs one read when a run is loaded. */
+export const PAGE_ROWS_MAX = 32;
+
+/** What a page and an unpacked row take in memory beyond their terms. */
+const PAGE_BYTES = 500;
+const ROW_BYTES = 260;
+
+/** What has to be known about request records without reading them. A time of 0 means that there is none. */
+export interface Summary {
+  /** When the first of them may be swept. */
+  readonly sweepMs: number;
+  /** When the first hold among them ends. */
+  readonly holdMs: number;
+  readonly owes: Tally;
+}
+
+export const NO_SUMMARY: Summary = { sweepMs: 0, holdMs: 0, owes: NO_TASKS };
+
+/** The earlier of two times, where 0 means none. */
+export const earlier = (a: number, b: number): number => (a === 0 || (b !== 0 && b < a) ? b : a);
+
+export function mergeSummaries(summaries: Iterable<Summary>): Summary {
+  let sweepMs = 0;
+  let holdMs = 0;
+  const tallies: Tally[] = [];
+  for (const summary of summaries) {
+    sweepMs = earlier(sweepMs, summary.sweepMs);
+    holdMs = earlier(holdMs, summary.holdMs);
+    if (summary.owes !== NO_TASKS) tallies.push(summary.owes);
+  }
+  if (tallies.length > 0) return { sweepMs, holdMs, owes: sumOf(tallies) };
+  return sweepMs === 0 && holdMs === 0 ? NO_SUMMARY : { sweepMs, holdMs, owes: NO_TASKS };
+}
+
+/** What the index knows about one row of request records. */
+export interface IndexedRow {
+  readonly key: RowKey;
+  readonly page: IndexPage;
+  /** Undefined until the row is first written. */
+  hash: Digest | undefined;
+  /** Hashes of its request ids and of its passengers with live tickets. Until the row is written, it may have outdated ones too. */
+  terms: number[];
+  summary: Summary;
+}
+
+export class IndexPage {
+  /** The hash of the stored page; undefined if it is not stored. */
+  hash: Digest | undefined;
+  #packed: { readonly terms: Int32Array; readonly rows: string; readonly rowCount: number } | undefined;
+  #rows: IndexedRow[] = [];
+  #summary: Summary | undefined = NO_SUMMARY;
+
+  constructor(readonly number: number) {}
+
+  static decode(number: number, value: Uint8Array): IndexPage {
+    const page = new IndexPage(number);
+    const { terms: bytes, summary, rowCount, rows } = pb.RunIndexPage.decode(value);
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const terms = new Int32Array(bytes.length >> 2);
+    for (let at = 0; at < terms.length; at += 1) terms[at] = view.getInt32(4 * at, true);
+    page.#packed = { terms, rows: toLatin1(rows), rowCount };
+    page.#summary = decodeSummary(summary);
+    return page;
+  }
+
+  get rowCount(): number {
+    return this.#packed?.rowCount ?? this.#rows.length;
+  }
+
+  get summary(): Summary {
+    this.#summary ??= mergeSummaries(this.#rows.map(({ summary }) => summary));
+    return this.#summary;
+  }
+
+  /** Call it after a row was removed or got another summary. */
+  summaryChanged(): void {
+    this.#summary = undefined;
+  }
+
+  /** Unpacks the page. */
+  get rows(): IndexedRow[] {
+    const packed = this.#packed;
+    if (packed === undefined) return this.#rows;
+    this.#packed = undefined;
+    let start = 0;
+    for (const row of pb.RunIndexRows.decode(Buffer.from(packed.rows, 'latin1')).rows) {
+      const terms: number[] = [];
+      for (const end = start + (row.termCount ?? 0); start < end; start += 1)
+        terms.push(packed.terms[start]!);
+      this.#rows.push({
+        key: toLatin1(row.key ?? new Uint8Array()),
+        page: this,
+        hash: { high: row.hashHigh ?? 0, low: row.hashLow ?? 0 },
+        terms,
+        summary: decodeSummary(row.summary),
+      });
+    }
+    return this.#rows;
+  }
+
+  /** Adds the rows that have the term to `found`. The page is unpacked only if there is one. */
+  find(term: number, found: IndexedRow[]): void {
+    if (this.#packed?.terms.includes(term) === false) return;
+    for (const row of this.rows) if (row.terms.includes(term)) found.push(row);
+  }
+
+  /** All terms, in one or several lists. */
+  termLists(): readonly ArrayLike<number>[] {
+    return this.#packed === undefined ? this.#rows.map(({ terms }) => terms) : [this.#packed.terms];
+  }
+
+  weigh(): number {
+    if (this.#packed !== undefined)
+      return PAGE_BYTES + this.#packed.terms.byteLength + this.#packed.rows.length;
+    let bytes = PAGE_BYTES;
+    for (const { key, terms } of this.#rows) bytes += ROW_BYTES + key.length + 8 * terms.length;
+    return bytes;
+  }
+
+  encode(): Uint8Array {
+    const { rows } = this;
+    const terms = Buffer.allocUnsafe(4 * rows.reduce((count, row) => count + row.terms.length, 0));
+    const view = new DataView(terms.buffer, terms.byteOffset, terms.length);
+    let at = 0;
+    const encoded = rows.map((row): pb.RunIndexRows.Row.$Properties => {
+      for (const term of row.terms) {
+        view.setInt32(at, term, true);
+        at += 4;
+      }
+      return {
+        key: fromLatin1(row.key),
+        hashHigh: row.hash?.high ?? 0,
+        hashLow: row.hash?.low ?? 0,
+        termCount: row.terms.length,
+        summary: encodeSummary(row.summary),
+      };
+    });
+    return pb.RunIndexPage.encode({
+      terms,
+      summary: encodeSummary(this.summary),
+      rowCount: rows.length,
+      rows: pb.RunIndexRows.encode({ rows: encoded }).finish(),
+    }).finish();
+  }
+}
+
+function encodeSummary(summary: Summary): pb.RunIndexSummary.$Properties | null {
+  if (summary === NO_SUMMARY) return null;
+  const { sweepMs, holdMs, owes } = summary;
+  return { sweepMs, holdMs, owes: [...owes.counts], owedSinceMs: [...owes.sinceMs] };
+}
+
+function decodeSummary(summary: pb.RunIndexSummary.$Properties | null | undefined): Summary {
+  if (!summary) return NO_SUMMARY;
+  const owes = { counts: summary.owes ?? [], sinceMs: summary.owedSinceMs ?? [] };
+  return {
+    sweepMs: summary.sweepMs ?? 0,
+    holdMs: summary.holdMs ?? 0,
+    owes: hasTasks(owes) ? owes : NO_TASKS,
+  };
+}

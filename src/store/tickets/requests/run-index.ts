@@ -1,0 +1,194 @@
+/**
+ * The index of a run's request records. It answers "has this request id run?" and "does this passenger have a ticket?" without reading
+ * any order, and it says which rows have holds, records to sweep or outbox tasks.
+ *
+ * The index lists every row of records with the row's hash, so a row that is lost or outdated is detected when it is read. It takes
+ * about ten bytes for each order, in pages that are rewritten only when one of their rows changes.
+ *
+ * The index is local to a node and outside the digest, so its layout never has to agree between replicas. It is written in the same
+ * checkpoint as the rows, and its head (see `run.ts`) names the digest of the rows that it describes. An index that is missing, corrupt
+ * or of other rows, as after a snapshot or a rollback to an older version, is rebuilt from the rows.
+ */
+import type { pb } from '../../../proto/index.js';
+import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
+import {
+  type BucketDigest,
+  EMPTY_BUCKET,
+  encodeBucketDigest,
+  minusRow,
+  plusRow,
+} from '../../state/bucket-digest.js';
+import { type Digest, rowHash } from '../../state/digest.js';
+import { indexBucketOf, rowKey } from '../../state/physical-key.js';
+import { indexPageRow } from '../buckets.js';
+import {
+  type IndexedRow,
+  IndexPage,
+  mergeSummaries,
+  NO_SUMMARY,
+  PAGE_ROWS_MAX,
+  type Summary,
+} from './run-index-page.js';
+import { TermTable, termOf } from './term-table.js';
+
+/**
+ * A run that was just loaded is searched by scanning its pages. Building a hash table costs about as much as this many scans and four
+ * times the memory, so it is built only for a run that is used more often than that before it is evicted.
+ */
+const SCANS_MAX = 32;
+
+const NONE: readonly IndexedRow[] = [];
+
+export type IndexHead = Pick<pb.RunIndexHead, 'seed' | 'pages' | 'pagesDigest'>;
+
+export class RunIndex {
+  readonly #bucket: BucketId;
+  readonly #pages = new Map<number, IndexPage>();
+  readonly #withRoom = new Set<IndexPage>();
+  readonly #dirty = new Set<IndexPage>();
+  #digest: BucketDigest = EMPTY_BUCKET;
+  #nextNumber = 0;
+  #table: TermTable | undefined;
+  #scans = 0;
+  /** The weight of the pages; undefined after a change. */
+  #bytes: number | undefined;
+
+  /** Makes an empty index. */
+  constructor(
+    private readonly store: PagedStore,
+    run: BucketId,
+    private readonly seed: number,
+  ) {
+    this.#bucket = indexBucketOf(run);
+  }
+
+  /** @returns undefined if the stored pages are not those that the head names */
+  static read(store: PagedStore, run: BucketId, head: IndexHead): RunIndex | undefined {
+    const index = new RunIndex(store, run, head.seed);
+    for (const number of head.pages) {
+      const value = store.read(index.#bucket, indexPageRow(number));
+      if (value === undefined) return undefined;
+      const page = IndexPage.decode(number, value);
+      page.hash = index.#hashOf(page, value);
+      index.#digest = plusRow(index.#digest, page.hash);
+      index.#addPage(page);
+    }
+    return Buffer.compare(encodeBucketDigest(index.#digest), head.pagesDigest) === 0 ? index : undefined;
+  }
+
+  #hashOf({ number }: IndexPage, value: Uint8Array): Digest {
+    return rowHash(rowKey(this.#bucket, indexPageRow(number)), value);
+  }
+
+  #addPage(page: IndexPage): IndexPage {
+    this.#pages.set(page.number, page);
+    this.#nextNumber = Math.max(this.#nextNumber, page.number + 1);
+    if (page.rowCount < PAGE_ROWS_MAX) this.#withRoom.add(page);
+    return page;
+  }
+
+  // --- lookups ---
+
+  termOf(text: string): number {
+    return termOf(text, this.seed);
+  }
+
+  /** Every row that has the text, and rarely another one whose term is the same. */
+  candidates(text: string): readonly IndexedRow[] {
+    const term = this.termOf(text);
+    if (this.#table === undefined && this.#scans >= SCANS_MAX) this.#table = this.#buildTable();
+    const numbers = this.#table === undefined ? this.#pages.keys() : this.#table.pagesOf(term);
+    if (numbers === undefined) return NONE;
+    this.#scans += 1;
+    const found: IndexedRow[] = [];
+    for (const number of numbers) this.#pages.get(number)?.find(term, found);
+    if (found.length > 0) this.#bytes = undefined;
+    return found;
+  }
+
+  #buildTable(): TermTable {
+    const lists = [...this.#pages.values()].map((page) => ({ page: page.number, lists: page.termLists() }));
+    let count = 0;
+    for (const each of lists) for (const terms of each.lists) count += terms.length;
+    const table = new TermTable(count);
+    for (const each of lists)
+      for (const terms of each.lists)
+        for (let at = 0; at < terms.length; at += 1) table.add(terms[at]!, each.page);
+    return table;
+  }
+
+  /** The rows whose summary passes a test. A page is unpacked only if its own summary passes it too. */
+  *rowsWith(test: (summary: Summary) => boolean): Generator<IndexedRow> {
+    this.#bytes = undefined;
+    for (const page of this.#pages.values())
+      if (test(page.summary)) for (const row of page.rows) if (test(row.summary)) yield row;
+  }
+
+  rowOn(page: number, key: RowKey): IndexedRow | undefined {
+    return this.#pages.get(page)?.rows.find((row) => row.key === key);
+  }
+
+  get summary(): Summary {
+    return mergeSummaries(Array.from(this.#pages.values(), ({ summary }) => summary));
+  }
+
+  // --- changes ---
+
+  addRow(key: RowKey): IndexedRow {
+    const page = this.#withRoom.values().next().value ?? this.#addPage(new IndexPage(this.#nextNumber));
+    const row: IndexedRow = { key, page, hash: undefined, terms: [], summary: NO_SUMMARY };
+    if (page.rows.push(row) === PAGE_ROWS_MAX) this.#withRoom.delete(page);
+    return row;
+  }
+
+  /** Makes a text of a row findable before the row is written. */
+  addText(row: IndexedRow, text: string): void {
+    const term = this.termOf(text);
+    row.terms.push(term);
+    this.#table?.add(term, row.page.number);
+    if (this.#table?.isFull) this.#table = this.#buildTable();
+  }
+
+  setSummary(row: IndexedRow, summary: Summary): void {
+    if (summary === row.summary) return;
+    row.summary = summary;
+    row.page.summaryChanged();
+  }
+
+  /** The row was written with this hash, or deleted. */
+  rowWritten(row: IndexedRow, hash: Digest | undefined): void {
+    const { page } = row;
+    row.hash = hash;
+    this.#dirty.add(page);
+    this.#bytes = undefined;
+    if (hash !== undefined) return;
+    page.rows.splice(page.rows.indexOf(row), 1);
+    page.summaryChanged();
+    row.summary = NO_SUMMARY;
+    this.#withRoom.add(page);
+  }
+
+  /** Writes the pages that have changed. Every changed row must have been written. @returns what the head has to say about them */
+  flush(): IndexHead {
+    for (const page of this.#dirty) {
+      const value = page.rowCount === 0 ? undefined : page.encode();
+      if (page.hash !== undefined) this.#digest = minusRow(this.#digest, page.hash);
+      page.hash = value && this.#hashOf(page, value);
+      if (page.hash !== undefined) this.#digest = plusRow(this.#digest, page.hash);
+      this.store.put(this.#bucket, indexPageRow(page.number), value);
+      if (value !== undefined) continue;
+      this.#pages.delete(page.number);
+      this.#withRoom.delete(page);
+    }
+    this.#dirty.clear();
+    return { seed: this.seed, pages: [...this.#pages.keys()], pagesDigest: encodeBucketDigest(this.#digest) };
+  }
+
+  weigh(): number {
+    if (this.#bytes === undefined) {
+      this.#bytes = 0;
+      for (const page of this.#pages.values()) this.#bytes += page.weigh();
+    }
+    return this.#bytes + (this.#table?.bytes ?? 0);
+  }
+}

@@ -1,0 +1,252 @@
+/**
+ * The index of one line: its trains with their stop patterns and dates, and which of its runs have holds or outbox tasks. It
+ * stays in memory once it is loaded. Queries use it to find runs, and a restarted replica uses it to find deadlines without
+ * opening any run.
+ */
+
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import { decodeKey } from '../../../proto/keys.js';
+import { matchesTrainLoosely } from '../../../proto/train-names.js';
+import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
+import { dueRow, runBucket } from '../buckets.js';
+import { hasTasks, NO_TASKS, type Tally } from '../orders/outbox.js';
+import { type Stop, stopsOf, tripsBetween } from './run-plan.js';
+
+export interface Pattern {
+  readonly stops: readonly Stop[];
+  readonly timezone: string;
+  /** A string that is equal for equal patterns. */
+  readonly identity: string;
+}
+
+export interface RunDate {
+  readonly date: string;
+  readonly pattern: number;
+  readonly dayStartMs: number;
+}
+
+export interface Train {
+  /** As published, e.g. C2909/C2912. */
+  readonly name: string;
+  readonly patterns: Pattern[];
+  readonly dates: Map<string, RunDate>;
+}
+
+/** A journey between two stops that a train offers on every date on which it uses this pattern. */
+export interface Trip {
+  readonly train: Train;
+  /** The position of the pattern in `train.patterns`. */
+  readonly number: number;
+  readonly pattern: Pattern;
+  /** `from` and `to` are positions in the pattern's stops. */
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface DueRun {
+  readonly bucket: BucketId;
+  readonly train: string;
+  readonly date: string;
+  /** The earliest deadline of the run's holds, or 0 if it has none. */
+  readonly deadlineMs: number;
+  /** The pending outbox tasks of its orders. */
+  readonly owes: Tally;
+}
+
+const byName = (a: Train, b: Train): number => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
+
+/** C2909/C2912 is found by either number. */
+const numbersOf = (train: string): string[] => train.split('/').map((number) => number.trim());
+
+export class LineIndex {
+  readonly line: string;
+  readonly trains = new Map<string, Train>();
+  readonly due = new Map<RowKey, DueRun>();
+  readonly #byNumber = new Map<string, Train[]>();
+  readonly #byStation = new Map<string, Set<Train>>();
+  readonly #dirtyTrains = new Set<Train>();
+  readonly #dirtyDue = new Set<RowKey>();
+  #sorted: readonly Train[] | undefined;
+  /** A token that is replaced whenever trains or dates change. Caches compare it to detect that they are outdated. */
+  timetable: object = {};
+
+  /** @param rowOf returns the row key of a train, which depends on the group's range if the group has only some of its dates */
+  constructor(
+    readonly bucket: BucketId,
+    private readonly rowOf: (line: string, train: string) => RowKey,
+  ) {
+    this.line = decodeKey(Buffer.from(bucket, 'latin1')).components[0] ?? '';
+  }
+
+  /** Decodes the index, one row for each step. */
+  static *adopt(
+    bucket: BucketId,
+    rows: Rows,
+    rowOf: (line: string, train: string) => RowKey,
+  ): Generator<number, LineIndex> {
+    const index = new LineIndex(bucket, rowOf);
+    for (const [key, value] of rows) {
+      if (key.startsWith('t')) index.#adoptTrain(pb.TrainRow.decode(value));
+      else if (key.startsWith('d')) index.#adoptDue(key, pb.DueRow.decode(value));
+      yield value.length;
+    }
+    return index;
+  }
+
+  #adoptTrain(row: pb.TrainRow.$Properties): void {
+    const train = this.#trainOf(row.train ?? '');
+    for (const { stops, timezone } of row.patterns ?? [])
+      this.#addPattern(train, makePattern(stopsOf(stops), timezone ?? ''));
+    for (const { date, pattern, dayStartMs } of row.dates ?? [])
+      train.dates.set(date ?? '', { date: date ?? '', pattern: pattern ?? 0, dayStartMs: dayStartMs ?? 0 });
+  }
+
+  #adoptDue(key: RowKey, row: pb.DueRow.$Properties): void {
+    const train = row.train ?? '';
+    const date = row.date ?? '';
+    this.due.set(key, {
+      bucket: runBucket(this.line, train, date),
+      train,
+      date,
+      deadlineMs: row.deadlineMs ?? 0,
+      owes: row.owes?.length ? { counts: row.owes, sinceMs: row.owedSinceMs ?? [] } : NO_TASKS,
+    });
+  }
+
+  #trainOf(name: string): Train {
+    let train = this.trains.get(name);
+    if (train !== undefined) return train;
+    train = { name, patterns: [], dates: new Map() };
+    this.trains.set(name, train);
+    this.#sorted = undefined;
+    for (const number of new Set([name, ...numbersOf(name)])) {
+      const same = this.#byNumber.get(number);
+      if (same === undefined) this.#byNumber.set(number, [train]);
+      else same.push(train);
+      this.#byNumber.get(number)?.sort(byName); // by name, because the order of publication is lost in a restart
+    }
+    return train;
+  }
+
+  #addPattern(train: Train, pattern: Pattern): number {
+    for (const { station } of pattern.stops) {
+      const calling = this.#byStation.get(station);
+      if (calling === undefined) this.#byStation.set(station, new Set([train]));
+      else calling.add(train);
+    }
+    return train.patterns.push(pattern) - 1;
+  }
+
+  /** Adds a newly published run. */
+  addRun(
+    name: string,
+    date: string,
+    plan: { stops: readonly Stop[]; timezone: string; dayStartMs: number },
+  ): void {
+    const train = this.#trainOf(name);
+    const pattern = makePattern(plan.stops, plan.timezone);
+    const known = train.patterns.findIndex(({ identity }) => identity === pattern.identity);
+    const number = known >= 0 ? known : this.#addPattern(train, pattern);
+    train.dates.set(date, { date, pattern: number, dayStartMs: plan.dayStartMs });
+    this.#dirtyTrains.add(train);
+    this.timetable = {};
+  }
+
+  /** @param deadlineMs the earliest deadline of the run's holds. Omit it if there are none. */
+  setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
+    const known = this.due.get(dueRow(train, date));
+    if ((known?.deadlineMs ?? 0) !== deadlineMs)
+      this.#putDue({ bucket, train, date, deadlineMs, owes: known?.owes ?? NO_TASKS });
+  }
+
+  /** @param owes the pending outbox tasks of the run's orders */
+  setOwes(bucket: BucketId, train: string, date: string, owes: Tally): void {
+    const known = this.due.get(dueRow(train, date));
+    this.#putDue({ bucket, train, date, deadlineMs: known?.deadlineMs ?? 0, owes });
+  }
+
+  #putDue(due: DueRun): void {
+    const key = dueRow(due.train, due.date);
+    if (due.deadlineMs === 0 && !hasTasks(due.owes)) this.due.delete(key);
+    else this.due.set(key, due);
+    this.#dirtyDue.add(key);
+  }
+
+  // --- reads ---
+
+  /** The trains sorted by name, in UTF-16 code unit order. */
+  inOrder(): readonly Train[] {
+    this.#sorted ??= [...this.trains.values()].sort(byName);
+    return this.#sorted;
+  }
+
+  tripsBetween(fromStation: string, toStation: string): readonly Trip[] {
+    const there = this.#byStation.get(toStation);
+    const trips: Trip[] = [];
+    for (const train of this.#byStation.get(fromStation) ?? []) {
+      if (!there?.has(train)) continue;
+      for (const [number, pattern] of train.patterns.entries())
+        for (const { from, to } of tripsBetween(pattern.stops, fromStation, toStation))
+          trips.push({ train, number, pattern, from, to });
+    }
+    return trips;
+  }
+
+  /**
+   * Returns the published name of the train that runs on the date and has this name or, failing that, this number. The date
+   * matters, because a train may be C2912 on weekdays and C2909/C2912 at weekends.
+   */
+  resolve(nameOrNumber: string, date: string): string | undefined {
+    if (this.trains.get(nameOrNumber)?.dates.has(date)) return nameOrNumber;
+    return this.#byNumber.get(nameOrNumber)?.find((train) => train.dates.has(date))?.name;
+  }
+
+  /**
+   * Whether a query for this name or number matches the train. An exact name takes precedence, then the trains with that number,
+   * and finally approximate matches.
+   */
+  isCalled(train: Train, nameOrNumber: string, date: string): boolean {
+    if (train.name === nameOrNumber) return true;
+    if (this.trains.get(nameOrNumber)?.dates.has(date)) return false;
+    return this.#byNumber.get(nameOrNumber)?.includes(train) ?? matchesTrainLoosely(train.name, nameOrNumber);
+  }
+
+  // --- rows ---
+
+  get isDirty(): boolean {
+    return this.#dirtyTrains.size > 0 || this.#dirtyDue.size > 0;
+  }
+
+  flush(put: PutRow): void {
+    for (const train of this.#dirtyTrains) put(this.rowOf(this.line, train.name), encodeTrain(train));
+    for (const key of this.#dirtyDue) {
+      const due = this.due.get(key);
+      put(key, due && encodeDue(due));
+    }
+    this.#dirtyTrains.clear();
+    this.#dirtyDue.clear();
+  }
+}
+
+function encodeDue({ train, date, deadlineMs, owes }: DueRun): Uint8Array {
+  const owed = hasTasks(owes) ? { owes: [...owes.counts], owedSinceMs: [...owes.sinceMs] } : {};
+  return pb.DueRow.encode({ train, date, deadlineMs, ...owed }).finish();
+}
+
+export function patternOf(train: Train, run: RunDate): Pattern {
+  return train.patterns[run.pattern] ?? fail('a run of a pattern that its train does not have');
+}
+
+function makePattern(stops: readonly Stop[], timezone: string): Pattern {
+  return { stops, timezone, identity: JSON.stringify([timezone, stops]) };
+}
+
+/** @param owns selects the dates to include */
+export function encodeTrain(train: Train, owns: (date: string) => boolean = () => true): Uint8Array {
+  const dates = [...train.dates.values()]
+    .filter(({ date }) => owns(date))
+    .sort((a, b) => (a.date < b.date ? -1 : 1));
+  const patterns = train.patterns.map(({ stops, timezone }) => ({ stops: [...stops], timezone }));
+  return pb.TrainRow.encode({ train: train.name, patterns, dates }).finish();
+}

@@ -1,0 +1,123 @@
+/** The runs of one group that are in memory. A run can be evicted between any two entries, changed or not, and opened again at once. */
+import { fail } from '../../../env/invariant.js';
+import type { BucketId, Rows } from '../../state/bucket.js';
+import { sameBucketDigest } from '../../state/bucket-digest.js';
+import { damage } from '../damage.js';
+import type { Run } from './run.js';
+import { openRun, openTable, type RunParts, rebuildRun } from './run-loading.js';
+
+/** Queries need the seats of a run. Commands, and reads of orders, need its orders too. */
+export type RunDepth = 'seats' | 'orders';
+
+export interface OpenRunsParts extends RunParts {
+  /** Whether an entry that is waiting for other buckets needs this one too. */
+  isPinned(bucket: BucketId): boolean;
+  /** Brings the outbox counts of the run in its line's index up to date. */
+  noteOwes(run: Run): void;
+}
+
+const fingerprintOf = ({ rows }: Run): number => rows.digest.digest.low | 0;
+
+export class OpenRuns {
+  readonly #runs = new Map<BucketId, Run>();
+  /** Runs that may have changed since they were flushed. */
+  readonly #touched = new Set<Run>();
+  /** Runs in which orders were placed since their full rows were written. */
+  readonly #selling = new Set<Run>();
+  /**
+   * Half of the digest that each changed run had when it was evicted. If LevelDB lost a whole checkpoint, a run's digest row, index
+   * and rows would all be outdated and still agree with each other. A start detects that from the group's digest, and this does so
+   * while the node runs.
+   */
+  readonly #evicted = new Map<BucketId, number>();
+
+  constructor(private readonly parts: OpenRunsParts) {}
+
+  /** The run if it is in memory. This does not count as a use. */
+  peek(bucket: BucketId): Run | undefined {
+    return this.#runs.get(bucket);
+  }
+
+  /** A run that `open` has returned since the cache was last trimmed. */
+  get(bucket: BucketId): Run {
+    return this.#runs.get(bucket) ?? fail('a run was not opened before use');
+  }
+
+  /** @returns undefined if the run has no valid index. The caller then loads all its rows and passes them to `adopt`. */
+  open(bucket: BucketId, depth: RunDepth): Run | undefined {
+    const { parts } = this;
+    const known = this.#runs.get(bucket);
+    known?.cached?.use();
+    if (known !== undefined && (depth === 'seats' || known.table !== undefined)) {
+      parts.cache.hit();
+      return known;
+    }
+    return parts.cache.miss(() => {
+      const run = known ?? this.#keep(openRun(parts, bucket));
+      if (run === undefined || depth === 'seats') return run;
+      run.table = openTable(parts, run);
+      return run.table && run;
+    });
+  }
+
+  *adopt(bucket: BucketId, rows: Rows): Generator<number, void> {
+    const run = yield* rebuildRun(this.parts, bucket, rows);
+    // The rows were read in earlier turns. They are of no use if the run could be opened, and perhaps changed, since then.
+    const known = this.#runs.get(bucket);
+    if (known?.table !== undefined || !sameBucketDigest(run.rows.digest, this.parts.store.digestOf(bucket)))
+      return;
+    known?.cached?.remove();
+    this.#keep(run);
+    if (rows.size > 0) this.touch(run);
+  }
+
+  #keep(run: Run | undefined): Run | undefined {
+    if (run === undefined) return undefined;
+    const expected = this.#evicted.get(run.bucket);
+    if (expected !== undefined && expected !== fingerprintOf(run))
+      throw damage(`run ${run.train} ${run.date} does not have the rows that it had when it was evicted`);
+    this.#runs.set(run.bucket, run);
+    run.cached = this.parts.cache.add({ weigh: () => run.shrink(), evict: () => this.#evict(run) });
+    return run;
+  }
+
+  #evict(run: Run): boolean {
+    if (this.parts.isPinned(run.bucket)) return false;
+    if (this.#touched.has(run)) this.#flush(run);
+    if (run.table !== undefined && run.rows.digest.rows > 0)
+      this.#evicted.set(run.bucket, fingerprintOf(run));
+    else if (run.table !== undefined) this.#evicted.delete(run.bucket);
+    this.#runs.delete(run.bucket);
+    return true;
+  }
+
+  touch(run: Run): void {
+    this.#touched.add(run);
+  }
+
+  orderPlaced(run: Run): void {
+    this.#selling.add(run);
+  }
+
+  /** Brings the outbox counts of all runs up to date without writing the runs. */
+  updateOutboxCounts(): void {
+    for (const run of this.#touched) this.parts.noteOwes(run);
+  }
+
+  /** Writes the rows of orders that have become full, while their objects are still in the processor's cache. */
+  flushFilled(): void {
+    for (const run of this.#selling) run.requests.flushFilled();
+    this.#selling.clear();
+  }
+
+  flush(): void {
+    for (const run of this.#touched) this.#flush(run);
+  }
+
+  #flush(run: Run): void {
+    run.flush(this.parts.store);
+    this.parts.noteOwes(run);
+    this.#touched.delete(run);
+    this.#selling.delete(run);
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * The two ways in which a run comes into memory.
+ *
+ * Normally it is opened through its index, with a few synchronous reads and without decoding any order. If there is no valid index, all
+ * its rows are read and checked against each other, and the index is rebuilt from them.
+ */
+import { pb } from '../../../proto/index.js';
+import { RUN_INDEX_FORMAT } from '../../../proto/versions.js';
+import type { BucketId, PagedStore, RowKey, Rows } from '../../state/bucket.js';
+import { EMPTY_BUCKET, encodeBucketDigest, plusRow } from '../../state/bucket-digest.js';
+import { PagedBucket } from '../../state/paged-bucket.js';
+import { indexBucketOf } from '../../state/physical-key.js';
+import type { CacheOwner } from '../../state/row-cache.js';
+import { StoreError } from '../../store-error.js';
+import {
+  inventoryRow,
+  isOrdersRow,
+  isRecordRow,
+  ordersRowNumber,
+  ROW_INDEX_HEAD,
+  ROW_RUN,
+} from '../buckets.js';
+import { damage } from '../damage.js';
+import type { GroupOutbox } from '../orders/outbox.js';
+import { RecordRow, textsOf } from '../requests/record-row.js';
+import { isOrder } from '../requests/request-record.js';
+import { RequestTable } from '../requests/request-table.js';
+import { RunIndex } from '../requests/run-index.js';
+import { Inventory } from '../seats/inventory.js';
+import { decodeTaken } from '../seats/inventory-row.js';
+import { Run } from './run.js';
+import { RunPlan } from './run-plan.js';
+
+export interface RunParts {
+  readonly store: PagedStore;
+  readonly cache: CacheOwner;
+  readonly owes: GroupOutbox;
+  /** A random seed for an index that is built. */
+  seed(): number;
+}
+
+const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
+
+/** Corruption that is found through the index may be in the index alone. Reading all rows decides that. */
+function unlessCorrupt<T>(open: () => T | undefined): T | undefined {
+  try {
+    return open();
+  } catch (error) {
+    if (error instanceof StoreError && error.code === 'DAMAGED') return undefined;
+    throw error;
+  }
+}
+
+/** Undefined unless the head describes the rows as they are now. */
+function readHead(store: PagedStore, rows: PagedBucket): pb.RunIndexHead | undefined {
+  const value = store.read(indexBucketOf(rows.id), ROW_INDEX_HEAD);
+  const head = value && pb.RunIndexHead.decode(value);
+  return head?.format === RUN_INDEX_FORMAT && same(head.bucketDigest, encodeBucketDigest(rows.digest))
+    ? head
+    : undefined;
+}
+
+/** Opens the plan and the inventory. @returns undefined if the run has no valid index */
+export function openRun({ store, owes }: RunParts, bucket: BucketId): Run | undefined {
+  return unlessCorrupt(() => {
+    const run = new Run(new PagedBucket(store, bucket), owes);
+    const head = readHead(store, run.rows);
+    if (head === undefined) return undefined;
+    const read = (row: RowKey): Uint8Array | undefined => {
+      const value = store.read(bucket, row);
+      if (value !== undefined) run.seatRows.set(row, run.rows.hashOf(row, value));
+      return value;
+    };
+    const plan = decodePlan(run, read(ROW_RUN));
+    const taken = [...(plan?.layouts.keys() ?? [])].map((name) => read(inventoryRow(name)));
+    if (!same(run.seatsDigest, head.seatsDigest)) return undefined;
+    run.lastHeldMs = head.lastHeldMs;
+    if (plan === undefined) return run;
+    const { segments } = plan;
+    for (const [at, [name, layout]] of [...plan.layouts].entries()) {
+      const held = head.held.slice(at * segments, (at + 1) * segments);
+      run.classes.set(
+        name,
+        new Inventory(layout, segments, decodeTaken(taken[at]!, layout.count, segments), held),
+      );
+    }
+    return run;
+  });
+}
+
+/** Opens the request table of a run that `openRun` returned. @returns undefined if the index is not valid */
+export function openTable({ store, cache }: RunParts, run: Run): RequestTable | undefined {
+  return unlessCorrupt(() => {
+    const head = readHead(store, run.rows);
+    const index = head && RunIndex.read(store, run.bucket, head);
+    return head && index && new RequestTable(run.rows, cache, index, head);
+  });
+}
+
+function decodePlan(run: Run, row: Uint8Array | undefined): RunPlan | undefined {
+  if (row === undefined) return undefined;
+  const { plan, closed } = pb.RunRow.decode(row);
+  if (!plan) throw damage('a run row without a plan');
+  run.plan = new RunPlan(plan);
+  run.closed = closed;
+  return run.plan;
+}
+
+/**
+ * Makes a run and its index from all its rows, one row in each step. The index is not written yet.
+ * @throws StoreError DAMAGED if the rows contradict each other
+ */
+export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Generator<number, Run> {
+  const run = new Run(new PagedBucket(parts.store, bucket, EMPTY_BUCKET), parts.owes);
+  const plan = decodePlan(run, rows.get(ROW_RUN));
+  for (const [name, layout] of plan?.layouts ?? [])
+    run.classes.set(name, new Inventory(layout, plan?.segments ?? 0));
+  const index = new RunIndex(parts.store, bucket, parts.seed());
+  const last = { orderRows: 0, lastPage: 0 };
+  const requestIds = new Set<string>();
+  const passengers = new Set<string>();
+  for (const [key, value] of rows) {
+    const hash = run.rows.hashOf(key, value);
+    run.rows.digest = plusRow(run.rows.digest, hash);
+    if (!isRecordRow(key)) {
+      run.seatRows.set(key, hash);
+      continue;
+    }
+    const row = RecordRow.decode(index.addRow(key), value);
+    for (const record of row.records) {
+      if (isOrder(record)) run.takeSeats(record.outcome.order);
+      for (const [at, text] of textsOf(record).entries()) {
+        const seen = at === 0 ? requestIds : passengers;
+        if (seen.has(text))
+          throw damage(
+            at === 0 ? 'a request id has two rows' : 'a passenger has two live tickets of one run',
+          );
+        seen.add(text);
+        index.addText(row.indexed, text);
+      }
+    }
+    index.setSummary(row.indexed, row.summarise());
+    index.rowWritten(row.indexed, hash);
+    if (isOrdersRow(key) && ordersRowNumber(key) >= last.orderRows) {
+      last.orderRows = ordersRowNumber(key) + 1;
+      last.lastPage = row.indexed.page.number;
+    }
+    yield value.length;
+  }
+  checkInventory(run, rows);
+  run.table = new RequestTable(run.rows, parts.cache, index, last);
+  return run;
+}
+
+/** Each seat and segment has the one owner that the orders name, and the inventory rows say the same. */
+function checkInventory({ classes, train, date }: Run, rows: Rows): void {
+  for (const [name, inventory] of classes) {
+    const row = rows.get(inventoryRow(name));
+    if (row === undefined) throw damage(`run ${train} ${date} has no inventory row of class ${name}`);
+    const { words } = decodeTaken(row, inventory.published, inventory.segments);
+    if (words.some((word, at) => word !== inventory.taken.words[at]))
+      throw damage(`run ${train} ${date}: the orders of class ${name} do not match its inventory`);
+  }
+}

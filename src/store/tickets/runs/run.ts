@@ -1,0 +1,226 @@
+/**
+ * One run in memory: its plan, the inventory of each class, and the table of its request ids and orders.
+ *
+ * A query needs only the plan and the inventory. A command needs the table too, which is opened separately. `run-loading.ts` makes a
+ * run from its rows.
+ */
+import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
+import { decodeKey } from '../../../proto/keys.js';
+import { RUN_INDEX_FORMAT } from '../../../proto/versions.js';
+import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
+import { EMPTY_BUCKET, encodeBucketDigest, plusRow } from '../../state/bucket-digest.js';
+import type { Digest } from '../../state/digest.js';
+import type { PagedBucket } from '../../state/paged-bucket.js';
+import { indexBucketOf } from '../../state/physical-key.js';
+import type { CacheEntry } from '../../state/row-cache.js';
+import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from '../buckets.js';
+import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from '../limits.js';
+import {
+  HELD,
+  isLive,
+  moveTicket,
+  type Order,
+  restartHold,
+  SOLD,
+  type TicketStatus,
+} from '../orders/order.js';
+import { type GroupOutbox, pendingTasksOf, TASK_BITS } from '../orders/outbox.js';
+import type { OrderRecord } from '../requests/request-record.js';
+import type { RequestTable } from '../requests/request-table.js';
+import { Inventory } from '../seats/inventory.js';
+import { encodeTaken } from '../seats/inventory-row.js';
+import { RunPlan } from './run-plan.js';
+
+/** What a run, each of its stops and each of its coaches take in memory. */
+const RUN_BYTES = 3_000;
+const STOP_BYTES = 300;
+const COACH_BYTES = 200;
+
+export class Run {
+  readonly bucket: BucketId;
+  readonly line: string;
+  readonly train: string;
+  readonly date: string;
+  plan: RunPlan | undefined;
+  closed = false;
+  readonly classes = new Map<string, Inventory>();
+  /** The hashes of the plan's row and the inventory rows. */
+  readonly seatRows = new Map<RowKey, Digest>();
+  /** Undefined while the run is open only for queries. */
+  table: RequestTable | undefined;
+  /** No hold was made later than this. */
+  lastHeldMs = 0;
+  cached: CacheEntry | undefined;
+  readonly #dirtyClasses = new Set<string>();
+  #dirtyPlan = false;
+
+  constructor(
+    readonly rows: PagedBucket,
+    private readonly outbox: Pick<GroupOutbox, 'changed'>,
+  ) {
+    this.bucket = rows.id;
+    const [line, train, date] = decodeKey(Buffer.from(rows.id, 'latin1')).components;
+    this.line = line ?? '';
+    this.train = train ?? '';
+    this.date = date ?? '';
+  }
+
+  get requests(): RequestTable {
+    return this.table ?? fail('the orders of a run were not opened before use');
+  }
+
+  /** Drops decoded orders beyond the table's limit. @returns the approximate size in memory */
+  shrink(): number {
+    let bytes = RUN_BYTES + (this.table?.shrink() ?? 0);
+    bytes +=
+      STOP_BYTES * (this.plan?.stops.length ?? 0) + COACH_BYTES * (this.plan?.publish.coaches?.length ?? 0);
+    for (const inventory of this.classes.values()) bytes += inventory.bytes;
+    return bytes;
+  }
+
+  publish(publish: pb.Publish.$Properties): void {
+    if (this.plan !== undefined) fail('a run was published twice');
+    this.plan = new RunPlan(publish);
+    this.#dirtyPlan = true;
+    for (const [name, layout] of this.plan.layouts) {
+      this.classes.set(name, new Inventory(layout, this.plan.segments));
+      this.#dirtyClasses.add(name);
+    }
+  }
+
+  setSale(open: boolean): void {
+    this.closed = !open;
+    this.#dirtyPlan = true;
+  }
+
+  classOf(order: Order): Inventory {
+    return this.classes.get(order.className) ?? fail('an order of a class the run does not have');
+  }
+
+  // --- orders ---
+
+  /** Takes the seats of a new order and records it under its request id. @param sharesRow with other orders of the run */
+  place(record: OrderRecord, sharesRow: boolean): void {
+    const { order } = record.outcome;
+    this.takeSeats(order);
+    this.#dirtyClasses.add(order.className);
+    this.requests.add(record, sharesRow);
+    if (order.states[0] === HELD) this.noteHold(record);
+    this.#noteOwes(record);
+  }
+
+  takeSeats(order: Order): void {
+    const inventory = this.classOf(order);
+    for (const [at, state] of order.states.entries())
+      if (isLive(state))
+        inventory.take(order.seats[at]!, order.fromStop, order.toStop, state === HELD ? 'held' : 'sold');
+    if (order.states[0] === HELD) this.#noteHeldMs(order);
+  }
+
+  /** The order is a new hold, or its hold ends at another time than before. */
+  noteHold(record: OrderRecord): void {
+    this.#noteHeldMs(record.outcome.order);
+    this.requests.noteHold(record);
+  }
+
+  #noteHeldMs({ createdMs, money }: Order): void {
+    this.lastHeldMs = Math.max(this.lastHeldMs, createdMs, money?.lateMs ?? 0);
+  }
+
+  #noteOwes({ key, outcome: { order } }: OrderRecord): void {
+    if (order.money !== undefined || order.history !== undefined)
+      this.outbox.changed(this.bucket, key, pendingTasksOf(order));
+  }
+
+  /**
+   * Restarts the holds that were made later than now, which happens when the group's time was set back. Each lasts as long as it was
+   * given. @returns whether there were any
+   */
+  restartFutureHolds(nowMs: number): boolean {
+    if (this.lastHeldMs <= nowMs) return false;
+    this.lastHeldMs = nowMs;
+    let found = false;
+    for (const row of this.requests.rowsWith(({ holdMs }) => holdMs > 0))
+      for (const record of this.requests.ordersOf(row)) {
+        const { order } = record.outcome;
+        if (order.states[0] !== HELD || !restartHold(order, nowMs)) continue;
+        this.noteHold(record);
+        this.#noteOwes(record);
+        this.requests.changed(record);
+        found = true;
+      }
+    return found;
+  }
+
+  confirm(record: OrderRecord): void {
+    const { order } = record.outcome;
+    for (const at of order.states.keys()) {
+      moveTicket(order, at, SOLD);
+      this.classOf(order).confirm(order.fromStop, order.toStop);
+    }
+  }
+
+  /** Ends some tickets and frees their seats. */
+  end(record: OrderRecord, tickets: Iterable<number>, as: TicketStatus): void {
+    const { order } = record.outcome;
+    const inventory = this.classOf(order);
+    for (const at of tickets) {
+      const was = order.states[at] === HELD ? 'held' : 'sold';
+      if (this.requests.liveOrderOf(order.passengers[at]!) !== record)
+        fail('the ticket that ends is not the live one of its passenger');
+      moveTicket(order, at, as);
+      inventory.release(order.seats[at]!, order.fromStop, order.toStop, was);
+    }
+    this.#dirtyClasses.add(order.className);
+  }
+
+  /**
+   * Must be called after every change to an order. It sets the retention time, which starts once no ticket is live and no payment
+   * or refund is pending.
+   */
+  changed(record: OrderRecord, nowMs: number): void {
+    const { order } = record.outcome;
+    this.#noteOwes(record);
+    const owes = pendingTasksOf(order);
+    const lives = order.states.some(isLive) || (owes & TASK_BITS.money) !== 0;
+    const settledMs = order.money?.debts.length ? REFUNDED_ORDER_KEPT_MS : ENDED_ORDER_KEPT_MS;
+    const keptMs = owes === 0 ? settledMs : GIVEN_UP_KEPT_MS;
+    this.requests.keep(record, lives ? 0 : Math.max(record.notAfterMs, nowMs + keptMs));
+  }
+
+  // --- rows ---
+
+  /** The digest of the plan's row and the inventory rows, encoded. */
+  get seatsDigest(): Uint8Array {
+    return encodeBucketDigest([...this.seatRows.values()].reduce(plusRow, EMPTY_BUCKET));
+  }
+
+  /** Writes what has changed, and then the head of the index, which names the resulting digest. */
+  flush(store: PagedStore): void {
+    if (this.#dirtyPlan) {
+      const { publish } = this.plan ?? fail('a run without a plan was changed');
+      this.#write(ROW_RUN, pb.RunRow.encode({ plan: publish, closed: this.closed, planVersion: 1 }).finish());
+    }
+    for (const name of this.#dirtyClasses) {
+      const inventory = this.classes.get(name) ?? fail('a class that the run does not have was changed');
+      this.#write(inventoryRow(name), encodeTaken(inventory.taken, inventory.published, inventory.segments));
+    }
+    this.#dirtyPlan = false;
+    this.#dirtyClasses.clear();
+    const head: pb.RunIndexHead.$Properties = {
+      ...this.requests.flush(),
+      format: RUN_INDEX_FORMAT,
+      bucketDigest: encodeBucketDigest(this.rows.digest),
+      seatsDigest: this.seatsDigest,
+      held: [...this.classes.values()].flatMap(({ held }) => [...held]),
+      lastHeldMs: this.lastHeldMs,
+    };
+    const value = this.rows.digest.rows === 0 ? undefined : pb.RunIndexHead.encode(head).finish();
+    store.put(indexBucketOf(this.bucket), ROW_INDEX_HEAD, value);
+  }
+
+  #write(row: RowKey, value: Uint8Array): void {
+    this.seatRows.set(row, this.rows.replace(row, this.seatRows.get(row), value)!);
+  }
+}

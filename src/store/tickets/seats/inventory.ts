@@ -1,0 +1,154 @@
+/**
+ * The occupancy of one class of a run, by seat and segment. It takes, releases and counts seats, and knows nothing about orders.
+ * Every change asserts that free + held + sold = published on each segment.
+ */
+
+import { fail } from '../../../env/invariant.js';
+import { GapSeats } from './gap-seats.js';
+import { chooseSeats, type Preference } from './seat-choice.js';
+import type { SeatLayout } from './seat-layout.js';
+import { SegmentBits } from './segment-bits.js';
+
+export type Holding = 'held' | 'sold';
+
+/** What the objects of an inventory take in memory beyond the contents of their arrays. */
+const OBJECT_BYTES = 1_600;
+
+export class Inventory {
+  readonly held: Int32Array;
+  readonly sold: Int32Array;
+  readonly gaps: GapSeats;
+  /**
+   * The number of seats that are free on all of [from, to), indexed by `from * (segments + 1) + to`, so that a query is one
+   * lookup.
+   */
+  readonly #free: Int32Array;
+
+  /**
+   * @param taken by default all seats are free
+   * @param held how many of the taken seats are held, by segment. The others are sold.
+   */
+  constructor(
+    readonly layout: SeatLayout,
+    readonly segments: number,
+    readonly taken = new SegmentBits(layout.count, segments),
+    held: readonly number[] = [],
+  ) {
+    this.held = new Int32Array(segments);
+    this.held.set(held);
+    this.sold = new Int32Array(segments);
+    this.gaps = new GapSeats(segments, layout.count);
+    this.#free = new Int32Array((segments + 1) ** 2);
+    this.#findGaps();
+    this.#countGaps();
+    for (let segment = 0; segment < segments; segment += 1) {
+      this.sold[segment] = layout.count - this.remaining(segment, segment + 1) - this.held[segment]!;
+      this.#assertConserved(segment);
+    }
+  }
+
+  #findGaps(): void {
+    const { taken, segments, gaps, published } = this;
+    for (let seat = 0; seat < published; seat += 1)
+      for (let start = 0; start < segments; ) {
+        const end = taken.clearUntil(seat, start, segments);
+        gaps.add(seat, start, end);
+        start = end + 1;
+      }
+  }
+
+  /** A seat is free for a journey if one of its gaps starts no later and ends no earlier. */
+  #countGaps(): void {
+    const free = this.#free;
+    const width = this.segments + 1;
+    for (let from = 0; from < this.segments; from += 1) {
+      let startingHere = 0;
+      for (let to = this.segments; to > from; to -= 1) {
+        startingHere += this.gaps.count(from, to);
+        free[from * width + to] = startingHere + (from > 0 ? free[(from - 1) * width + to]! : 0);
+      }
+    }
+  }
+
+  /** The approximate size in memory, without the layout, which runs share. */
+  get bytes(): number {
+    return OBJECT_BYTES + this.taken.words.byteLength + this.#free.byteLength + this.gaps.bytes;
+  }
+
+  get published(): number {
+    return this.layout.count;
+  }
+
+  /** Seats free on every segment from..to-1. */
+  remaining(from: number, to: number): number {
+    return this.#free[from * (this.segments + 1) + to]!;
+  }
+
+  /** Chooses one seat for each passenger's preference, in order, without taking them. Returns undefined if too few are free. */
+  choose(from: number, to: number, party: readonly Preference[]): number[] | undefined {
+    return chooseSeats(this, from, to, party);
+  }
+
+  isFree(seat: number, from: number, to: number): boolean {
+    return this.taken.isClear(seat, from, to);
+  }
+
+  take(seat: number, from: number, to: number, as: Holding): void {
+    const { taken, segments } = this;
+    if (!(seat >= 0 && seat < this.published)) fail('a seat outside the class was taken');
+    if (!(from >= 0 && from < to && to <= segments))
+      fail('a seat was taken for segments the run does not have');
+    if (!this.isFree(seat, from, to)) fail('a seat was given a second owner');
+    const start = taken.clearFrom(seat, from);
+    const end = taken.clearUntil(seat, to, segments);
+    this.gaps.remove(seat, start, end);
+    this.gaps.add(seat, start, from);
+    this.gaps.add(seat, to, end);
+    this.#countFree(start, end, from, to, -1);
+    taken.set(seat, from, to);
+    this.#count(as, from, to, 1);
+  }
+
+  release(seat: number, from: number, to: number, was: Holding): void {
+    const { taken, segments } = this;
+    if (!taken.isSet(seat, from, to)) fail('a free seat was released');
+    taken.clear(seat, from, to);
+    const start = taken.clearFrom(seat, from);
+    const end = taken.clearUntil(seat, to, segments);
+    this.gaps.remove(seat, start, from);
+    this.gaps.remove(seat, to, end);
+    this.gaps.add(seat, start, end);
+    this.#countFree(start, end, from, to, 1);
+    this.#count(was, from, to, -1);
+  }
+
+  /** Counts one held seat as sold. */
+  confirm(from: number, to: number): void {
+    this.#count('held', from, to, -1, false);
+    this.#count('sold', from, to, 1);
+  }
+
+  /** Adjusts the free count of every journey that lies within the gap [start, end) and overlaps [from, to). */
+  #countFree(start: number, end: number, from: number, to: number, by: 1 | -1): void {
+    const free = this.#free;
+    for (let a = start; a < to; a += 1) {
+      const row = a * (this.segments + 1);
+      for (let b = Math.max(a, from) + 1; b <= end; b += 1) free[row + b]! += by;
+    }
+  }
+
+  #count(as: Holding, from: number, to: number, by: number, settled = true): void {
+    const counts = as === 'held' ? this.held : this.sold;
+    for (let segment = from; segment < to; segment += 1) {
+      counts[segment]! += by;
+      if (settled) this.#assertConserved(segment);
+    }
+  }
+
+  #assertConserved(segment: number): void {
+    const held = this.held[segment]!;
+    const sold = this.sold[segment]!;
+    if (held < 0 || sold < 0 || this.remaining(segment, segment + 1) + held + sold !== this.published)
+      fail('free, held and sold seats of a segment are not those published');
+  }
+}

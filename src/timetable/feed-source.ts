@@ -1,0 +1,128 @@
+/** Gives access to the files of a GTFS feed in a folder or a zip archive. The feed may be at the top level or in one subfolder. */
+
+import { createReadStream } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { crc32 } from '@node-rs/crc32';
+import { type Entry, open as openZip, type ZipFile } from 'yauzl';
+import { describe } from '../env/describe.js';
+import { type FeedFiles, feedFiles } from './feed-files.js';
+import { TimetableError } from './finding.js';
+
+export interface FeedSource {
+  /** The encoding of non-Unicode files, if the user specified one. */
+  readonly encoding: string | undefined;
+  has(file: string): boolean;
+  /** Returns the error message for a missing file. It mentions files with similar names. */
+  missing(file: string): string;
+  /** Streams a file, which must exist. @throws TimetableError during the iteration if the archive is corrupt */
+  read(file: string): AsyncIterable<Buffer>;
+  close(): void;
+}
+
+/** @throws TimetableError unless `path` holds exactly one feed */
+export async function openFeed(path: string, encoding?: string): Promise<FeedSource> {
+  const found = await stat(path).catch(() => undefined);
+  if (found === undefined) throw new TimetableError(`there is no folder or zip file ${path}`);
+  return found.isDirectory() ? await openFolder(path, encoding) : await openArchive(path, encoding);
+}
+
+async function openFolder(path: string, encoding: string | undefined): Promise<FeedSource> {
+  const entries = await readdir(path, { withFileTypes: true });
+  const paths = entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name);
+  for (const { name } of entries.filter((entry) => entry.isDirectory())) {
+    const within = await readdir(join(path, name)).catch(() => []);
+    paths.push(...within.map((file) => `${name}/${file}`));
+  }
+  const files = feedFiles(paths, path);
+  return {
+    encoding,
+    ...lookup(files),
+    read: (file) => createReadStream(join(path, files.paths.get(file) ?? file)),
+    close: () => undefined,
+  };
+}
+
+const lookup = (files: FeedFiles): Pick<FeedSource, 'has' | 'missing'> => ({
+  has: (file) => files.paths.has(file),
+  missing: (file) => files.missing(file),
+});
+
+async function openArchive(path: string, encoding: string | undefined): Promise<FeedSource> {
+  const { archive, entries } = await listArchive(path).catch((error: unknown) => {
+    throw new TimetableError(
+      `${path} is neither a folder nor a zip file that can be read: ${whyNot(path, error)}`,
+    );
+  });
+  try {
+    const files = feedFiles([...entries.keys()], path);
+    return {
+      encoding,
+      ...lookup(files),
+      read: (file) => contentOf(archive, entries.get(files.paths.get(file) ?? ''), path),
+      close: () => archive.close(),
+    };
+  } catch (error) {
+    archive.close();
+    throw error;
+  }
+}
+
+function whyNot(path: string, error: unknown): string {
+  const why = describe(error);
+  if (/\.(txt|csv)$/i.test(path))
+    return `if ${basename(path)} is part of a feed, pass its folder, ${dirname(path)}`;
+  return why.startsWith('End of central directory')
+    ? 'it is not a zip file, or it is truncated: download it again'
+    : why;
+}
+
+/** Streams a file from an archive and checks its CRC, because a corrupt archive could unpack to a valid but wrong timetable. */
+async function* contentOf(archive: ZipFile, entry: Entry | undefined, path: string): AsyncGenerator<Buffer> {
+  if (entry === undefined) return;
+  const refuse = (why: string): never => {
+    throw new TimetableError(`${path}: ${entry.fileName} ${why}`);
+  };
+  if (entry.isEncrypted()) refuse('is locked with a password: unpack the archive, and import the folder');
+  let sum = 0;
+  try {
+    for await (const chunk of (await openEntry(archive, entry)) as AsyncIterable<Buffer>) {
+      sum = crc32(chunk, sum);
+      yield chunk;
+    }
+  } catch (error) {
+    refuse(`cannot be unpacked: ${describe(error)}: download the archive again`);
+  }
+  if (sum !== entry.crc32) refuse('is corrupt: download the archive again');
+}
+
+function openEntry(archive: ZipFile, entry: Entry): Promise<Readable> {
+  return new Promise((resolve, reject) => {
+    archive.openReadStream(entry, (error, stream) => (error ? reject(error) : resolve(stream)));
+  });
+}
+
+/** Opens an archive and lists its files by path. */
+function listArchive(path: string): Promise<{ archive: ZipFile; entries: ReadonlyMap<string, Entry> }> {
+  return new Promise((resolve, reject) => {
+    openZip(path, { lazyEntries: true, autoClose: false }, (error, archive) => {
+      if (error) {
+        reject(error);
+        return;
+      }
+      const entries = new Map<string, Entry>();
+      archive.on('entry', (entry: Entry) => {
+        const { fileName, crc32: sum } = entry;
+        const twin = entries.get(fileName);
+        if (twin !== undefined && twin.crc32 !== sum)
+          reject(new Error(`it has two different files named ${fileName}: create the archive again`));
+        if (!fileName.endsWith('/')) entries.set(fileName, entry);
+        archive.readEntry();
+      });
+      archive.on('end', () => resolve({ archive, entries }));
+      archive.on('error', reject);
+      archive.readEntry();
+    });
+  });
+}

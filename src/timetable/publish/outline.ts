@@ -1,0 +1,67 @@
+/** Summarises what an import would publish. The summary is the output of --dry-run, and is also printed before a real import. */
+import type { Result } from '../../cli/invocation.js';
+import type { Json } from '../../cli/output/json.js';
+import { plural } from '../../cli/output/quantities.js';
+import { formatFinding } from '../finding.js';
+import type { TimetablePlan } from '../timetable-plan.js';
+
+const FINDINGS_SHOWN = 10;
+
+export function renderOutline(plan: TimetablePlan): string {
+  const first = plan.dates[0];
+  const last = plan.dates.at(-1);
+  const span = first === undefined || last === undefined ? 'no dates' : `${first.date} to ${last.date}`;
+  const origin =
+    first === undefined || first.feedDate === first.date ? '' : ` (the feed's ${first.feedDate} and on)`;
+  const refusals = plan.refused.map(({ reason, count, examples }) => {
+    const [example] = examples;
+    const where =
+      example === undefined
+        ? ''
+        : `, for example ${example.line} ${example.train} ${example.date} (${example.file}:${example.fileLine}): ${example.message}`;
+    return `  left out ${count}: ${reason}${where}\n`;
+  });
+  const findings = plan.findings
+    .slice(0, FINDINGS_SHOWN)
+    .map((finding) => `  ${finding.severity}: ${formatFinding(finding)}\n`);
+  const more = countFindings(plan) - findings.length;
+  return [
+    `${plural(plan.runCount, 'run')} on ${plural(plan.lines.length, 'line')}, ${span}${origin}, times in ${plan.timezone}\n`,
+    ...refusals,
+    ...findings,
+    more > 0 ? `  and ${more} more findings\n` : '',
+  ].join('');
+}
+
+/** Returns the error and the next step for a feed whose runs were all rejected. */
+export function nothingToPublish(plan: TimetablePlan): Pick<Result, 'aside' | 'next'> {
+  const [most] = plan.refused;
+  const next =
+    most?.reason === 'NO_LAYOUT'
+      ? 'define the seats of these trains with --layout FILE; examples/layouts/china-high-speed.yaml documents the format'
+      : 'correct the problems listed above, and import again';
+  const aside = `error: nothing to publish: ${plural(plan.refusedCount, 'run')} left out${most === undefined ? '' : `, ${most.count} for ${most.reason}`}\n`;
+  return { aside, next };
+}
+
+export function outlineJson(plan: TimetablePlan) {
+  return {
+    timezone: plan.timezone,
+    lines: plan.lines.length,
+    runs: plan.runCount,
+    dates: plan.dates.map((date) => ({ ...date })),
+    leftOut: plan.refusedCount,
+    leftOutBy: plan.refused.map(({ reason, count, examples }) => ({
+      reason,
+      count,
+      examples: examples.map((example) => ({ ...example })),
+    })),
+    findings: Object.fromEntries(plan.findingCounts),
+  } satisfies Json;
+}
+
+function countFindings(plan: TimetablePlan): number {
+  let count = 0;
+  for (const each of plan.findingCounts.values()) count += each;
+  return count;
+}

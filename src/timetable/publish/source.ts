@@ -1,0 +1,62 @@
+/** Reads a feed and its seat layouts into a plan for publishing, and converts their errors into usage errors. */
+
+import { UsageError } from '../../cli/usage-error.js';
+import type { LineRegistration } from '../../client/index.js';
+import { encodingNamed } from '../../text/encoding.js';
+import { FileError } from '../../text/file-error.js';
+import { TimetableError } from '../finding.js';
+import { defaultLayouts, readLayouts } from '../layout/layout-file.js';
+import type { SeatLayouts } from '../layout/seat-layouts.js';
+import { readTimetable } from '../read-timetable.js';
+import type { TimetableOptions, TimetablePlan } from '../timetable-plan.js';
+
+export interface SourceOptions extends Omit<TimetableOptions, 'layouts'> {
+  readonly path: string;
+  /** The path of a layout file. If undefined, the layouts of China's high-speed trains are used. */
+  readonly layout: string | undefined;
+}
+
+/** @throws UsageError if the feed, the layout file or the encoding is not usable */
+export async function readSource(options: SourceOptions): Promise<TimetablePlan> {
+  const { path, layout, ...rest } = options;
+  const encoding = options.encoding === undefined ? undefined : codePage(options.encoding);
+  const layouts = layoutsOf(layout, encoding);
+  try {
+    return await readTimetable(path, { ...rest, layouts, encoding });
+  } catch (error) {
+    if (error instanceof TimetableError) {
+      throw new UsageError(
+        error.message,
+        'correct it and import again; --dry-run reads a feed without publishing it',
+      );
+    }
+    throw error;
+  }
+}
+
+function codePage(text: string): string {
+  const encoding = encodingNamed(text);
+  if (encoding !== undefined) return encoding;
+  throw new UsageError(
+    `--encoding ${text} is not a supported code page`,
+    'use one such as windows-1252, windows-1250 or gb18030; UTF-8 and UTF-16 are detected automatically',
+  );
+}
+
+function layoutsOf(path: string | undefined, encoding: string | undefined): SeatLayouts {
+  try {
+    return path === undefined ? defaultLayouts() : readLayouts(path, encoding);
+  } catch (error) {
+    if (error instanceof FileError) {
+      throw new UsageError(
+        error.message,
+        'correct the layout file; examples/layouts has a documented example',
+      );
+    }
+    throw error;
+  }
+}
+
+export function registrations(plan: TimetablePlan): LineRegistration[] {
+  return plan.lines.map(({ line, name, stations }) => ({ line, name, stations }));
+}

@@ -1,0 +1,132 @@
+/** Counts and renders the results of an import, with one example run for each rejection reason. */
+
+import type { Json } from '../../cli/output/json.js';
+import { formatElapsed, plural } from '../../cli/output/quantities.js';
+import { shellWord } from '../../cli/output/shell-word.js';
+import type { RunKey } from '../../client/index.js';
+import { nameOf } from './published-runs.js';
+
+export interface Refused {
+  readonly reason: string;
+  readonly message: string;
+  /** One run that was rejected for this reason, such as `jinghu G1 2026-12-01`. */
+  readonly example: string;
+  count: number;
+}
+
+export interface Tally {
+  lines: number;
+  /** The number of groups that were created for new lines. */
+  created: number;
+  published: number;
+  /** The number of runs that were already published with the same end times and number of stops. Seats are not compared. */
+  alreadyThere: number;
+  /** Runs that were already published with a different plan and were left unchanged, such as `jinghu G1 2026-12-01`. */
+  readonly otherPlan: string[];
+  /** Runs that are on sale although the timetable does not have them on their date. */
+  readonly cancelled: RunKey[];
+  readonly refused: Map<string, Refused>;
+  /** The number of runs that remain to be published, because the cluster was unavailable for too long. */
+  left: number;
+  /** The last error that made the import give up. Absent if `left` is 0. */
+  leftBecause?: string;
+  elapsedMs: number;
+}
+
+export function newTally(): Tally {
+  return {
+    lines: 0,
+    created: 0,
+    published: 0,
+    alreadyThere: 0,
+    otherPlan: [],
+    cancelled: [],
+    refused: new Map(),
+    left: 0,
+    elapsedMs: 0,
+  };
+}
+
+export function countRefused(tally: Tally, reason: string, message: string, example: string): void {
+  const known = tally.refused.get(reason);
+  if (known === undefined) tally.refused.set(reason, { reason, message, example, count: 1 });
+  else known.count += 1;
+}
+
+export function refusedRuns(tally: Tally): number {
+  let count = 0;
+  for (const each of tally.refused.values()) count += each.count;
+  return count;
+}
+
+export function tallyJson(tally: Tally) {
+  return {
+    lines: tally.lines,
+    groupsCreated: tally.created,
+    published: tally.published,
+    alreadyThere: tally.alreadyThere,
+    otherPlan: [...tally.otherPlan],
+    cancelled: tally.cancelled.map((run) => ({ ...run })),
+    refused: refusedRuns(tally),
+    refusals: [...tally.refused.values()].map((each) => ({ ...each })),
+    left: tally.left,
+    leftBecause: tally.leftBecause ?? null,
+    seconds: Math.round(tally.elapsedMs) / 1_000,
+  } satisfies Json;
+}
+
+/** The terminal output lists this many runs and counts the rest. `-o json` lists all. */
+const RUNS_SHOWN = 10;
+
+function renderRuns(what: string, runs: readonly string[]): string {
+  if (runs.length === 0) return '';
+  const more = runs.length - RUNS_SHOWN;
+  return [
+    `${plural(runs.length, 'run')} ${what}:\n`,
+    ...runs.slice(0, RUNS_SHOWN).map((run) => `  ${run}\n`),
+    more > 0 ? `  and ${more} more: -o json lists all\n` : '',
+  ].join('');
+}
+
+export function renderTally(tally: Tally): string {
+  const seconds = tally.elapsedMs / 1_000;
+  const rate = seconds > 0 && tally.published > 0 ? `, ${Math.round(tally.published / seconds)} runs/s` : '';
+  const refusals = [...tally.refused.values()]
+    .sort((a, b) => b.count - a.count)
+    .map(
+      (each) => `  refused ${each.count}: ${each.message} (${each.reason}), for example ${each.example}\n`,
+    );
+  return [
+    `${plural(tally.lines, 'line')} (${tally.created} new)\n`,
+    `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
+    ` in ${formatElapsed(tally.elapsedMs)}${rate}\n`,
+    ...refusals,
+    renderRuns('already published with a different plan, and left unchanged', tally.otherPlan),
+    renderRuns('on sale that this timetable does not have on that date', tally.cancelled.map(nameOf)),
+  ].join('');
+}
+
+const closeSales = (runs: readonly RunKey[]): string =>
+  [
+    'close the sale of trains that do not run, or pass --supplement if the timetable only adds trains:',
+    ...runs
+      .slice(0, RUNS_SHOWN)
+      .map(
+        ({ line, train, date }) =>
+          `railkv sale close --line ${shellWord(line)} --train ${shellWord(train)} --date ${date}`,
+      ),
+  ].join('\n');
+
+/** Returns the warnings and the next step for runs that differ, were cancelled, or remain to be published. */
+export function unpublishedAdvice({ otherPlan, cancelled, left, leftBecause }: Tally): {
+  readonly aside: string;
+  readonly next?: string;
+} {
+  const compare =
+    otherPlan.length > 0 ? 'An import changes no published run: compare with railkv timetable show.\n' : '';
+  if (left === 0) return { aside: compare, ...(cancelled.length > 0 && { next: closeSales(cancelled) }) };
+  return {
+    aside: `${compare}error: ${plural(left, 'run')} left: the cluster stopped responding: ${leftBecause ?? 'it is unavailable'}\n`,
+    next: 'check which nodes are down (railkv status), then run the same import again: it resumes where this one stopped',
+  };
+}

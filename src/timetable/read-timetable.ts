@@ -1,0 +1,276 @@
+/**
+ * Turns a GTFS feed into a plan: the lines and runs to publish, and the reasons why other runs are rejected. The feed's service
+ * dates may be shifted to other dates, and the trains then keep their times of day.
+ */
+
+import { dateIn, parseDate } from '../cli/dates.js';
+import type { RunKey } from '../client/index.js';
+import { compareText } from '../env/sorted.js';
+import { addDays } from '../proto/dates.js';
+import { numbersOf } from '../proto/train-names.js';
+import { type Calendar, readCalendar } from './calendar.js';
+import type { TripProblem } from './calls.js';
+import { checkPeriod } from './feed-period.js';
+import { openFeed } from './feed-source.js';
+import { Findings, TimetableError } from './finding.js';
+import type { SeatLayout } from './layout/seat-layouts.js';
+import { RefusalList } from './refusal-list.js';
+import { readAgencies, readRoutes } from './routes.js';
+import { nameRuns } from './run-names.js';
+import { dayStartMs } from './service-day.js';
+import { type FeedStation, publishedId, readStations } from './stations.js';
+import type {
+  PlannedDate,
+  PlannedLine,
+  PlannedRun,
+  TimetableOptions,
+  TimetablePlan,
+} from './timetable-plan.js';
+import type { Mode } from './transport-mode.js';
+import { type FeedTrip, readTrips } from './trips.js';
+
+const DAYS_MAX = 400;
+
+/**
+ * @param path A folder or a zip archive.
+ * @throws TimetableError with all findings so far, if the feed cannot be used
+ * @throws UsageError if a date option is invalid
+ */
+export async function readTimetable(path: string, options: TimetableOptions): Promise<TimetablePlan> {
+  if (!Number.isInteger(options.days) || options.days < 1 || options.days > DAYS_MAX)
+    throw new TimetableError(`cannot import ${options.days} days: the range is 1 to ${DAYS_MAX}`);
+  const findings = new Findings();
+  const feed = await openFeed(path, options.encoding);
+  try {
+    const agencies = await readAgencies(feed, findings);
+    const today = dateIn(agencies.timezone, options.nowMs);
+    const from = parseDate(options.from, today);
+    const as = options.as === undefined ? from : parseDate(options.as, today);
+    const stations = await readStations(feed, findings, options.railway);
+    const { lineBy = 'route', numberBy } = options;
+    const routes = await readRoutes(feed, agencies, { lineBy, numberBy }, findings);
+    const calendar = await readCalendar(feed, from, options.days, findings);
+    await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
+    checkLines(options.lines, new Set([...routes.values()].map((route) => route.line)));
+    const modes = new Set<Mode>(options.modes ?? ['rail']);
+    const trips = await readTrips({ feed, findings, stations, routes, calendar, modes, numberBy });
+    const { timezone } = agencies;
+    const lines = new Set([...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line));
+    return new Planner({ options, findings, calendar, trips, lines, from, as, timezone }).plan();
+  } finally {
+    feed.close();
+  }
+}
+
+function checkLines(asked: readonly string[] | undefined, known: ReadonlySet<string>): void {
+  const unknown = asked?.filter((line) => !known.has(line)) ?? [];
+  if (unknown.length === 0) return;
+  const some = [...known].sort().slice(0, 10).join(', ');
+  throw new TimetableError(
+    `the timetable has no line ${unknown.join(', ')}; it has ${known.size}, such as ${some}`,
+  );
+}
+
+interface PlannerInput {
+  readonly options: TimetableOptions;
+  readonly findings: Findings;
+  readonly calendar: Calendar;
+  readonly trips: readonly FeedTrip[];
+  /** The lines that have a route of one of the selected transport modes. */
+  readonly lines: ReadonlySet<string>;
+  readonly from: string;
+  readonly as: string;
+  readonly timezone: string;
+}
+
+interface Planned {
+  readonly trip: FeedTrip;
+  readonly layout: SeatLayout;
+}
+
+/** A planned trip with the train name that it has on one particular date. */
+interface Named extends Planned {
+  readonly train: string;
+}
+
+class Planner {
+  readonly #input: PlannerInput;
+  readonly #refusals = new RefusalList();
+  /** The line and train number of each rejected trip, joined by a newline. */
+  readonly #leftOut = new Set<string>();
+  readonly #dates: {
+    feedDate: string;
+    date: string;
+    dayStartMs: number;
+    planned: Planned[];
+    runs: readonly Named[];
+  }[];
+  readonly #lines = new Map<string, { name: string; stations: Map<string, FeedStation>; runs: number }>();
+
+  constructor(input: PlannerInput) {
+    this.#input = input;
+    this.#dates = Array.from({ length: input.options.days }, (_, day) => {
+      const date = addDays(input.as, day);
+      return {
+        feedDate: addDays(input.from, day),
+        date,
+        dayStartMs: dayStartMs(date, input.timezone),
+        planned: [],
+        runs: [],
+      };
+    });
+  }
+
+  plan(): TimetablePlan {
+    const { options, findings, timezone } = this.#input;
+    const wanted = options.lines === undefined ? undefined : new Set(options.lines);
+    const sold = this.#input.trips.filter((trip) => wanted?.has(trip.route.line) ?? true);
+    for (const planned of sold.map((trip) => this.#checkTrip(trip)))
+      if (planned !== undefined) this.#place(planned);
+    for (const date of this.#dates) this.#nameRunsOf(date);
+    const runCount = this.#dates.reduce((sum, date) => sum + date.runs.length, 0);
+    this.#reportEmptyDates(runCount);
+    const dates = this.#dates;
+    const published = publishedId(options.railway);
+    return {
+      timezone,
+      dates: dates.map(
+        ({ feedDate, date, dayStartMs: start, runs }): PlannedDate => ({
+          feedDate,
+          date,
+          dayStartMs: start,
+          runs: runs.length,
+        }),
+      ),
+      lines: this.#plannedLines(published),
+      idleLines: [...this.#input.lines]
+        .filter((line) => line !== '' && !this.#lines.has(line) && (wanted?.has(line) ?? true))
+        .map(published),
+      runCount,
+      refused: this.#refusals.list(),
+      refusedCount: this.#refusals.count,
+      findings: findings.list(),
+      findingCounts: findings.counts(),
+      leavesOut: ({ line, train }) =>
+        numbersOf(train).some((number) => this.#leftOut.has(`${line}\n${number}`)),
+      *runs() {
+        for (const { date, dayStartMs: start, runs } of dates)
+          for (const each of runs) {
+            const run = { line: published(each.trip.route.line), train: each.train, date };
+            yield runOf(each, run, start, timezone);
+          }
+      },
+    };
+  }
+
+  /** Makes the checks that do not depend on the date, and selects the layout. @returns undefined if the trip is rejected */
+  #checkTrip(trip: FeedTrip): Planned | undefined {
+    const days = this.#input.calendar.daysOf(trip.service);
+    const refuse = (problem: TripProblem): undefined =>
+      this.#refuse(trip, problem, this.#dates[days[0] ?? 0]?.date ?? '', days.length);
+    if (trip.problem !== undefined) return refuse(trip.problem);
+    const { line, id: route } = trip.route;
+    const layout = this.#input.options.layouts.layoutOf({ line, route, train: trip.train });
+    if (layout !== undefined) return { trip, layout };
+    const message = `no rule of the layout file fits train ${trip.train} of line ${line}`;
+    return refuse({ reason: 'NO_LAYOUT', file: 'trips.txt', fileLine: trip.fileLine, message });
+  }
+
+  #place(planned: Planned): void {
+    for (const day of this.#input.calendar.daysOf(planned.trip.service))
+      this.#dates[day]?.planned.push(planned);
+  }
+
+  #nameRunsOf(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
+    const { named, twice } = nameRuns(date.planned);
+    for (const { trip, as } of twice) {
+      const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: same number, stations and times`;
+      const problem: TripProblem = {
+        reason: 'NUMBER_TAKEN',
+        file: 'trips.txt',
+        fileLine: trip.fileLine,
+        message,
+      };
+      this.#refuse(trip, problem, date.date, 1);
+    }
+    for (const { trip } of named) this.#countLine(trip);
+    date.planned = [];
+    date.runs = named;
+  }
+
+  #countLine(trip: FeedTrip): void {
+    const { line, lineName } = trip.route;
+    const held = this.#lines.get(line) ?? {
+      name: lineName,
+      stations: new Map<string, FeedStation>(),
+      runs: 0,
+    };
+    this.#lines.set(line, held);
+    held.runs += 1;
+    for (const station of trip.stations) held.stations.set(station.code, station);
+  }
+
+  #plannedLines(published: (id: string) => string): PlannedLine[] {
+    return [...this.#lines]
+      .sort(([a], [b]) => compareText(a, b))
+      .map(([line, { name, stations, runs }]) => ({
+        line: published(line),
+        name,
+        stations: [...stations.values()].map(({ code, name: stationName, also }) => ({
+          code,
+          name: stationName,
+          ...(also.length > 0 && { also }),
+        })),
+        runs,
+      }));
+  }
+
+  #refuse(trip: FeedTrip, problem: TripProblem, date: string, runs: number): undefined {
+    const { line } = trip.route;
+    // A duplicate does not count as left out, because the other trip of the same train is planned.
+    if (problem.reason !== 'NUMBER_TAKEN')
+      for (const number of numbersOf(trip.train))
+        this.#leftOut.add(`${publishedId(this.#input.options.railway)(line)}\n${number}`);
+    this.#refusals.add({ ...problem, line, train: trip.train, date, trip: trip.id }, runs);
+  }
+
+  #reportEmptyDates(runCount: number): void {
+    const { findings, calendar } = this.#input;
+    const { covers } = calendar;
+    const span =
+      covers === undefined ? 'it has no service at all' : `it covers ${covers.first} to ${covers.last}`;
+    const empty = this.#dates.filter((date) => date.runs.length === 0);
+    const [first, last] = [empty[0], this.#dates.at(-1)];
+    if (first === undefined || last === undefined) return;
+    if (runCount > 0)
+      findings.warn(
+        'NO_SERVICE',
+        'calendar.txt',
+        0,
+        `no train on ${empty.length} of the dates, starting with ${first.feedDate}; ${span}`,
+      );
+    else if (this.#refusals.count > 0)
+      findings.warn('NOTHING_TO_PUBLISH', 'trips.txt', 0, `all ${this.#refusals.count} runs were rejected`);
+    else
+      findings.fail(
+        'NO_SERVICE',
+        'calendar.txt',
+        0,
+        `the timetable has no train from ${first.feedDate} to ${last.feedDate}: ${span}. Runs from earlier imports stay on sale`,
+      );
+  }
+}
+
+function runOf({ trip, layout, train }: Named, run: RunKey, start: number, timezone: string): PlannedRun {
+  const stops = trip.stations.map(({ code, name, timezone: stopTimezone }, at) => ({
+    station: code,
+    name,
+    arrivalS: trip.times[2 * at] ?? 0,
+    departureS: trip.times[2 * at + 1] ?? 0,
+    ...trip.uses[at],
+    ...(stopTimezone && stopTimezone !== timezone && { timezone: stopTimezone }),
+  }));
+  const plan = { run, stops, coaches: layout.coaches, dayStartMs: start, timezone };
+  const alsoCalled = [trip.train, trip.plainName].filter((name) => name !== train);
+  return alsoCalled.length === 0 ? plan : { ...plan, alsoCalled };
+}

@@ -1,0 +1,99 @@
+/**
+ * Chooses the name under which each train of a date is published. A run is identified by line, train name and date. If several
+ * trains of a line share a number on one date, each gets its trip_id as a suffix (`SN Express/t2`) and can be found by either
+ * part.
+ *
+ * Two trips with the same number that call at two stations at the same times are one train listed twice, even if they are on
+ * different lines. Only the first is kept, because publishing both would sell each seat twice.
+ */
+import { numbersOf } from '../proto/train-names.js';
+import type { FeedTrip } from './trips.js';
+
+interface OfTrip {
+  readonly trip: FeedTrip;
+}
+
+export interface RunNames<T extends OfTrip> {
+  readonly named: readonly (T & { readonly train: string })[];
+  /** The duplicate trips, each with the earlier trip (`as`) that it repeats. */
+  readonly twice: readonly { readonly trip: FeedTrip; readonly as: FeedTrip }[];
+}
+
+const NAME_LENGTH_MAX = 64;
+
+/** @param planned The runs of one date, in the order of trips.txt. */
+export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
+  const byNumber = new Map<string, FeedTrip[]>();
+  const onLine = new Map<string, number>();
+  const twice: { trip: FeedTrip; as: FeedTrip }[] = [];
+  const kept = planned.filter(({ trip }) => {
+    const numbers = numbersOf(trip.train);
+    const as = numbers
+      .flatMap((number) => byNumber.get(number) ?? [])
+      .find((other) => isSameTrain(trip, other));
+    if (as !== undefined) {
+      twice.push({ trip, as });
+      return false;
+    }
+    for (const number of numbers) {
+      const same = byNumber.get(number);
+      if (same === undefined) byNumber.set(number, [trip]);
+      else same.push(trip);
+    }
+    for (const key of keysOf(trip)) onLine.set(key, 1 + (onLine.get(key) ?? 0));
+    return true;
+  });
+  const taken = new Set<string>();
+  const named = kept.map((each) => {
+    const { trip } = each;
+    const isAlone = keysOf(trip).some((key) => onLine.get(key) === 1);
+    const train = isAlone ? trip.train : disambiguatedName(trip, taken);
+    taken.add(`${trip.route.line}\n${train}`);
+    return { ...each, train };
+  });
+  return { named, twice };
+}
+
+const keysOf = ({ train, route }: FeedTrip): string[] =>
+  numbersOf(train).map((number) => `${route.line}\n${number}`);
+
+/**
+ * True if two trips call at two or more stations at the same times. One station is not enough, because trains with the same name
+ * that run in opposite directions can meet there.
+ */
+function isSameTrain(a: FeedTrip, b: FeedTrip): boolean {
+  const [aEnd, bEnd] = [a.times.at(-1) ?? 0, b.times.at(-1) ?? 0];
+  if ((a.times[0] ?? 0) > bEnd || (b.times[0] ?? 0) > aEnd) return false;
+  let together = 0;
+  for (const [at, station] of a.stations.entries())
+    for (const [other, same] of b.stations.entries())
+      if (
+        station.code === same.code &&
+        (a.times[2 * at] === b.times[2 * other] || a.times[2 * at + 1] === b.times[2 * other + 1])
+      )
+        together += 1;
+  return together > 1;
+}
+
+/**
+ * Appends a suffix that makes the train's name unique. It prefers the trip_id, and falls back to the departure time if the id
+ * contains a slash, is too long, or is shared by the trains that frequencies.txt generates.
+ */
+function disambiguatedName(
+  { train, id, repeated, times, stations, route }: FeedTrip,
+  taken: ReadonlySet<string>,
+): string {
+  const time = timeOf(times[1] ?? 0);
+  const marks = [...(repeated || id.includes('/') ? [] : [id]), time, `${time} ${stations[0]?.code}`];
+  const names = marks.map((mark) => `${train}/${mark}`);
+  const free = names.find(
+    (name) => [...name].length <= NAME_LENGTH_MAX && !taken.has(`${route.line}\n${name}`),
+  );
+  return free ?? `${train}/${time}`;
+}
+
+function timeOf(seconds: number): string {
+  const parts = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60, seconds % 60];
+  const text = parts.map((part) => String(part).padStart(2, '0'));
+  return (parts[2] === 0 ? text.slice(0, 2) : text).join(':');
+}

@@ -1,0 +1,119 @@
+/**
+ * The options and the result of reading a timetable. The result lists the lines to register, and generates the runs lazily so
+ * that they are never all in memory.
+ */
+import type { LineRegistration, RunKey, RunPlan } from '../client/index.js';
+import type { Finding, FindingCode } from './finding.js';
+import type { SeatLayouts } from './layout/seat-layouts.js';
+import type { Mode } from './transport-mode.js';
+
+export interface TimetableOptions {
+  /** First service date in the feed: `2016-03-10`, `today`, `tomorrow`, or days from today as `+7d`. */
+  readonly from: string;
+  /** The number of service dates to read, from 1 to 400. */
+  readonly days: number;
+  /** Shifts all dates so that `from` is published as this date. It has the same syntax as `from`. If absent, no date is shifted. */
+  readonly as?: string | undefined;
+  /** How routes are grouped into lines: by `route` (the default), `agency`, or a column of routes.txt. */
+  readonly lineBy?: string | undefined;
+  /**
+   * The column of trips.txt or routes.txt that holds train numbers. The default is trip_short_name, and then any field that looks
+   * like a train number.
+   */
+  readonly numberBy?: string | undefined;
+  /** The transport modes to import. The default is rail only. */
+  readonly modes?: readonly Mode[] | undefined;
+  /** The lines to import. The default is all lines. */
+  readonly lines?: readonly string[] | undefined;
+  /** A prefix for line and station ids, which avoids conflicts with other railways in the cluster. There is none by default. */
+  readonly railway?: string | undefined;
+  readonly layouts: SeatLayouts;
+  /** The encoding of non-Unicode files, such as windows-1252. By default it is detected for each file. */
+  readonly encoding?: string | undefined;
+  /** The current time in milliseconds since the epoch. It defines `today` in the feed's time zone. */
+  readonly nowMs: number;
+}
+
+/** Why a run of the feed is not published. */
+export type RefusalReason =
+  | 'TOO_FEW_STOPS'
+  | 'TOO_MANY_STOPS'
+  | 'BAD_TIME'
+  | 'TIME_MISSING'
+  | 'TIMES_BACKWARDS'
+  | 'UNKNOWN_STOP'
+  /** The stop id refers to two different stations, or the stop's time zone is invalid. */
+  | 'UNCLEAR_STOP'
+  | 'SAME_STATION_IN_A_ROW'
+  | 'SEQUENCE_TWICE'
+  | 'BAD_NAME'
+  | 'NO_LINE'
+  | 'FREQUENCY_BASED'
+  | 'NO_PASSENGERS'
+  /** The transport mode was not selected. Each mode, such as BUS or TRAM, is a separate reason. */
+  | Uppercase<Mode>
+  | 'NO_LAYOUT'
+  | 'NUMBER_TAKEN';
+
+export interface RefusedRun {
+  readonly reason: RefusalReason;
+  readonly line: string;
+  readonly train: string;
+  /** The date on which the run would have been published. If the problem affects every date, this is the first one. */
+  readonly date: string;
+  readonly trip: string;
+  readonly file: string;
+  readonly fileLine: number;
+  readonly message: string;
+}
+
+export interface Refusals {
+  readonly reason: RefusalReason;
+  /** The number of runs, not of trips. A trip that is rejected on 14 dates counts 14 times. */
+  readonly count: number;
+  /** Up to five examples, each from a different trip. */
+  readonly examples: readonly RefusedRun[];
+}
+
+/** A line to register. Its stations are those at which at least one planned run calls. */
+export interface PlannedLine extends LineRegistration {
+  readonly runs: number;
+}
+
+export interface PlannedDate {
+  /** Service date in the feed, YYYY-MM-DD. */
+  readonly feedDate: string;
+  /** The date under which the runs are published, which is the date on which they start. */
+  readonly date: string;
+  /** The instant from which stop times are counted: noon of `date` in the feed's time zone, minus 12 hours. */
+  readonly dayStartMs: number;
+  readonly runs: number;
+}
+
+export interface PlannedRun extends RunPlan {
+  /** Other names under which an earlier import may have published this train. */
+  readonly alsoCalled?: readonly string[];
+}
+
+export interface TimetablePlan {
+  readonly timezone: string;
+  readonly dates: readonly PlannedDate[];
+  /** The lines with at least one run, sorted by id. Register them before publishing the runs. */
+  readonly lines: readonly PlannedLine[];
+  /** Lines without a run on these dates. An earlier import may have published runs on them, which would now be cancelled. */
+  readonly idleLines: readonly string[];
+  readonly runCount: number;
+  /** The rejected runs, grouped by reason. Empty if every run of the feed can be published. */
+  readonly refused: readonly Refusals[];
+  readonly refusedCount: number;
+  /** The first 1,000 warnings. */
+  readonly findings: readonly Finding[];
+  readonly findingCounts: ReadonlyMap<FindingCode, number>;
+  /** True if a train with this line and number was rejected. It may still run, so it must not be reported as cancelled. */
+  leavesOut(run: RunKey): boolean;
+  /**
+   * Generates the runs lazily, ordered by date and then as in the feed. Every call yields the same runs. Runs with the same
+   * layout share their coaches, which must not be modified.
+   */
+  runs(): IterableIterator<PlannedRun>;
+}
