@@ -41,7 +41,7 @@ async function sale(longEntryBytes: number) {
 }
 
 it('sells the same seats as short ones, and leaves the same rows on every copy', async () => {
-  const meanwhile = vi.spyOn(TicketMachine.prototype, 'meanwhile');
+  const meanwhile = vi.spyOn(TicketMachine.prototype, 'doDeferredWork');
   const short = await sale(2 ** 30);
   expect(meanwhile).not.toHaveBeenCalled();
   const long = await sale(1);

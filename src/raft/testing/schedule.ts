@@ -217,7 +217,7 @@ class Run {
     }
     const replica = this.#random.chance(0.8) ? (network.leader ?? any) : any;
     // Like a real host, allow the leader to quiesce without the partitioned replica.
-    const hearing = { isSilent: (id: number) => id === away, leavesSilent: true };
+    const hearing = { isUnresponsive: (id: number) => id === away, mayLeaveUnresponsiveBehind: true };
     this.#onLive(replica, () => replica.node.quiesce(hearing));
   }
 

@@ -18,7 +18,7 @@ function service(order: Order, pauseMsMax?: number) {
   ledger.sell('alice', order);
   const sent: string[] = [];
   const world: { failure: Failure | undefined } = { failure: undefined };
-  const way: Channel & { obstacle?: string } = {
+  const way: Channel & { blocker?: string } = {
     name: 'webhook',
     receiver: (contact) => contact?.webhook,
     send: async ({ id }) => {

@@ -199,7 +199,7 @@ export class SchedulerView {
     for (const [at, node] of share.copies.entries()) {
       this.#mark(node, 'copies', group.group, by);
       this.#markWithin(node, 'byZones', share.zones[at] ?? '', group.group, by);
-      if (node !== share.lead) this.#markWithin(share.lead, 'heirs', node, group.group, by);
+      if (node !== share.lead) this.#markWithin(share.lead, 'leaderCandidates', node, group.group, by);
     }
     if (share.lead !== '') this.#mark(share.lead, 'leads', group.group, by);
   }
@@ -241,7 +241,13 @@ export class SchedulerView {
     else entry[sum].delete(group);
   }
 
-  #markWithin(node: string, sum: 'byZones' | 'heirs', key: string, group: GroupId, by: 1 | -1): void {
+  #markWithin(
+    node: string,
+    sum: 'byZones' | 'leaderCandidates',
+    key: string,
+    group: GroupId,
+    by: 1 | -1,
+  ): void {
     const held = this.#nodes.get(node)?.[sum];
     if (held === undefined) return;
     const groups = held.get(key) ?? new Set<GroupId>();

@@ -168,7 +168,7 @@ describe('doctor', () => {
   });
 
   it('reports only problems found both times', () => {
-    const check = { claim: 'c', run: () => [] };
+    const check = { title: 'c', claim: 'c', run: () => [] };
     const finding = (subject: string, message: string) => ({
       kind: 'range-hole' as const,
       subject,

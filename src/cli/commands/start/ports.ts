@@ -29,7 +29,7 @@ export function addressesOf(
   return (['peer', 'client', 'http'] as const).flatMap((use) => {
     const address = parseAddress(node[use]);
     if (address === undefined || address.port === 0) return [];
-    return [{ node: node.id, use, ...address, chosen: chosen(use) }];
+    return [{ node: node.id, use, ...address, configuredIn: chosen(use) }];
   });
 }
 

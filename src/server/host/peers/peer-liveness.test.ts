@@ -11,7 +11,7 @@ function memory() {
   const durable = new Set<string>();
   return {
     of: (node: string) => lives.get(node),
-    note: (node: string, life: PeerBootId) => {
+    record: (node: string, life: PeerBootId) => {
       lives.set(node, life);
       durable.add(`${node} ${life.incarnation}`);
     },

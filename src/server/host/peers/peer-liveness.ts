@@ -99,7 +99,7 @@ export class PeerLiveness {
     { nodeId, limits }: Pick<NodeConfig, 'nodeId' | 'limits'>,
     private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
     /** The durable record of the last accepted boot id of each peer. */
-    private readonly lives: Pick<PeerBootIds, 'of' | 'note' | 'isDurable'>,
+    private readonly lives: Pick<PeerBootIds, 'of' | 'record' | 'isDurable'>,
   ) {
     this.#nodeId = nodeId;
     this.#silenceMs = limits.tickMs * limits.electionTicks;

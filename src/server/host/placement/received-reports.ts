@@ -25,7 +25,7 @@ export interface ReceivedGroupStats {
 export class ReceivedReports {
   readonly #nodes = new Map<string, ReceivedNodeReport>();
   readonly #groups = new Map<GroupId, ReceivedGroupStats>();
-  /** The groups with new statistics since the last call of `takeNews`. */
+  /** The groups with new statistics since the last call of `takeChangedGroups`. */
   #news = new Set<GroupId>();
 
   readonly #entries: ReportEntries;
@@ -60,7 +60,7 @@ export class ReceivedReports {
     return this.#groups;
   }
 
-  takeNews(): ReadonlySet<GroupId> {
+  takeChangedGroups(): ReadonlySet<GroupId> {
     const news = this.#news;
     this.#news = new Set();
     return news;

@@ -10,7 +10,7 @@ import { entryFormat, formatsOf } from '../../../proto/versions.js';
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Entry } from '../../../raft/message.js';
 import type { BucketId } from '../../../store/state/bucket.js';
-import type { StateMachine } from '../../../store/state/state-machine.js';
+import type { ApplyContext, StateMachine } from '../../../store/state/state-machine.js';
 import { isPlacement } from '../new-group.js';
 import { ApplyTurn } from './apply-turn.js';
 import { hasBacklog } from './backlog-time.js';
@@ -169,8 +169,14 @@ export class Applier<Answer> {
         this.#waitForBuckets(missing);
         return false;
       }
-      const tells = inFlight.awaits(index);
-      const context = { group, index, term, tells, hurries: tells && this.isLong(data) };
+      const needsAnswers = inFlight.awaits(index);
+      const context: ApplyContext = {
+        group,
+        index,
+        term,
+        needsAnswers,
+        defersWork: needsAnswers && this.isLong(data),
+      };
       const answers = machine.apply(context, data);
       if (machine.splitOrdered !== undefined) {
         this.#waiting = true;
@@ -178,7 +184,7 @@ export class Applier<Answer> {
         return false;
       }
       inFlight.applied(index, term, answers);
-      if (context.hurries) this.host.afterTurn(this.replica);
+      if (context.defersWork) this.host.afterTurn(this.replica);
       if (machine.digestNamed) {
         digestTurn.named();
         machine.flush(); // the digest must cover the rows exactly as of this entry
