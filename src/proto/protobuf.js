@@ -5,7 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import { RailkvError } from './errors.js';
-import { KnownTexts } from './string-cache.js';
+import { StringCache } from './string-cache.js';
 
 /** A varint of up to 7 bytes holds 49 bits, so it can be summed in a double without rounding. */
 const EXACT_BYTES_MAX = 7;
@@ -57,7 +57,7 @@ for (const { prototype } of [protobuf.Writer, protobuf.BufferWriter]) {
   };
 }
 
-const texts = new KnownTexts();
+const texts = new StringCache();
 for (const { prototype } of [protobuf.Reader, protobuf.BufferReader])
   prototype.stringVerify = function () {
     const length = this.size();
