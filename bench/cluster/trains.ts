@@ -1,5 +1,5 @@
 /** The trains that benchmarks sell, and what the nth buyer wants: the same for every build and every way to ask. */
-import { inParallel } from '../../src/cli/in-parallel.js';
+
 import type {
   BuyRequest,
   Coach,
@@ -10,6 +10,7 @@ import type {
   StopTime,
   Trip,
 } from '../../src/client/index.js';
+import { inParallel } from '../../src/env/in-parallel.js';
 
 /** Calls in flight while a benchmark is set up or audited. */
 export const SETUP_CONCURRENCY = 32;

@@ -1,7 +1,8 @@
 /** The plain-key workload: write a number of keys, then alternate gets and compare-and-sets on keys chosen at random. The generator
  *  knows the version of each key, so every response is checked. */
-import { inParallel } from '../../src/cli/in-parallel.js';
+
 import type { KvApi } from '../../src/client/index.js';
+import { inParallel } from '../../src/env/in-parallel.js';
 import { PATIENT_READ, SETUP_CONCURRENCY } from '../cluster/trains.js';
 import { whole } from '../markdown.js';
 import type { Workload } from './workload.js';

@@ -1,6 +1,7 @@
 /** The order workload: each order buys one seat on a random leg of a random run, for a passenger of its own. */
-import { inParallel } from '../../src/cli/in-parallel.js';
+
 import type { RailkvClient, RunDetail, RunKey, Trip } from '../../src/client/index.js';
+import { inParallel } from '../../src/env/in-parallel.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
 import { PATIENT, PATIENT_READ, SETUP_CONCURRENCY } from '../cluster/trains.js';
 import { whole } from '../markdown.js';

@@ -1,6 +1,6 @@
 /** The interface through which a command registers itself and runs, and the formatting of examples in its help. */
 import type { Command } from 'commander';
-import type { ExitCode } from './exit-codes.js';
+import type { ExitCode } from '../proto/exit-codes.js';
 import type { CliHost } from './host.js';
 import { type Invocation, invoke, type Result } from './invocation.js';
 import { repeatsOptions } from './output/pasteable.js';

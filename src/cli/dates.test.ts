@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { addDays, daysBetween } from '../proto/dates.js';
+import { UsageError } from '../text/usage-error.js';
 import { checkTimezone, dateIn, isoIn, parseDate, parseDurationFlag, timeIn } from './dates.js';
-import { UsageError } from './usage-error.js';
 
 describe('dates on the command line', () => {
   const today = '2026-11-22';

@@ -3,7 +3,7 @@
 import { addDays } from '../proto/dates.js';
 import { parseDuration } from '../text/quantities.js';
 import { dateIn, isoIn, isTimezone, timeIn } from '../text/time-zones.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../text/usage-error.js';
 
 export { dateIn, isoIn, timeIn };
 

@@ -1,14 +1,14 @@
 /** Finds a run by its train number and origin date, either on a given line or by searching every line. */
 
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
+import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
 import { matchesTrainLoosely, matchingTrains } from '../proto/train-names.js';
-import { inParallel } from './in-parallel.js';
+import { shellWord } from '../text/shell-word.js';
+import { UsageError } from '../text/usage-error.js';
 import type { Invocation } from './invocation.js';
 import { onLocalDate } from './local-date.js';
 import { CommandFailed } from './output/errors.js';
-import { shellWord } from './output/shell-word.js';
-import { UsageError } from './usage-error.js';
 
 const LINE_CONCURRENCY = 16;
 

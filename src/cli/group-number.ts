@@ -1,6 +1,7 @@
 /** Parses group numbers on the command line. */
+
+import { UsageError } from '../text/usage-error.js';
 import { CommandFailed } from './output/errors.js';
-import { UsageError } from './usage-error.js';
 
 /** @throws UsageError */
 export function groupNumber(text: string): number {

@@ -4,19 +4,19 @@
  */
 import type { Command } from 'commander';
 import type { RailkvClient } from '../client/index.js';
+import { EXIT, type ExitCode } from '../proto/exit-codes.js';
+import { escapeForTerminal } from '../text/escape.js';
+import { UsageError } from '../text/usage-error.js';
 import { checkTimezone, DEFAULT_TIMEZONE, dateIn } from './dates.js';
-import { EXIT, type ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { type CommonValues, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';
 import { errorReportOf, renderError, renderErrorJson, renderNext } from './output/errors.js';
-import { escapeForTerminal } from './output/escape.js';
 import { type Json, renderJson } from './output/json.js';
 import { pasteable } from './output/pasteable.js';
 import { findSecurity } from './security.js';
 import { findSeeds } from './seeds.js';
 import { OutputLost, type Terminal } from './terminal.js';
-import { UsageError } from './usage-error.js';
 
 /** The result of a command, in both text and JSON form. */
 export interface Result {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SearchRequest } from '../client/index.js';
-import { EXIT } from './exit-codes.js';
+import { EXIT } from '../proto/exit-codes.js';
 import { each, FakeTerminal, runWith } from './testing/fakes.js';
 import { sampleOffer, sampleOrder } from './testing/samples.js';
 

@@ -1,7 +1,7 @@
 /** Options that many commands have, declared once so that they read and mean the same everywhere. */
 import { type Command, Option } from 'commander';
+import { UsageError } from '../text/usage-error.js';
 import { parseDurationFlag } from './dates.js';
-import { UsageError } from './usage-error.js';
 
 const COMMON = 'Common options:';
 

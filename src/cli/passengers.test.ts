@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { UsageError } from '../text/usage-error.js';
 import { parsePassengers } from './passengers.js';
-import { UsageError } from './usage-error.js';
 
 describe('passengers', () => {
   it('may wish for a window or an aisle', () => {

@@ -1,6 +1,6 @@
 /** Passengers on the command line: `--passenger ID[:window|aisle]`, one to five times. */
 import type { Passenger } from '../client/index.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../text/usage-error.js';
 
 const PASSENGERS_MAX = 5;
 

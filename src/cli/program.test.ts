@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { EXIT } from './exit-codes.js';
+import { EXIT } from '../proto/exit-codes.js';
 import { buildProgram } from './program.js';
 import { FakeTerminal, runWith } from './testing/fakes.js';
 

@@ -1,8 +1,8 @@
 /** Builds the commander program with its commands and help, and maps parse errors to exit codes. */
 import { Command, CommanderError } from 'commander';
+import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { type Cli, makeCli } from './cli.js';
 import { addCommands } from './command-table.js';
-import { EXIT, type ExitCode } from './exit-codes.js';
 import type { CliHost } from './host.js';
 import { coloursFor } from './output/colour.js';
 import { errorReportOf, renderError } from './output/errors.js';

@@ -3,13 +3,13 @@
  * unknown.
  */
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
+import { shellWord } from '../text/shell-word.js';
+import { UsageError } from '../text/usage-error.js';
 import { timeIn } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
 import { CommandFailed } from './output/errors.js';
 import { nextOfOrder, orderJson, renderOrder } from './output/order.js';
-import { shellWord } from './output/shell-word.js';
-import { UsageError } from './usage-error.js';
 
 export interface TrainChoice {
   readonly train: string;

@@ -1,6 +1,6 @@
 /** Validates order references on the command line. */
 import { parseOrderReference } from '../client/index.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../text/usage-error.js';
 
 /**
  * @returns `text` unchanged.

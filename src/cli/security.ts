@@ -8,9 +8,9 @@ import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import type { SecurityOptions } from '../client/index.js';
 import { readKeyFile, readTextFile } from '../text/text-file.js';
+import { UsageError } from '../text/usage-error.js';
 import { whyUnreadable } from '../text/why-unreadable.js';
 import { DEFAULT_CONFIG } from './seeds.js';
-import { UsageError } from './usage-error.js';
 
 export interface SecuritySource {
   readonly ca: string | undefined;

@@ -2,8 +2,8 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { UsageError } from '../text/usage-error.js';
 import { findSeeds } from './seeds.js';
-import { UsageError } from './usage-error.js';
 
 const nothing = { cluster: undefined, config: undefined, env: {} };
 

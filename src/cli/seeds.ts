@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { parse, YAMLParseError } from 'yaml';
 import { readTextFile, TextFileError } from '../text/text-file.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../text/usage-error.js';
 
 export const DEFAULT_CONFIG = 'cluster.yaml';
 

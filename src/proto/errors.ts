@@ -2,7 +2,7 @@
  * The table of error reasons, with the gRPC status and retry policy of each. docs/errors.md has a heading for every reason.
  *
  * A rejection by the state machine is a recorded result. Any other error is a failure of the call, and `retry` says whether the
- * call may have had an effect. The CLI derives its exit codes from `retry` (cli/exit-codes.ts) and adds advice
+ * call may have had an effect. The CLI derives its exit codes from `retry` (proto/exit-codes.ts) and adds advice
  * (cli/output/next-steps.ts).
  */
 

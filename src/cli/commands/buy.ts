@@ -8,6 +8,7 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../client/index.js';
+import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { checkDate, parseDurationFlag, parseTime } from '../dates.js';
 import type { Invocation } from '../invocation.js';
@@ -22,7 +23,6 @@ import {
 import { hasOrderService } from '../orders/order-service.js';
 import { parsePassengers } from '../passengers.js';
 import { findOffer, orderResult, settled } from '../purchase.js';
-import { UsageError } from '../usage-error.js';
 import { cardOption, checkCard, payOrder } from './payments/pay.js';
 
 /** The store's limit. It is also checked here, so that the error can quote the duration as it was typed. */

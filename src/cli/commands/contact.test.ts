@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type OrderContact, RailkvError } from '../../client/index.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
 
 function contacts(known: OrderContact, answer: Partial<OrderContact> = {}) {

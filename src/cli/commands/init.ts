@@ -1,8 +1,8 @@
 /** `railkv init`: creates a new cluster's id and the data directories of its nodes. It starts no node. */
 import type { Command } from 'commander';
+import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { outputOption } from '../options.js';
-import { shellWord } from '../output/shell-word.js';
 import { readClusterFile } from './start/cluster-file.js';
 import { createNodes } from './start/create-nodes.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../client/index.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { each, FakeTerminal, runWith } from '../testing/fakes.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);

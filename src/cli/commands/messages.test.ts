@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { OrderMessage } from '../../client/index.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
 
 const REF = 'jinghu/G1/2026-12-01/o1';

@@ -1,15 +1,15 @@
 /** `railkv messages`: lists the notifications sent to buyers, and resends failed ones. */
 import type { Command } from 'commander';
 import type { OrderMessage } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { dateIn, isoIn, timeIn } from '../dates.js';
-import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import type { Json } from '../output/json.js';
 import { DELIVERY_STATES } from '../output/order-history.js';
-import { plural } from '../output/quantities.js';
-import { shellWord } from '../output/shell-word.js';
 import { renderTable } from '../output/table.js';
 import { checkReference } from '../references.js';
 

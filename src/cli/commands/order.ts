@@ -10,6 +10,7 @@ import {
   type ReadLevel,
   type Settlement,
 } from '../../client/index.js';
+import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import {
@@ -25,7 +26,6 @@ import { hasOrderService } from '../orders/order-service.js';
 import { CommandFailed } from '../output/errors.js';
 import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
-import { shellWord } from '../output/shell-word.js';
 import { explainMissingPassenger, orderResult, settled } from '../purchase.js';
 import { checkReference } from '../references.js';
 import { payOrder } from './payments/pay.js';

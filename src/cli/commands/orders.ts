@@ -1,13 +1,13 @@
 /** `railkv orders`: lists the orders that a buyer placed through the order service. */
 import type { Command } from 'commander';
 import { formatAmount, type PlacedOrder } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';
 import { dateIn, timeIn } from '../dates.js';
-import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import { orderJson, stateOf } from '../output/order.js';
-import { plural } from '../output/quantities.js';
 import { renderTable, right } from '../output/table.js';
 
 const LIMIT_MAX = 100;

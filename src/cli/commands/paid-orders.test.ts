@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Cluster, Order, OrderMoney, PlacedOrder, RefundQuote } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { type FakeApis, FakeTerminal, runWith } from '../testing/fakes.js';
 import { sampleOffer, sampleOrder } from '../testing/samples.js';
 

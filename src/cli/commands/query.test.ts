@@ -1,7 +1,7 @@
 import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import type { SearchResult } from '../../client/index.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
 import { DEPARTURE, sampleOffer } from '../testing/samples.js';
 

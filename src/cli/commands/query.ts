@@ -8,16 +8,16 @@ import {
   type Station,
   type TripFares,
 } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';
 import { checkDate, dateIn, isoIn, timeIn } from '../dates.js';
-import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
 import { onRequest, timeOfDay } from '../output/order.js';
-import { formatElapsed, formatJourney, plural } from '../output/quantities.js';
 import { renderTable, right } from '../output/table.js';
 
 interface QueryValues {

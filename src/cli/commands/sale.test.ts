@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { each, runWith } from '../testing/fakes.js';
 
 const runs: Readonly<Record<string, readonly string[]>> = {

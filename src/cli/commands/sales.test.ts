@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
 import { sampleCluster } from '../testing/samples.js';
 

@@ -1,16 +1,16 @@
 /** `railkv scrub`: makes running nodes verify all their stored rows, and compares the digests of the replicas. */
 import type { Command } from 'commander';
 import { type RailkvClient, RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { formatBytes, plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
-import { EXIT } from '../exit-codes.js';
 import { unknownGroup } from '../group-number.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, parseCount } from '../options.js';
 import type { Colours } from '../output/colour.js';
 import { CommandFailed } from '../output/errors.js';
 import { startProgress } from '../output/progress.js';
-import { formatBytes, plural } from '../output/quantities.js';
-import { shellWord } from '../output/shell-word.js';
 import { renderTable, right } from '../output/table.js';
 import { throwWhereAllRefuse } from '../status/caller-refused.js';
 

@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import type { Command } from 'commander';
 import { silentLogger } from '../../env/env.js';
+import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
 import type { NodeAddress } from '../../server/host/node-config.js';
 import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
 import { readKnownCluster, writeKnownCluster } from '../../server/main/known-cluster.js';
@@ -14,13 +15,12 @@ import { RailNode } from '../../server/node.js';
 import { LevelDisk, OWNER_ONLY } from '../../store/level/level-disk.js';
 import { NodeStore } from '../../store/node-store.js';
 import { StoreError } from '../../store/store-error.js';
+import { shellWord } from '../../text/shell-word.js';
+import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { CliHost } from '../host.js';
 import { CommandFailed } from '../output/errors.js';
-import { shellWord } from '../output/shell-word.js';
 import { onParentGone, PARENT_PIPE_ENV } from '../parent-pipe.js';
-import { UsageError } from '../usage-error.js';
 import { joinCluster } from './join/join-cluster.js';
 import {
   connectorOf,

@@ -5,8 +5,8 @@ import {
   type PlacementOperator,
   RailkvError,
 } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { lineKey, prefixEnd, trainKey } from '../../proto/keys.js';
-import { EXIT } from '../exit-codes.js';
 import { type FakeApis, runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../testing/samples.js';
 

@@ -1,13 +1,13 @@
 /** `railkv status`: shows the cluster's problems, nodes and groups. */
 import type { Command } from 'commander';
+import { EXIT } from '../../proto/exit-codes.js';
 import { salesModeName } from '../../proto/placement-names.js';
+import { formatElapsed, plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
-import { EXIT } from '../exit-codes.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Colours } from '../output/colour.js';
-import { formatElapsed, plural } from '../output/quantities.js';
-import { shellWord } from '../output/shell-word.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { type AheadGroup, aheadGroups } from '../status/ahead-groups.js';
 import {

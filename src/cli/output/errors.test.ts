@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ERRORS, RailkvError, type Reason } from '../../proto/errors.js';
-import { EXIT } from '../exit-codes.js';
-import { UsageError } from '../usage-error.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { UsageError } from '../../text/usage-error.js';
 import { coloursFor } from './colour.js';
 import { CommandFailed, errorReportOf, renderError, renderErrorJson } from './errors.js';
 

@@ -4,11 +4,11 @@
  */
 import { describe } from '../../env/describe.js';
 import { isReason, RailkvError } from '../../proto/errors.js';
-import { EXIT, type ExitCode, exitCodeOfReason } from '../exit-codes.js';
+import { EXIT, type ExitCode, exitCodeOfReason } from '../../proto/exit-codes.js';
+import { escapeControlsInLines } from '../../text/escape.js';
+import { UsageError } from '../../text/usage-error.js';
 import { OutputLost } from '../terminal.js';
-import { UsageError } from '../usage-error.js';
 import type { Colours } from './colour.js';
-import { escapeControlsInLines } from './escape.js';
 import { type Json, renderJson } from './json.js';
 import { NEXT_STEPS, nextStepOf, SYSTEM_NEXT_STEPS } from './next-steps.js';
 

@@ -2,7 +2,7 @@
  * Formats `-o json` output: one document, followed by a line break. docs/cli.md lists the fields. They may be added to, but never
  * removed.
  */
-import { escapeControlsInLines } from './escape.js';
+import { escapeControlsInLines } from '../../text/escape.js';
 
 export type Json =
   | string

@@ -3,7 +3,7 @@
  * entry.
  */
 import type { RailkvError, Reason } from '../../proto/errors.js';
-import { shellWord } from './shell-word.js';
+import { shellWord } from '../../text/shell-word.js';
 
 export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   // --- routing ---

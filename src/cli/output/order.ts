@@ -1,12 +1,12 @@
 /** Formats an order and its tickets as text and as JSON. */
 import { formatAmount, type Order } from '../../client/index.js';
 import { daysBetween } from '../../proto/dates.js';
+import { formatElapsed } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../dates.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 import { historyJson } from './order-history.js';
-import { formatElapsed } from './quantities.js';
-import { shellWord } from './shell-word.js';
 import { renderTable, right } from './table.js';
 
 /**

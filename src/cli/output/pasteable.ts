@@ -1,6 +1,6 @@
 /** Makes suggested commands ready to paste, by adding the cluster and caller options of the command that the user typed. */
 import type { Command, Option } from 'commander';
-import { shellWord } from './shell-word.js';
+import { shellWord } from '../../text/shell-word.js';
 
 /** The options to repeat, by their names in `opts()`. */
 const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as'] as const;

@@ -1,6 +1,6 @@
 /** Rebuilds the command line that the user typed, with some option values replaced, for example to fetch the next page. */
 import type { Command } from 'commander';
-import { shellWord } from './shell-word.js';
+import { shellWord } from '../../text/shell-word.js';
 
 /** @param change The new option values, by their names in `opts()`. */
 export function sameCommand(command: Command, change: Readonly<Record<string, string>>): string {

@@ -1,7 +1,7 @@
 /** Suggests how to repair a group whose replicas have diverged, when no majority agrees on the correct state. */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { shellWord } from '../output/shell-word.js';
+import { shellWord } from '../../text/shell-word.js';
 import type { GroupView } from './cluster-view.js';
 
 /** @param unreachable The nodes that did not respond. */

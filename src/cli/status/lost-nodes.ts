@@ -1,6 +1,6 @@
 /** Finds the nodes that a recovery from lost quorum declared permanently lost, so that no next step suggests starting them again. */
 
-import { shellWord } from '../output/shell-word.js';
+import { shellWord } from '../../text/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 
 /** Maps each lost node's id to the epoch of the recovery that declared it lost. */

@@ -3,9 +3,9 @@
 import type { NodePicture, RailkvClient } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { NODE_HEALTHS, NODE_STATES, type NodeState } from '../../proto/placement-names.js';
+import { plural } from '../../text/format.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
-import { plural } from '../output/quantities.js';
 
 export type Descriptor = NonNullable<NodePicture['node']>;
 

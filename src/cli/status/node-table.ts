@@ -1,8 +1,8 @@
 /** Renders the node table of `railkv status`. Optional columns appear only if some node has a value for them. */
 import type { NodePicture } from '../../client/index.js';
+import { formatBytes, formatElapsed } from '../../text/format.js';
 import type { Colours } from '../output/colour.js';
 import type { Json } from '../output/json.js';
-import { formatBytes, formatElapsed } from '../output/quantities.js';
 import { type Column, renderTable } from '../output/table.js';
 import { certificateDaysLeft, type NodeView } from './cluster-view.js';
 import { describeState, formatCertificateDays, healthOf, movingOf, stateOf } from './node-format.js';

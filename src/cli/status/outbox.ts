@@ -3,9 +3,9 @@
  * problem if no service processes the outbox, or if a task needs manual action.
  */
 import type { OwedFigures } from '../../client/index.js';
+import { formatElapsed, plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { tryServices } from '../output/next-steps.js';
-import { formatElapsed, plural } from '../output/quantities.js';
-import { shellWord } from '../output/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
 import type { Problem } from './problems.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
 import { lineKey, prefixEnd } from '../../proto/keys.js';
-import { EXIT } from '../exit-codes.js';
 import { fakeClient, runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../testing/samples.js';
 import { viewCluster } from './cluster-view.js';

@@ -1,7 +1,7 @@
 /** Finds the problems in a view of the cluster, worst first, each with a next step. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { formatBytes, plural } from '../output/quantities.js';
-import { shellWord } from '../output/shell-word.js';
+import { formatBytes, plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { isCallerRefused } from './caller-refused.js';
 import {
   type ClusterView,

@@ -11,7 +11,7 @@ import type {
   RailkvClient,
   TicketsApi,
 } from '../../client/index.js';
-import type { ExitCode } from '../exit-codes.js';
+import type { ExitCode } from '../../proto/exit-codes.js';
 import type { CliHost } from '../host.js';
 import { runCli } from '../program.js';
 import type { Terminal } from '../terminal.js';

@@ -6,7 +6,6 @@
  * the run's plan, so a retry after a lost response does not publish twice. It retries through leader failures.
  */
 import { createHash } from 'node:crypto';
-import { inParallel } from '../../cli/in-parallel.js';
 import {
   type LineRegistration,
   type RailkvClient,
@@ -14,6 +13,7 @@ import {
   type RunPlan,
   type RunSummary,
 } from '../../client/index.js';
+import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { ALTERNATIVE_NAMES_MAX } from '../../proto/station-names.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';

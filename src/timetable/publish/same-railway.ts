@@ -3,11 +3,11 @@
  * numbers and agencies are not reliable evidence, so a railway is recognised by the names of its stations.
  */
 
-import { inParallel } from '../../cli/in-parallel.js';
 import { CommandFailed } from '../../cli/output/errors.js';
-import { plural } from '../../cli/output/quantities.js';
 import type { LineRegistration, RailkvClient, Station, StationLines } from '../../client/index.js';
+import { inParallel } from '../../env/in-parallel.js';
 import { isAlike } from '../../proto/station-names.js';
+import { plural } from '../../text/format.js';
 import { publishedId } from '../stations.js';
 
 /** The maximum number of stations that the placement driver accepts in one lookup. */

@@ -1,9 +1,9 @@
 /** Reads a feed and its seat layouts into a plan for publishing, and converts their errors into usage errors. */
 
-import { UsageError } from '../../cli/usage-error.js';
 import type { LineRegistration } from '../../client/index.js';
 import { encodingNamed } from '../../text/encoding.js';
 import { FileError } from '../../text/file-error.js';
+import { UsageError } from '../../text/usage-error.js';
 import { TimetableError } from '../finding.js';
 import { defaultLayouts, readLayouts } from '../layout/layout-file.js';
 import type { SeatLayouts } from '../layout/seat-layouts.js';

@@ -1,9 +1,9 @@
 /** Counts and renders the results of an import, with one example run for each rejection reason. */
 
 import type { Json } from '../../cli/output/json.js';
-import { formatElapsed, plural } from '../../cli/output/quantities.js';
-import { shellWord } from '../../cli/output/shell-word.js';
 import type { RunKey } from '../../client/index.js';
+import { formatElapsed, plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { nameOf } from './published-runs.js';
 
 export interface Refused {

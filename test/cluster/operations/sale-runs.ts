@@ -1,7 +1,7 @@
 /** Which trains a steady sale sells, as the cluster itself lists them after the import. */
 
-import { inParallel } from '../../../src/cli/in-parallel.js';
 import type { RailkvClient, RunKey, TlsOptions } from '../../../src/client/index.js';
+import { inParallel } from '../../../src/env/in-parallel.js';
 import { compareText } from '../../../src/env/sorted.js';
 
 /** How processes of the sale reach the cluster. */

@@ -3,7 +3,6 @@
  *  goes to a ledger, how long it took to a file of samples. Orders come as a JSON file, then by messages. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inParallel } from '../../../src/cli/in-parallel.js';
 import {
   connect,
   formatOrderReference,
@@ -11,6 +10,7 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../src/client/index.js';
+import { inParallel } from '../../../src/env/in-parallel.js';
 import { LedgerWriter } from '../sale/ledger.js';
 import type { Access, SaleRun } from './sale-runs.js';
 import { type Kind, SampleWriter } from './samples.js';

@@ -1,5 +1,5 @@
 /** A passenger's whole way as a person types it: prices, an order, its payment, the message, the money back. */
-import { EXIT } from '../../../src/cli/exit-codes.js';
+import { EXIT } from '../../../src/proto/exit-codes.js';
 import { railkv } from '../faults/command-line.js';
 import { readReceived } from './received.js';
 import type { Stage } from './stage.js';

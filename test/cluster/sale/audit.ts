@@ -1,8 +1,9 @@
 /** The audit, a process of its own: reads every row from every replica of the sale's lines at one index, compares the replicas
  *  byte for byte, checks the seats, and compares them with the ledgers that buyers kept outside the cluster. What replicas
  *  say of themselves (digests, counts) is not evidence here. Exits 1 on any difference. */
-import { inParallel } from '../../../src/cli/in-parallel.js';
+
 import { connect, type TlsOptions } from '../../../src/client/index.js';
+import { inParallel } from '../../../src/env/in-parallel.js';
 import { describeRange } from '../../../src/proto/boundary.js';
 import { readLedger } from './ledger.js';
 import { auditLedger, type LedgerCount } from './ledger-audit.js';

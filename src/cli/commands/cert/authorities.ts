@@ -1,9 +1,9 @@
 /** `railkv cert ca`: creates a cluster's two certificate authorities (CAs) and the key pair that signs its tokens. */
 import type { Command } from 'commander';
 import { NAME_SHAPE } from '../../../proto/principal.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { shellWord } from '../../output/shell-word.js';
-import { UsageError } from '../../usage-error.js';
 import { makeAuthorities } from './authority.js';
 import { type CertValues, certOptions, validityOf, writeAndReport } from './cert-options.js';
 

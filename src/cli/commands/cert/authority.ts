@@ -15,8 +15,8 @@ import {
 } from 'node:crypto';
 import { join } from 'node:path';
 import { type CallerRole, formatPrincipal, NAME_SHAPE } from '../../../proto/principal.js';
-import { shellWord } from '../../output/shell-word.js';
-import { UsageError } from '../../usage-error.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type NewFile, readPem } from './secret-files.js';
 import { issue, type Usage } from './x509.js';
 

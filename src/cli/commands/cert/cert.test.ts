@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { principalOfNames } from '../../../proto/principal.js';
-import { EXIT } from '../../exit-codes.js';
 import { FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'railkv-cert-'));

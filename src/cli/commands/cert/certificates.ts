@@ -3,9 +3,9 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { CALLER_SHAPE, type CallerRole, NAME_SHAPE } from '../../../proto/principal.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { shellWord } from '../../output/shell-word.js';
-import { UsageError } from '../../usage-error.js';
 import { makeCaller, makeNode } from './authority.js';
 import { type CertValues, certOptions, roleOption, validityOf, writeAndReport } from './cert-options.js';
 

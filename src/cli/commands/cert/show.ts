@@ -1,9 +1,9 @@
 /** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import type { Command } from 'commander';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import { type Cli, examples } from '../../cli.js';
-import { EXIT } from '../../exit-codes.js';
 import { outputOption } from '../../options.js';
 import { CommandFailed } from '../../output/errors.js';
 import type { Json } from '../../output/json.js';

@@ -1,10 +1,10 @@
 /** `railkv cert token`: issues a signed bearer token, which identifies a caller more simply than a client certificate does. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
-import { shellWord } from '../../output/shell-word.js';
-import { UsageError } from '../../usage-error.js';
 import { DEFAULT_DIRECTORY, makeToken } from './authority.js';
 import { type CallerRole, durationValidity, roleOption } from './cert-options.js';
 import { checkCaller } from './certificates.js';

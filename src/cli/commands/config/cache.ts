@@ -1,11 +1,11 @@
 /** `railkv config cache`: the cache size that each node of the cluster file would choose on this machine, and why. */
 import type { Command } from 'commander';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { cacheSizeOf } from '../../../server/config/cache-size.js';
 import { processMemory } from '../../../server/main/process-memory.js';
+import { formatBytes } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
-import { EXIT } from '../../exit-codes.js';
 import { outputOption } from '../../options.js';
-import { formatBytes } from '../../output/quantities.js';
 import { hanging, renderTable, right } from '../../output/table.js';
 import { nodeOf, readClusterFile } from '../start/cluster-file.js';
 

@@ -4,7 +4,7 @@ import type { Cluster, NodePicture } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import { salesModeName } from '../../../proto/placement-names.js';
 import type { ClusterConfig } from '../../../server/config/cluster-config.js';
-import { shellWord } from '../../output/shell-word.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../status/node-format.js';
 
 export interface Difference {

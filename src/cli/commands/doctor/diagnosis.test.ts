@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupStatus, KeyRange, NodeStatus, Route } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { lineKey, prefixEnd, SPACE_PLAIN, trainKey } from '../../../proto/keys.js';
-import { EXIT } from '../../exit-codes.js';
 import { type FakeApis, fakeClient, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
 import { diagnose, inBoth } from './diagnosis.js';

@@ -4,12 +4,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
-import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { aliasOption, clusterOptions } from '../../options.js';
-import { plural } from '../../output/quantities.js';
 import { hanging } from '../../output/table.js';
 import { type Diagnosis, diagnose, inBoth } from './diagnosis.js';
 import { examine } from './examination.js';

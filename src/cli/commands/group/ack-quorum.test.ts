@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type GroupChangeProgress, RailkvError, type Route } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { type FakeApis, type Ran, runWith } from '../../testing/fakes.js';
 
 interface Held {

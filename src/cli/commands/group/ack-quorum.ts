@@ -9,16 +9,16 @@ import {
   type Route,
   type VoteCounts,
 } from '../../../client/index.js';
+import { inParallel } from '../../../env/in-parallel.js';
+import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { plural } from '../../../text/format.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { confirmWorse } from '../../confirm.js';
-import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
-import { inParallel } from '../../in-parallel.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed, type ErrorReport, errorReportOf } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
-import { plural } from '../../output/quantities.js';
-import { UsageError } from '../../usage-error.js';
 import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 

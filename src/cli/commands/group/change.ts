@@ -4,10 +4,10 @@
  */
 import type { Command } from 'commander';
 import { type GroupChange, type GroupChangeProgress, RailkvError } from '../../../client/index.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { confirmWorse } from '../../confirm.js';
 import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { UsageError } from '../../usage-error.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 import { leaderOf } from './route-format.js';
 

@@ -10,14 +10,14 @@ import {
   parseBoundary,
 } from '../../../proto/boundary.js';
 import { COMPONENT_BYTES_MAX, compareKeys, isPlainSpace, lineKey, prefixEnd } from '../../../proto/keys.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, dateIn, parseDate } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions } from '../../options.js';
 import { CommandFailed } from '../../output/errors.js';
-import { shellWord } from '../../output/shell-word.js';
-import { UsageError } from '../../usage-error.js';
 import { type ChangeValues, changeOptions, runChange } from './change.js';
 
 interface SplitValues extends ChangeValues {

@@ -1,8 +1,8 @@
 /** `railkv group why`: prints the placement driver's explanation of where a group's replicas are and what it will do next. */
 import type { OperationsApi } from '../../../client/index.js';
+import { plural } from '../../../text/format.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Colours } from '../../output/colour.js';
-import { plural } from '../../output/quantities.js';
 import { renderTable, wrap } from '../../output/table.js';
 import { describeProgress, kindOf, operatorJson, paintResult, resultOf } from '../operator/format.js';
 import { describeVotes } from './fault-tolerance.js';

@@ -9,12 +9,12 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
+import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { NodeAddress } from '../../../server/host/node-config.js';
-import { EXIT, exitCodeOfReason } from '../../exit-codes.js';
+import { UsageError } from '../../../text/usage-error.js';
 import type { ListeningNode } from '../../listening-node.js';
 import { CommandFailed } from '../../output/errors.js';
-import { UsageError } from '../../usage-error.js';
 import {
   forgetJoinedNode,
   type JoinedNode,

@@ -9,7 +9,7 @@ import type { ClusterConfig, ConfiguredSecurity } from '../../../server/config/c
 import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
 import { LOG_LEVELS } from '../../../server/config/schema.js';
 import { readIfThere, writeDurably } from '../../../server/main/durable-file.js';
-import { UsageError } from '../../usage-error.js';
+import { UsageError } from '../../../text/usage-error.js';
 
 const shape = z.object({
   /**

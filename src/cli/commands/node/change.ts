@@ -4,11 +4,11 @@
  */
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
 import type { NodeState } from '../../../proto/placement-names.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
-import { plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../status/node-format.js';
 import { describeVotes } from '../group/fault-tolerance.js';
 import { follow, requireDone } from '../operator/follow.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type OperationsApi, RailkvError } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { type FakeApis, FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleNode } from '../../testing/samples.js';
 

@@ -1,9 +1,10 @@
 /** Implements `railkv node list` and `railkv node show`. */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
-import { formatBytes, formatElapsed, plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../status/cluster-view.js';
 import {
@@ -19,7 +20,6 @@ import {
   stateOf,
 } from '../../status/node-format.js';
 import { OPERATORS_COUNTED } from '../../status/placement.js';
-import { UsageError } from '../../usage-error.js';
 import { describeProgress, describeRunningOperators, operatorJson, subjectOf } from '../operator/format.js';
 
 export interface ListValues {

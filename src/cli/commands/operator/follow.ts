@@ -3,7 +3,7 @@
  * errors are retried, and every error names the command that resumes watching.
  */
 import { type PlacementOperator, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
 import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from './format.js';

@@ -2,9 +2,9 @@
 import type { PlacementOperator } from '../../../client/index.js';
 import { describeStep, stepFromWire } from '../../../proto/operator-steps.js';
 import { OPERATOR_KINDS, OPERATOR_RESULTS } from '../../../proto/placement-names.js';
+import { plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import type { Json } from '../../output/json.js';
-import { plural } from '../../output/quantities.js';
 
 export const kindOf = ({ kind }: PlacementOperator): string => OPERATOR_KINDS[kind ?? 0] ?? `kind ${kind}`;
 export const resultOf = ({ result }: PlacementOperator): string =>

@@ -1,15 +1,15 @@
 /** `railkv operator ...`: lists, shows and cancels operators, which are the placement driver's multi-step changes. */
 import type { Command } from 'commander';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
+import { formatElapsed, plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { isoIn } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
-import { formatElapsed, plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
-import { UsageError } from '../../usage-error.js';
 import { follow, requireDone, watch } from './follow.js';
 import {
   describeProgress,

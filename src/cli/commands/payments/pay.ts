@@ -9,16 +9,16 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { CARDS } from '../../../services/payments/sandbox/cards.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../../options.js';
 import { CommandFailed } from '../../output/errors.js';
-import { shellWord } from '../../output/shell-word.js';
 import { orderResult } from '../../purchase.js';
 import { checkReference } from '../../references.js';
-import { UsageError } from '../../usage-error.js';
 import { payOnPage } from './bank-page.js';
 
 /** How long to wait for the result of a payment to appear in the order. */

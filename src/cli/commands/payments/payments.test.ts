@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LedgerApi, Order, OwedList, PaymentsApi } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleOrder } from '../../testing/samples.js';
 

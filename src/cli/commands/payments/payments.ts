@@ -2,14 +2,14 @@
 import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
 import type { OrderDebt, OwedList, OwedOrder } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { formatElapsed, plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { type Cli, examples } from '../../cli.js';
 import { isoIn } from '../../dates.js';
-import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
-import { formatElapsed, plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 import { checkReference } from '../../references.js';
 import { addReconcile } from './reconcile.js';

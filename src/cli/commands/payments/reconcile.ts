@@ -1,13 +1,13 @@
 /** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
 import type { Command } from 'commander';
 import type { PaymentDifference } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
-import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, clusterOptions } from '../../options.js';
-import { plural } from '../../output/quantities.js';
 import { renderTable } from '../../output/table.js';
 
 const NOTES = `The payment service reconciles automatically every ten minutes, with one exception: a payment that has no order is refunded

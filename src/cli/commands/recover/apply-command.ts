@@ -4,17 +4,17 @@
  */
 
 import type { RailkvClient } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
 import { ordersOf, type Verified, verifyRecovery } from '../../../server/recovery/carry-out.js';
 import { differences, type RecoveryPlan } from '../../../server/recovery/plan.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
-import { EXIT } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
-import { plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 import { describeVotes } from '../group/fault-tolerance.js';
 import { compareReplicaDigests } from './compare-digests.js';

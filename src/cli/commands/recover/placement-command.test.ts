@@ -2,9 +2,9 @@ import { chownSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { LevelDisk } from '../../../store/level/level-disk.js';
 import { NodeStore } from '../../../store/node-store.js';
-import { EXIT } from '../../exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
 
 let folder: string;

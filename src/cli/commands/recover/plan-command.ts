@@ -1,12 +1,12 @@
 /** `railkv recover plan`: surveys every node and writes a recovery plan to a file. It changes nothing in the cluster. */
 
+import { EXIT } from '../../../proto/exit-codes.js';
 import { cryptoRandom } from '../../../server/main/real-env.js';
 import { planRecovery, type RecoveryPlan } from '../../../server/recovery/plan.js';
 import type { Survey } from '../../../server/recovery/survey.js';
-import { EXIT } from '../../exit-codes.js';
+import { shellWord } from '../../../text/shell-word.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
-import { shellWord } from '../../output/shell-word.js';
 import { writePlan } from './plan-file.js';
 import { planJson, renderPlan } from './show-plan.js';
 import { type ClusterValues, type Surveyed, surveyCluster } from './survey-cluster.js';

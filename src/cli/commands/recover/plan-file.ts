@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { RECOVERY_PLAN_FORMAT } from '../../../proto/versions.js';
 import type { RecoveryPlan } from '../../../server/recovery/plan.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
-import { UsageError } from '../../usage-error.js';
 
 interface PlanFile {
   readonly railkvRecoveryPlan: number;

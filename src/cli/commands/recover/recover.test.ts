@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type GroupStatus, type NodeStatus, RailkvError } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { type FakeApis, FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
 

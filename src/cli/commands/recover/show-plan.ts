@@ -1,10 +1,10 @@
 /** Renders a recovery plan as text and as JSON: which replicas survive, which are discarded, and which sales may be lost. */
 import type { PlannedGroup, RecoveryPlan } from '../../../server/recovery/plan.js';
 import type { Survey } from '../../../server/recovery/survey.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { contentOf } from '../../group-content.js';
 import type { Colours } from '../../output/colour.js';
-import { plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { renderTable, right } from '../../output/table.js';
 
 /** Describes the data that a group holds, using the key range of the first surveyed replica that reports one. */

@@ -11,8 +11,8 @@ import type { Env } from '../../../env/env.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import { clientSecurity } from '../../../server/main/client-security.js';
 import { CredentialFiles } from '../../../server/main/credential-files.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { readCredential, type SecuritySource } from '../../security.js';
-import { UsageError } from '../../usage-error.js';
 import type { ClusterFile } from '../start/cluster-file.js';
 
 export interface ServicesCredentials {

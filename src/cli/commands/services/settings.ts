@@ -8,7 +8,7 @@ import type { BankSettings } from '../../../services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../services/main/run-services.js';
 import { readTemplates } from '../../../services/main/template-files.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
-import { UsageError } from '../../usage-error.js';
+import { UsageError } from '../../../text/usage-error.js';
 
 export interface ServicesValues {
   readonly only?: string;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError, type Route } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
 import { sampleCluster } from '../../testing/samples.js';
 

@@ -11,11 +11,11 @@ import type { Cluster, RailkvClient } from '../../../client/index.js';
 import { RailkvError } from '../../../client/index.js';
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../../shard/descriptor.js';
+import { formatBytes, plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { CommandFailed } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
-import { formatBytes, plural } from '../../output/quantities.js';
-import { shellWord } from '../../output/shell-word.js';
 import { writeGroup } from './group-file.js';
 import { type SavedGroup, writeManifest } from './manifest.js';
 

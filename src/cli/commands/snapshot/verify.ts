@@ -2,9 +2,9 @@
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../../shard/descriptor.js';
 import type { GroupMeta } from '../../../store/state/group-meta.js';
+import { formatBytes, plural } from '../../../text/format.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
-import { formatBytes, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import { readGroup, verifyGroup } from './group-file.js';
 import { corruptSnapshot, type Manifest, readManifest, type SavedGroup } from './manifest.js';

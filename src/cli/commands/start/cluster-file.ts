@@ -8,9 +8,9 @@ import {
 } from '../../../server/config/cluster-config.js';
 import { ConfigError } from '../../../server/config/config-error.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type ClusterPaths, clusterPathsOf } from '../../data-directory.js';
 import { DEFAULT_CONFIG } from '../../seeds.js';
-import { UsageError } from '../../usage-error.js';
 
 export interface ClusterFile {
   readonly path: string;

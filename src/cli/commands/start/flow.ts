@@ -5,12 +5,12 @@
  */
 import type { RailkvClient } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
+import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import type { StopSignals } from '../../../server/main/stop-signals.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { markSamplePending, pendingSample, unmarkSamplePending } from '../../data-directory.js';
-import { EXIT, type ExitCode } from '../../exit-codes.js';
 import type { Colours } from '../../output/colour.js';
 import { CommandFailed, errorReportOf, renderError } from '../../output/errors.js';
-import { shellWord } from '../../output/shell-word.js';
 import { nodeProblems, problemsOf } from '../../status/problems.js';
 import type { Terminal } from '../../terminal.js';
 import type { ClusterFile } from './cluster-file.js';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { parseAddress } from '../../../edge/address.js';
-import { EXIT, type ExitCode } from '../../exit-codes.js';
+import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import type { ListeningNode } from '../../listening-node.js';
 import { CommandFailed } from '../../output/errors.js';
 

@@ -3,8 +3,8 @@
  * commands to try. The last line begins with `ready:`, and scripts wait for it.
  */
 import type { ConfiguredNode } from '../../../server/config/cluster-config.js';
+import { formatElapsed, plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
-import { formatElapsed, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import type { ClusterView } from '../../status/cluster-view.js';
 import type { Problem } from '../../status/problems.js';

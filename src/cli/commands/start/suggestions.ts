@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { Line, Offer, RailkvClient, RunSummary } from '../../../client/index.js';
 
-import { shellWord } from '../../output/shell-word.js';
+import { shellWord } from '../../../text/shell-word.js';
 
 const STATUS = 'status';
 /** Limits both the lines and the runs per line that are examined to find an example. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RailkvError, type RunPlan } from '../../../client/index.js';
-import { EXIT } from '../../exit-codes.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { each, runWith } from '../../testing/fakes.js';
 
 const FEED = {

@@ -1,7 +1,8 @@
 /** `railkv timetable import`: registers the lines of a GTFS feed and puts its runs on sale. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
-import { nothingToPublish, outlineJson, renderOutline } from '../../../timetable/publish/outline.js';
+import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { publishTimetable } from '../../../timetable/publish/publish.js';
 import { checkRailway } from '../../../timetable/publish/same-railway.js';
 import { readSource, registrations } from '../../../timetable/publish/source.js';
@@ -17,11 +18,10 @@ import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { MODES, type Mode } from '../../../timetable/transport-mode.js';
 import { type Cli, examples } from '../../cli.js';
 import { dateIn } from '../../dates.js';
-import { EXIT, type ExitCode } from '../../exit-codes.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
-import { UsageError } from '../../usage-error.js';
+import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
 
 const DAYS_MAX = 400;
 

@@ -1,13 +1,13 @@
 /** `railkv timetable list`: lists all lines, or the trains of one line. */
 import type { Command } from 'commander';
 import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.js';
+import { formatJourney, plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate, isoIn } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { onLocalDate } from '../../local-date.js';
 import { clusterOptions, parseCount, readOption, timezoneOption } from '../../options.js';
 import { timeOfDay } from '../../output/order.js';
-import { formatJourney, plural } from '../../output/quantities.js';
 import { renderTable, right } from '../../output/table.js';
 import { partsOf } from '../group/route-format.js';
 

@@ -2,14 +2,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type NodeTraffic, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { isoIn, parseDurationFlag } from '../../dates.js';
-import { EXIT } from '../../exit-codes.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
 import { throwWhereAllRefuse } from '../../status/caller-refused.js';
-import { UsageError } from '../../usage-error.js';
 import { type Rates, ratesBetween, type Sample } from './rates.js';
 import { renderTop } from './screen.js';
 

@@ -1,7 +1,7 @@
 /** A line that is hot is cut in two, by its load and by a command, while it sells; buyers with stale routes notice nothing. */
 
 import { join } from 'node:path';
-import { inParallel } from '../../../../src/cli/in-parallel.js';
+import { inParallel } from '../../../../src/env/in-parallel.js';
 import { compareText } from '../../../../src/env/sorted.js';
 import type { SaleRun } from '../sale-runs.js';
 import type { Scenario, Stage } from '../stage.js';

@@ -1,5 +1,5 @@
 /** The exit codes, as documented in docs/cli.md. Scripts depend on them, so a number never changes its meaning. */
-import { ERRORS, type Reason } from '../proto/errors.js';
+import { ERRORS, type Reason } from './errors.js';
 
 export const EXIT = {
   /** Success. */

@@ -1,9 +1,10 @@
 /** Summarises what an import would publish. The summary is the output of --dry-run, and is also printed before a real import. */
-import type { Result } from '../../cli/invocation.js';
-import type { Json } from '../../cli/output/json.js';
-import { plural } from '../../cli/output/quantities.js';
-import { formatFinding } from '../finding.js';
-import type { TimetablePlan } from '../timetable-plan.js';
+
+import { plural } from '../../../text/format.js';
+import { formatFinding } from '../../../timetable/finding.js';
+import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
+import type { Result } from '../../invocation.js';
+import type { Json } from '../../output/json.js';
 
 const FINDINGS_SHOWN = 10;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ERRORS, type Reason } from '../proto/errors.js';
+import { ERRORS, type Reason } from './errors.js';
 import { EXIT, exitCodeOfReason } from './exit-codes.js';
 
 describe('exit codes', () => {

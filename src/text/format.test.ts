@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatBytes, formatElapsed, formatJourney, plural } from './quantities.js';
+import { formatBytes, formatElapsed, formatJourney, plural } from './format.js';
 
 describe('quantities', () => {
   it('of bytes have a unit that keeps them short', () => {

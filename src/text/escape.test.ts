@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { renderJson } from '../cli/output/json.js';
 import { escapeControls, escapeControlsInLines, escapeForTerminal } from './escape.js';
-import { renderJson } from './json.js';
 import { shellWord } from './shell-word.js';
 
 const ESC = '\u001b';
