@@ -7,14 +7,15 @@ const ARROWS = {
   env: [],
   proto: ['env'],
   edge: ['env', 'proto'],
-  text: ['env'],
+  text: ['env', 'proto'],
   raft: ['env'],
   store: ['raft', 'env', 'proto'],
   shard: ['raft', 'store', 'env', 'proto'],
   client: ['env', 'proto'],
   server: ['raft', 'store', 'shard', 'edge', 'text', 'env', 'proto'],
   services: ['client', 'edge', 'text', 'env', 'proto'],
-  cli: ['client', 'text', 'env', 'proto'],
+  timetable: ['client', 'text', 'env', 'proto'],
+  cli: ['timetable', 'client', 'text', 'env', 'proto'],
 };
 
 const forbidden = (folder) =>
@@ -25,8 +26,12 @@ const forbidden = (folder) =>
       message: `src/${folder} may import only: ${ARROWS[folder].join(', ') || 'no other folder of src'}.`,
     }));
 
+/** The tests of these folders may use the CLI's fakes and check its output. */
+const TESTED_WITH_CLI = ['timetable'];
+
 const arrows = Object.keys(ARROWS).map((folder) => ({
   files: [`src/${folder}/**/*.ts`],
+  ignores: TESTED_WITH_CLI.includes(folder) ? ['**/*.test.ts'] : [],
   rules: { 'no-restricted-imports': ['error', { patterns: forbidden(folder) }] },
 }));
 

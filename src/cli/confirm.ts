@@ -1,6 +1,7 @@
 /** Asks the user for confirmation before a change that is risky or cannot be undone. */
+
+import { CommandFailed } from '../text/command-failed.js';
 import type { Invocation } from './invocation.js';
-import { CommandFailed } from './output/errors.js';
 
 /**
  * @param what Describes the change.

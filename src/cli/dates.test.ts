@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { addDays, daysBetween } from '../proto/dates.js';
+import { checkTimezone, parseDate } from '../text/dates.js';
+import { dateIn, isoIn, timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
-import { checkTimezone, dateIn, isoIn, parseDate, parseDurationFlag, timeIn } from './dates.js';
+import { parseDurationFlag } from './dates.js';
 
 describe('dates on the command line', () => {
   const today = '2026-11-22';

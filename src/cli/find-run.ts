@@ -4,11 +4,11 @@ import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';
 import { compareText } from '../env/sorted.js';
 import { matchesTrainLoosely, matchingTrains } from '../proto/train-names.js';
+import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { UsageError } from '../text/usage-error.js';
 import type { Invocation } from './invocation.js';
 import { onLocalDate } from './local-date.js';
-import { CommandFailed } from './output/errors.js';
 
 const LINE_CONCURRENCY = 16;
 

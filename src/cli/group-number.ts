@@ -1,7 +1,7 @@
 /** Parses group numbers on the command line. */
 
+import { CommandFailed } from '../text/command-failed.js';
 import { UsageError } from '../text/usage-error.js';
-import { CommandFailed } from './output/errors.js';
 
 /** @throws UsageError */
 export function groupNumber(text: string): number {

@@ -5,9 +5,11 @@
 import type { Command } from 'commander';
 import type { RailkvClient } from '../client/index.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
+import { checkTimezone } from '../text/dates.js';
 import { escapeForTerminal } from '../text/escape.js';
+import { dateIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
-import { checkTimezone, DEFAULT_TIMEZONE, dateIn } from './dates.js';
+import { DEFAULT_TIMEZONE } from './dates.js';
 import type { CliHost } from './host.js';
 import { type CommonValues, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';

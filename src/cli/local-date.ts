@@ -3,7 +3,8 @@
  * the time zone of the departure station decides, and that zone is only known from a search result.
  */
 import type { SearchResult } from '../client/index.js';
-import { dateIn, parseDate } from './dates.js';
+import { parseDate } from '../text/dates.js';
+import { dateIn } from '../text/time-zones.js';
 import type { Invocation } from './invocation.js';
 
 /** The zones that are furthest behind and ahead. */

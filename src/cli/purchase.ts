@@ -3,12 +3,12 @@
  * unknown.
  */
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
+import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
+import { timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
-import { timeIn } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
-import { CommandFailed } from './output/errors.js';
 import { nextOfOrder, orderJson, renderOrder } from './output/order.js';
 
 export interface TrainChoice {

@@ -3,11 +3,12 @@
  * dates may be shifted to other dates, and the trains then keep their times of day.
  */
 
-import { dateIn, parseDate } from '../cli/dates.js';
 import type { RunKey } from '../client/index.js';
 import { compareText } from '../env/sorted.js';
 import { addDays } from '../proto/dates.js';
 import { numbersOf } from '../proto/train-names.js';
+import { parseDate } from '../text/dates.js';
+import { dateIn } from '../text/time-zones.js';
 import { type Calendar, readCalendar } from './calendar.js';
 import type { TripProblem } from './calls.js';
 import { checkPeriod } from './feed-period.js';

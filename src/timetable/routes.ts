@@ -3,7 +3,7 @@
  * default), an agency, or a value in some column of routes.txt.
  */
 
-import { checkTimezone } from '../cli/dates.js';
+import { checkTimezone } from '../text/dates.js';
 import { columnName } from '../text/table-form.js';
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';

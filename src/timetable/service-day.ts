@@ -2,7 +2,7 @@
  * GTFS service days and times of day. A service day starts at noon minus 12 hours, which is midnight except on days with a
  * daylight saving change (GTFS reference, "Service day").
  */
-import { isoIn } from '../cli/dates.js';
+import { isoIn } from '../text/time-zones.js';
 
 const HOUR_MS = 3_600_000;
 

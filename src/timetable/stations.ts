@@ -5,8 +5,8 @@
  * separately, so that its code does not change when a stop without a stop_code is added.
  */
 
-import { checkTimezone } from '../cli/dates.js';
 import { ALTERNATIVE_NAMES_MAX, isAlike } from '../proto/station-names.js';
+import { checkTimezone } from '../text/dates.js';
 import type { CsvRow } from '../text/table.js';
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';

@@ -1,9 +1,9 @@
 /** `railkv contact`: shows or sets the addresses to which a buyer's notifications are sent. */
 import type { Command } from 'commander';
 import { type OrderContact, RailkvError } from '../../client/index.js';
+import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
-import { dateIn, isoIn, timeIn } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../options.js';
 import { renderFacts } from '../output/table.js';

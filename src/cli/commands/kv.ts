@@ -2,12 +2,12 @@
 import type { Command } from 'commander';
 import type { KvScanOptions, KvSettlement, ReadLevel } from '../../client/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../proto/keys.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { escapeControls, escapeControlsInLines } from '../../text/escape.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, parseCount, readOption, requestIdOf, requestIdOption } from '../options.js';
-import { CommandFailed } from '../output/errors.js';
 import { jsonBytes } from '../output/json.js';
 import { sameCommand } from '../output/same-command.js';
 import { renderTable } from '../output/table.js';

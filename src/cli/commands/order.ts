@@ -10,6 +10,7 @@ import {
   type ReadLevel,
   type Settlement,
 } from '../../client/index.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -23,7 +24,6 @@ import {
   timezoneOption,
 } from '../options.js';
 import { hasOrderService } from '../orders/order-service.js';
-import { CommandFailed } from '../output/errors.js';
 import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
 import { explainMissingPassenger, orderResult, settled } from '../purchase.js';

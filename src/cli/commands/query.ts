@@ -10,8 +10,9 @@ import {
 } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
+import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { type Cli, examples } from '../cli.js';
-import { checkDate, dateIn, isoIn, timeIn } from '../dates.js';
+import { checkDate } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
 import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';

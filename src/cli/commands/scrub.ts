@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { type RailkvClient, RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { formatBytes, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
@@ -9,7 +10,6 @@ import { unknownGroup } from '../group-number.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions, parseCount } from '../options.js';
 import type { Colours } from '../output/colour.js';
-import { CommandFailed } from '../output/errors.js';
 import { startProgress } from '../output/progress.js';
 import { renderTable, right } from '../output/table.js';
 import { throwWhereAllRefuse } from '../status/caller-refused.js';

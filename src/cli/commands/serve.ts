@@ -15,11 +15,11 @@ import { RailNode } from '../../server/node.js';
 import { LevelDisk, OWNER_ONLY } from '../../store/level/level-disk.js';
 import { NodeStore } from '../../store/node-store.js';
 import { StoreError } from '../../store/store-error.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { CliHost } from '../host.js';
-import { CommandFailed } from '../output/errors.js';
 import { onParentGone, PARENT_PIPE_ENV } from '../parent-pipe.js';
 import { joinCluster } from './join/join-cluster.js';
 import {

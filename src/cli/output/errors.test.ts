@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ERRORS, RailkvError, type Reason } from '../../proto/errors.js';
 import { EXIT } from '../../proto/exit-codes.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { UsageError } from '../../text/usage-error.js';
 import { coloursFor } from './colour.js';
-import { CommandFailed, errorReportOf, renderError, renderErrorJson } from './errors.js';
+import { errorReportOf, renderError, renderErrorJson } from './errors.js';
 
 const plain = coloursFor(false, {});
 

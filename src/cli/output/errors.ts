@@ -5,6 +5,7 @@
 import { describe } from '../../env/describe.js';
 import { isReason, RailkvError } from '../../proto/errors.js';
 import { EXIT, type ExitCode, exitCodeOfReason } from '../../proto/exit-codes.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { escapeControlsInLines } from '../../text/escape.js';
 import { UsageError } from '../../text/usage-error.js';
 import { OutputLost } from '../terminal.js';
@@ -21,23 +22,6 @@ export interface ErrorReport {
   readonly metadata: Readonly<Record<string, string>>;
   readonly retryAfterMs: number;
   readonly stack?: string;
-}
-
-/** An error raised by a command, optionally with its own next step and exit code. */
-export class CommandFailed extends Error {
-  override readonly name = 'CommandFailed';
-  constructor(
-    readonly reason: string,
-    message: string,
-    readonly details: {
-      readonly exitCode?: ExitCode;
-      readonly next?: string;
-      readonly metadata?: Readonly<Record<string, string>>;
-      readonly cause?: unknown;
-    } = {},
-  ) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
-  }
 }
 
 /** @param changes whether the command that failed may have changed something. */

@@ -1,7 +1,7 @@
 /** Formats an order's history: its changes, payments and notifications, with their times. */
 import { currencyOfChange } from '../../client/currency.js';
 import { formatAmount, type Order, type OrderMessage } from '../../client/index.js';
-import { isoIn } from '../dates.js';
+import { isoIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 

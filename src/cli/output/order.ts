@@ -3,7 +3,7 @@ import { formatAmount, type Order } from '../../client/index.js';
 import { daysBetween } from '../../proto/dates.js';
 import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
-import { dateIn, isoIn, timeIn } from '../dates.js';
+import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 import { historyJson } from './order-history.js';

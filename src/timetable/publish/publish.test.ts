@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { renderTally, unpublishedAdvice } from '../../cli/commands/timetable/import-report.js';
 import { each, fakeClient } from '../../cli/testing/fakes.js';
 import { samplePlan } from '../../cli/testing/samples.js';
 import {
@@ -10,7 +11,7 @@ import {
   type TicketsApi,
 } from '../../client/index.js';
 import { LINES_PER_BATCH, type PublishOptions, publicationId, publishTimetable } from './publish.js';
-import { refusedRuns, renderTally, unpublishedAdvice } from './tally.js';
+import { refusedRuns } from './tally.js';
 
 const lineOf = (line: string) => ({ line, name: line, stations: [{ code: 'VNP', name: '北京南' }] });
 const summaryOf = (plan: RunPlan) => ({

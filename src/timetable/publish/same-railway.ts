@@ -3,10 +3,10 @@
  * numbers and agencies are not reliable evidence, so a railway is recognised by the names of its stations.
  */
 
-import { CommandFailed } from '../../cli/output/errors.js';
 import type { LineRegistration, RailkvClient, Station, StationLines } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { isAlike } from '../../proto/station-names.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { publishedId } from '../stations.js';
 

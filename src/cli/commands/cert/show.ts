@@ -3,9 +3,9 @@ import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto'
 import type { Command } from 'commander';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
-import { CommandFailed } from '../../output/errors.js';
 import type { Json } from '../../output/json.js';
 import { fingerprint } from './authority.js';
 import { readPem } from './secret-files.js';

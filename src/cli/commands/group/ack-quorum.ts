@@ -12,12 +12,13 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { confirmWorse } from '../../confirm.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed, type ErrorReport, errorReportOf } from '../../output/errors.js';
+import { type ErrorReport, errorReportOf } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
 import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';

@@ -10,14 +10,16 @@ import {
   parseBoundary,
 } from '../../../proto/boundary.js';
 import { COMPONENT_BYTES_MAX, compareKeys, isPlainSpace, lineKey, prefixEnd } from '../../../proto/keys.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { parseDate } from '../../../text/dates.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate, dateIn, parseDate } from '../../dates.js';
+import { checkDate } from '../../dates.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions } from '../../options.js';
-import { CommandFailed } from '../../output/errors.js';
 import { type ChangeValues, changeOptions, runChange } from './change.js';
 
 interface SplitValues extends ChangeValues {

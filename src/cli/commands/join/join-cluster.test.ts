@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type CallOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { CommandFailed } from '../../output/errors.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { type JoinParts, joinCluster } from './join-cluster.js';
 
 const directories: string[] = [];

@@ -12,9 +12,9 @@ import { type RailkvClient, RailkvError } from '../../../client/index.js';
 import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { NodeAddress } from '../../../server/host/node-config.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { ListeningNode } from '../../listening-node.js';
-import { CommandFailed } from '../../output/errors.js';
 import {
   forgetJoinedNode,
   type JoinedNode,

@@ -1,8 +1,8 @@
 /** `railkv node label`: sets a node's location. The replicas of a group are spread across zones first, then across hosts. */
 import { compareText } from '../../../env/sorted.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed } from '../../output/errors.js';
 import { formatLabels, labelsOf, stateOf } from '../../status/node-format.js';
 import { labelOf } from './show.js';
 

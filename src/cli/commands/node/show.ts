@@ -1,10 +1,10 @@
 /** Implements `railkv node list` and `railkv node show`. */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed } from '../../output/errors.js';
 import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../status/cluster-view.js';
 import {

@@ -4,8 +4,8 @@
  */
 import { type PlacementOperator, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import type { Invocation } from '../../invocation.js';
-import { CommandFailed } from '../../output/errors.js';
 import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from './format.js';
 
 const POLL_MS = 500;

@@ -11,12 +11,12 @@ import {
 } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CARDS } from '../../../services/payments/sandbox/cards.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, timezoneOption } from '../../options.js';
-import { CommandFailed } from '../../output/errors.js';
 import { orderResult } from '../../purchase.js';
 import { checkReference } from '../../references.js';
 import { payOnPage } from './bank-page.js';

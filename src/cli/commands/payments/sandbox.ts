@@ -13,14 +13,14 @@ import { type Account, balanceOf } from '../../../services/payments/sandbox/book
 import { CARDS } from '../../../services/payments/sandbox/cards.js';
 import { readLedgerFile } from '../../../services/payments/sandbox/main/ledger-file.js';
 import { runBank } from '../../../services/payments/sandbox/main/run-bank.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
+import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
 import { type Cli, examples } from '../../cli.js';
-import { isoIn } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, outputOption, parseCount } from '../../options.js';
-import { CommandFailed } from '../../output/errors.js';
 import { renderJson } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 import { onParentGone } from '../../parent-pipe.js';

@@ -10,10 +10,10 @@ import { applyToStores, surveyStores } from '../../../server/recovery/offline.js
 import { LevelDisk } from '../../../store/level/level-disk.js';
 import { NodeStore } from '../../../store/node-store.js';
 import { StoreError } from '../../../store/store-error.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed } from '../../output/errors.js';
 import { actAsOwner } from '../store/as-owner.js';
 import { storeDirectories } from '../store/store-directories.js';
 import { lossWarning } from './apply-command.js';

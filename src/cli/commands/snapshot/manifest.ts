@@ -5,7 +5,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '../../../env/describe.js';
 import { MANIFEST_FORMAT } from '../../../proto/versions.js';
-import { CommandFailed } from '../../output/errors.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 
 const FILE = 'manifest.json';
 

@@ -14,11 +14,11 @@ import { groupsOn, planRestore, type RestorePlan, restoreReplica } from '../../.
 import { audit } from '../../../store/audit.js';
 import { LevelDisk } from '../../../store/level/level-disk.js';
 import { NodeStore } from '../../../store/node-store.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { markRestored, unmarkSamplePending } from '../../data-directory.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { CommandFailed } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
 import { readClusterFile } from '../start/cluster-file.js';
 import { emptyDirectory } from '../start/create-nodes.js';

@@ -5,8 +5,8 @@
 
 import type { ClusterConfig, ConfiguredNode } from '../../../server/config/cluster-config.js';
 import { nodesKnownAt } from '../../../server/main/known-cluster.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { CommandFailed } from '../../output/errors.js';
 import { splitSeeds } from '../../seeds.js';
 import type { JoinRequest, JoinValues } from '../join/join-options.js';
 import { holdsJoinedNode } from '../join/joined-node.js';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CommandFailed } from '../../output/errors.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { holdsAnything, inspectDirectories } from './node-directories.js';
 
 const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, directory: `/data/${id}` }));

@@ -3,8 +3,8 @@
  * new cluster, because a node whose directory vanished has voted and acknowledged sales, and must not restart empty.
  */
 import { readdirSync } from 'node:fs';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { CommandFailed } from '../../output/errors.js';
 import { nextId } from '../join/next-id.js';
 
 export interface NodePlace {

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CommandFailed } from '../../output/errors.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { type Address, checkPortsFree, findHolder, freePort } from './ports.js';
 
 const address = (port: number): Address => ({

@@ -5,8 +5,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { parseAddress } from '../../../edge/address.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import type { ListeningNode } from '../../listening-node.js';
-import { CommandFailed } from '../../output/errors.js';
 
 export interface Address {
   readonly node: string;

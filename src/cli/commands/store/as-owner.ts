@@ -3,8 +3,8 @@
  * files owned by root would prevent the node from starting.
  */
 import { readdirSync, statSync } from 'node:fs';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { CommandFailed } from '../../output/errors.js';
 
 /**
  * If the process runs as root, switches its effective user to the owner of the directories. It stays root if the owner cannot

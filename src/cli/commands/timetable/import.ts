@@ -2,25 +2,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
+import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { publishTimetable } from '../../../timetable/publish/publish.js';
 import { checkRailway } from '../../../timetable/publish/same-railway.js';
 import { readSource, registrations } from '../../../timetable/publish/source.js';
-import {
-  newTally,
-  refusedRuns,
-  renderTally,
-  type Tally,
-  tallyJson,
-  unpublishedAdvice,
-} from '../../../timetable/publish/tally.js';
+import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { MODES, type Mode } from '../../../timetable/transport-mode.js';
 import { type Cli, examples } from '../../cli.js';
-import { dateIn } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
+import { renderTally, tallyJson, unpublishedAdvice } from './import-report.js';
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
 
 const DAYS_MAX = 400;

@@ -2,8 +2,9 @@
 import type { Command } from 'commander';
 import type { RailkvClient, ReadLevel, RunSummary } from '../../../client/index.js';
 import { formatJourney, plural } from '../../../text/format.js';
+import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate, isoIn } from '../../dates.js';
+import { checkDate } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { onLocalDate } from '../../local-date.js';
 import { clusterOptions, parseCount, readOption, timezoneOption } from '../../options.js';

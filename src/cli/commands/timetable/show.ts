@@ -1,8 +1,9 @@
 /** `railkv timetable show`: shows one train's stops, and the seat counts of each class on each segment. */
 import type { Command } from 'commander';
 import type { ReadLevel, RunDetail, StopTime } from '../../../client/index.js';
+import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate, isoIn } from '../../dates.js';
+import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, readOption, timezoneOption } from '../../options.js';
