@@ -31,8 +31,8 @@ const linesMax = Number(process.argv[3]);
 /** What a build has to have at these places, now and in time to come. */
 interface Build {
   readonly connect: typeof connect;
-  readonly readClusterFile: typeof import('../../src/cli/commands/start/cluster-file.js').readClusterFile;
-  readonly createNodes: typeof import('../../src/cli/commands/start/create-nodes.js').createNodes;
+  readonly readClusterFile: typeof import('../../src/local-cluster/cluster-file.js').readClusterFile;
+  readonly createNodes: typeof import('../../src/local-cluster/create-nodes.js').createNodes;
   readonly runNode: typeof import('../../src/server/main/run-node.js').runNode;
   readonly RailNode: typeof import('../../src/server/node.js').RailNode;
 }

@@ -10,7 +10,7 @@ type AddCommand = (program: Command, cli: Cli) => void;
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   start: async () => (await import('./commands/start/start.js')).addStart,
   status: async () => (await import('./commands/status.js')).addStatus,
-  doctor: async () => (await import('./commands/doctor/doctor.js')).addDoctor,
+  doctor: async () => (await import('./commands/doctor.js')).addDoctor,
   top: async () => (await import('./commands/top/top.js')).addTop,
   scrub: async () => (await import('./commands/scrub.js')).addScrub,
   node: async () => (await import('./commands/node/node.js')).addNode,

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
+import { readClusterFile } from '../local-cluster/cluster-file.js';
 import { readTextFile, TextFileError } from '../text/text-file.js';
 import { readLayouts } from '../timetable/layout/layout-file.js';
-import { readClusterFile } from './commands/start/cluster-file.js';
 import { findSecurity } from './security.js';
 import { findSeeds } from './seeds.js';
 

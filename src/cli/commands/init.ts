@@ -1,10 +1,10 @@
 /** `railkv init`: creates a new cluster's id and the data directories of its nodes. It starts no node. */
 import type { Command } from 'commander';
+import { readClusterFile } from '../../local-cluster/cluster-file.js';
+import { createNodes } from '../../local-cluster/create-nodes.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { outputOption } from '../options.js';
-import { readClusterFile } from './start/cluster-file.js';
-import { createNodes } from './start/create-nodes.js';
 
 export function addInit(parent: Command, cli: Cli): void {
   const command = parent

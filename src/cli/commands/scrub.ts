@@ -1,6 +1,7 @@
 /** `railkv scrub`: makes running nodes verify all their stored rows, and compares the digests of the replicas. */
 import type { Command } from 'commander';
 import { type RailkvClient, RailkvError, type Route, type ScrubProgress } from '../../client/index.js';
+import { throwWhereAllRefuse } from '../../health/caller-refused.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { formatBytes, plural } from '../../text/format.js';
@@ -12,7 +13,6 @@ import { clusterOptions, parseCount } from '../options.js';
 import type { Colours } from '../output/colour.js';
 import { startProgress } from '../output/progress.js';
 import { renderTable, right } from '../output/table.js';
-import { throwWhereAllRefuse } from '../status/caller-refused.js';
 
 const NOTES = `The cluster also scrubs itself slowly in the background. A corrupt replica stops and keeps its files, and its group continues with the
 other replicas. Raft logs are verified whenever a node starts, and by railkv store audit on stopped nodes.`;

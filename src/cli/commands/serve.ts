@@ -2,6 +2,12 @@
 import { mkdirSync } from 'node:fs';
 import type { Command } from 'commander';
 import { silentLogger } from '../../env/env.js';
+import { type ClusterFile, nodeOf, readClusterFile } from '../../local-cluster/cluster-file.js';
+import { restoreUnfinished } from '../../local-cluster/create-nodes.js';
+import { unfinishedIn } from '../../local-cluster/init-marker.js';
+import { configOf, type JoinedNode, storeOf } from '../../local-cluster/joined-node.js';
+import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.js';
+import { addressesOf, checkPortsFree } from '../../local-cluster/ports.js';
 import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
 import type { NodeAddress } from '../../server/host/node-config.js';
 import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
@@ -20,7 +26,6 @@ import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { CliHost } from '../host.js';
-import { onParentGone, PARENT_PIPE_ENV } from '../parent-pipe.js';
 import { joinCluster } from './join/join-cluster.js';
 import {
   connectorOf,
@@ -30,12 +35,7 @@ import {
   joinOptions,
   readJoin,
 } from './join/join-options.js';
-import { configOf, type JoinedNode, storeOf } from './join/joined-node.js';
-import { type ClusterFile, nodeOf, readClusterFile } from './start/cluster-file.js';
-import { restoreUnfinished } from './start/create-nodes.js';
 import { joinsByFile, missingDirectoryError, readFileJoin } from './start/file-node.js';
-import { unfinishedIn } from './start/init-marker.js';
-import { addressesOf, checkPortsFree } from './start/ports.js';
 
 interface ServeValues extends JoinValues {
   readonly config?: string;

@@ -1,5 +1,19 @@
 /** `railkv status`: shows the cluster's problems, nodes and groups. */
 import type { Command } from 'commander';
+import { type AheadGroup, aheadGroups } from '../../health/ahead-groups.js';
+import {
+  type ClusterView,
+  clusterLevel,
+  type GroupView,
+  type NodeView,
+  replicaJson,
+  viewCluster,
+} from '../../health/cluster-view.js';
+import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
+import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
+import { needsAttention, type Problem, problemsOf } from '../../health/problems.js';
+import { askUnseen } from '../../health/unseen-groups.js';
+import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { salesModeName } from '../../proto/placement-names.js';
 import { formatElapsed, plural } from '../../text/format.js';
@@ -8,23 +22,9 @@ import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Colours } from '../output/colour.js';
+import { stateOf } from '../output/node-format.js';
+import { nodeJson, renderNodes } from '../output/node-table.js';
 import { hanging, renderTable, right } from '../output/table.js';
-import { type AheadGroup, aheadGroups } from '../status/ahead-groups.js';
-import {
-  type ClusterView,
-  clusterLevel,
-  type GroupView,
-  type NodeView,
-  replicaJson,
-  viewCluster,
-} from '../status/cluster-view.js';
-import { stateOf } from '../status/node-format.js';
-import { nodeJson, renderNodes } from '../status/node-table.js';
-import { describeOutbox, outboxStatsOf } from '../status/outbox.js';
-import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../status/placement.js';
-import { needsAttention, type Problem, problemsOf } from '../status/problems.js';
-import { askUnseen } from '../status/unseen-groups.js';
-import { type WeakerGroup, weakerGroups } from '../status/weaker-groups.js';
 import { describeRunningOperators } from './operator/format.js';
 
 export function addStatus(parent: Command, cli: Cli): void {

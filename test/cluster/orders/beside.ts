@@ -1,7 +1,7 @@
 /** A process beside the nodes: a bank, services, receivers, a queue. It is ended with kill -9 and started again as it was. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { PARENT_PIPE_ENV } from '../../../src/cli/parent-pipe.js';
+import { PARENT_PIPE_ENV } from '../../../src/local-cluster/parent-pipe.js';
 import { START_MS_MAX } from '../node-processes.js';
 
 export class Beside {

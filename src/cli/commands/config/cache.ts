@@ -1,5 +1,6 @@
 /** `railkv config cache`: the cache size that each node of the cluster file would choose on this machine, and why. */
 import type { Command } from 'commander';
+import { nodeOf, readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { cacheSizeOf } from '../../../server/config/cache-size.js';
 import { processMemory } from '../../../server/main/process-memory.js';
@@ -7,7 +8,6 @@ import { formatBytes } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
 import { hanging, renderTable, right } from '../../output/table.js';
-import { nodeOf, readClusterFile } from '../start/cluster-file.js';
 
 const NOTES = `Run this on the node's machine, in the same container and with the same NODE_OPTIONS, because it measures its own process.
 It needs no running cluster. For the sizes in use, see railkv status -o json. Exit code 5 means that limits.cache does not fit in memory.`;

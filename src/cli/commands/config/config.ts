@@ -1,11 +1,11 @@
 /** `railkv config`, and its subcommand `diff`, which compares the cluster file with the cluster's replicated state. */
 import type { Command } from 'commander';
+import { readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions } from '../../options.js';
 import { renderTable } from '../../output/table.js';
-import { readClusterFile } from '../start/cluster-file.js';
 import { addCache } from './cache.js';
 import { differencesOf } from './differences.js';
 

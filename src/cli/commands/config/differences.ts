@@ -5,7 +5,7 @@ import { compareText } from '../../../env/sorted.js';
 import { salesModeName } from '../../../proto/placement-names.js';
 import type { ClusterConfig } from '../../../server/config/cluster-config.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../status/node-format.js';
+import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../output/node-format.js';
 
 export interface Difference {
   /** The setting that differs, such as `node n4` or `cluster.replicas`. */

@@ -1,15 +1,15 @@
 /** Implements `railkv group list`, `show` and `locate`. */
 import type { Route } from '../../../client/index.js';
 import { parseOrderReference } from '../../../client/index.js';
+import { type GroupView, replicaJson, viewCluster } from '../../../health/cluster-view.js';
+import { contentOf } from '../../../health/group-content.js';
 import { plainBounds } from '../../../proto/boundary.js';
 import { compareKeys, inRange, lineKey, plainKey } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
-import { contentOf } from '../../group-content.js';
 import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { renderFacts, renderTable, right } from '../../output/table.js';
-import { type GroupView, replicaJson, viewCluster } from '../../status/cluster-view.js';
 import { describeVotes, survivalOf } from './fault-tolerance.js';
 import { leaderOf, nodesOf, votersOf } from './route-format.js';
 

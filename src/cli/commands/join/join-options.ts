@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { RailkvClient, SecurityOptions } from '../../../client/index.js';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
+import type { JoinedNode } from '../../../local-cluster/joined-node.js';
 import { principalOfNames } from '../../../proto/principal.js';
 import { LOG_LEVELS } from '../../../server/config/schema.js';
 import { addressProblem } from '../../../server/config/services-section.js';
@@ -17,7 +18,6 @@ import { findSecurity } from '../../security.js';
 import { splitSeeds } from '../../seeds.js';
 import { labelOf } from '../node/show.js';
 import type { NodeSettings } from './join-cluster.js';
-import type { JoinedNode } from './joined-node.js';
 
 export interface JoinValues {
   readonly data?: string;

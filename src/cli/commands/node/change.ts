@@ -9,7 +9,7 @@ import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
-import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../status/node-format.js';
+import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../output/node-format.js';
 import { describeVotes } from '../group/fault-tolerance.js';
 import { follow, requireDone } from '../operator/follow.js';
 

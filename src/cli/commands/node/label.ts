@@ -3,7 +3,7 @@ import { compareText } from '../../../env/sorted.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { formatLabels, labelsOf, stateOf } from '../../status/node-format.js';
+import { formatLabels, labelsOf, stateOf } from '../../output/node-format.js';
 import { labelOf } from './show.js';
 
 export async function labelNode(

@@ -1,12 +1,12 @@
 /** Implements `railkv node list` and `railkv node show`. */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
+import { OPERATORS_COUNTED } from '../../../health/placement.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
-import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../status/cluster-view.js';
 import {
   describeState,
   formatCertificateDays,
@@ -18,8 +18,8 @@ import {
   nodeJson,
   paintHealth,
   stateOf,
-} from '../../status/node-format.js';
-import { OPERATORS_COUNTED } from '../../status/placement.js';
+} from '../../output/node-format.js';
+import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
 import { describeProgress, describeRunningOperators, operatorJson, subjectOf } from '../operator/format.js';
 
 export interface ListValues {

@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
 import { parseAddress } from '../../../edge/address.js';
 import { listenError } from '../../../edge/grpc/listener.js';
+import { onParentGone } from '../../../local-cluster/parent-pipe.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { exitCodeOfSignal, listenForStop } from '../../../server/main/stop-signals.js';
@@ -23,7 +24,6 @@ import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, outputOption, parseCount } from '../../options.js';
 import { renderJson } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
-import { onParentGone } from '../../parent-pipe.js';
 import { writeNewFiles } from '../cert/secret-files.js';
 
 export const BANK_DIRECTORY = '.railkv/bank';

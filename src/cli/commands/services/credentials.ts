@@ -8,12 +8,12 @@ import { dirname, join, resolve } from 'node:path';
 import type { SecurityOptions, TlsOptions } from '../../../client/index.js';
 import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
 import type { Env } from '../../../env/env.js';
+import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import { clientSecurity } from '../../../server/main/client-security.js';
 import { CredentialFiles } from '../../../server/main/credential-files.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readCredential, type SecuritySource } from '../../security.js';
-import type { ClusterFile } from '../start/cluster-file.js';
 
 export interface ServicesCredentials {
   /** The credentials for connections to nodes. */

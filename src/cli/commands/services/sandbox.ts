@@ -4,9 +4,9 @@
  */
 import { dirname, join } from 'node:path';
 import type { Env } from '../../../env/env.js';
+import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { LedgerInUse, type RunningBank, runBank } from '../../../services/payments/sandbox/main/run-bank.js';
 import { BANK_DIRECTORY, bankSecret } from '../payments/sandbox.js';
-import type { ClusterFile } from '../start/cluster-file.js';
 import type { ServicesValues } from './settings.js';
 
 export interface Sandbox {

@@ -7,6 +7,11 @@ import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { silentLogger } from '../../../env/env.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { emptyDirectory } from '../../../local-cluster/create-nodes.js';
+import { markRestored, unmarkSamplePending } from '../../../local-cluster/data-directory.js';
+import { markInitialising, unfinishedIn, unmarkInitialising } from '../../../local-cluster/init-marker.js';
+import { holdsAnything } from '../../../local-cluster/node-directories.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { nodeConfig } from '../../../server/main/run-node.js';
@@ -17,13 +22,8 @@ import { NodeStore } from '../../../store/node-store.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { markRestored, unmarkSamplePending } from '../../data-directory.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
-import { readClusterFile } from '../start/cluster-file.js';
-import { emptyDirectory } from '../start/create-nodes.js';
-import { markInitialising, unfinishedIn, unmarkInitialising } from '../start/init-marker.js';
-import { holdsAnything } from '../start/node-directories.js';
 import { chunksOf, type VerifiedSnapshot, verifyDirectory } from './verify.js';
 
 /**

@@ -3,16 +3,16 @@
  * After that it starts from the file like any other node.
  */
 
+import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
+import { holdsJoinedNode } from '../../../local-cluster/joined-node.js';
+import { nextId } from '../../../local-cluster/next-id.js';
+import { holdsAnything } from '../../../local-cluster/node-directories.js';
 import type { ClusterConfig, ConfiguredNode } from '../../../server/config/cluster-config.js';
 import { nodesKnownAt } from '../../../server/main/known-cluster.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { splitSeeds } from '../../seeds.js';
 import type { JoinRequest, JoinValues } from '../join/join-options.js';
-import { holdsJoinedNode } from '../join/joined-node.js';
-import { nextId } from '../join/next-id.js';
-import type { ClusterFile } from './cluster-file.js';
-import { holdsAnything } from './node-directories.js';
 import { operatorSecurity } from './secure-cluster.js';
 
 /** True if the node's directory belongs to a joined node, or if it is empty and --join was given (`asked`). */

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { type NodeStatus, RailkvError } from '../../../client/index.js';
+import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { pendingSample } from '../../../local-cluster/data-directory.js';
+import { markInitialising } from '../../../local-cluster/init-marker.js';
+import type { SidecarRunner } from '../../../local-cluster/sidecars.js';
+import { FakeNodes, settle } from '../../../local-cluster/testing/fake-nodes.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import type { StopSignal } from '../../../server/main/stop-signals.js';
 import { CommandFailed } from '../../../text/command-failed.js';
-import { pendingSample } from '../../data-directory.js';
 import { coloursFor } from '../../output/colour.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode, sampleOffer } from '../../testing/samples.js';
-import { readClusterFile } from './cluster-file.js';
 import { startCluster } from './flow.js';
-import { markInitialising } from './init-marker.js';
-import type { SidecarRunner } from './sidecars.js';
-import { FakeNodes, settle } from './testing/fake-nodes.js';
 
 const YAML = `cluster: { name: test, replicas: 3, ackQuorum: 2 }
 insecure: true

@@ -4,28 +4,32 @@
  * injected through `StartMachine`.
  */
 import type { RailkvClient } from '../../../client/index.js';
+import { nodeProblems, problemsOf } from '../../../health/problems.js';
+import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
+import {
+  markSamplePending,
+  pendingSample,
+  unmarkSamplePending,
+} from '../../../local-cluster/data-directory.js';
+import { unfinishedIn } from '../../../local-cluster/init-marker.js';
+import { lastLogLine } from '../../../local-cluster/last-log-line.js';
+import { holdsAnything, inspectDirectories } from '../../../local-cluster/node-directories.js';
+import { describeExit, type Spawner } from '../../../local-cluster/node-process.js';
+import { type Address, addressesOf } from '../../../local-cluster/ports.js';
+import { type Readiness, waitUntilReady } from '../../../local-cluster/readiness.js';
+import type { SidecarRunner } from '../../../local-cluster/sidecars.js';
+import { type Death, Supervisor } from '../../../local-cluster/supervisor.js';
 import { addDays } from '../../../proto/dates.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import type { StopSignals } from '../../../server/main/stop-signals.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { markSamplePending, pendingSample, unmarkSamplePending } from '../../data-directory.js';
 import type { Colours } from '../../output/colour.js';
 import { errorReportOf, renderError } from '../../output/errors.js';
-import { nodeProblems, problemsOf } from '../../status/problems.js';
 import type { Terminal } from '../../terminal.js';
-import type { ClusterFile } from './cluster-file.js';
 import { newInFile, othersOf } from './file-node.js';
-import { unfinishedIn } from './init-marker.js';
-import { lastLogLine } from './last-log-line.js';
-import { holdsAnything, inspectDirectories } from './node-directories.js';
-import { describeExit, type Spawner } from './node-process.js';
-import { type Address, addressesOf } from './ports.js';
-import { type Readiness, waitUntilReady } from './readiness.js';
 import { renderScreen } from './screen.js';
-import type { SidecarRunner } from './sidecars.js';
 import { suggestCommands } from './suggestions.js';
-import { type Death, Supervisor } from './supervisor.js';
 
 export interface StartOptions {
   readonly file: ClusterFile;

@@ -2,12 +2,13 @@
  * Renders the screen that `start` shows once the cluster is ready: the running processes, the data and log directories, and
  * commands to try. The last line begins with `ready:`, and scripts wait for it.
  */
+
+import type { ClusterView } from '../../../health/cluster-view.js';
+import type { Problem } from '../../../health/problems.js';
 import type { ConfiguredNode } from '../../../server/config/cluster-config.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable, right } from '../../output/table.js';
-import type { ClusterView } from '../../status/cluster-view.js';
-import type { Problem } from '../../status/problems.js';
 
 export interface Screen {
   readonly version: string;

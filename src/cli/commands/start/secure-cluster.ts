@@ -7,13 +7,13 @@ import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { SecurityOptions } from '../../../client/index.js';
 import { parseAddress } from '../../../edge/address.js';
+import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { ROLES } from '../../../proto/principal.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { findSecurity, type SecuritySource } from '../../security.js';
 import { makeAuthorities, makeCaller, makeNode, type Validity } from '../cert/authority.js';
 import { writeNewFiles } from '../cert/secret-files.js';
-import { type ClusterFile, readClusterFile } from './cluster-file.js';
 
 const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3_650;

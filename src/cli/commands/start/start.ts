@@ -4,6 +4,11 @@ import { existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { createNodes } from '../../../local-cluster/create-nodes.js';
+import { spawnServe } from '../../../local-cluster/node-process.js';
+import { checkPortsFree, freePort } from '../../../local-cluster/ports.js';
+import { Sidecars } from '../../../local-cluster/sidecars.js';
 import { listenForStop } from '../../../server/main/stop-signals.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
@@ -11,15 +16,10 @@ import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
-import { type ClusterFile, readClusterFile } from './cluster-file.js';
-import { createNodes } from './create-nodes.js';
 import { makeFirstClusterFile } from './first-cluster-file.js';
 import { startCluster } from './flow.js';
-import { spawnServe } from './node-process.js';
-import { checkPortsFree, freePort } from './ports.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { operatorCertificate, operatorSecurity, secureCluster } from './secure-cluster.js';
-import { Sidecars } from './sidecars.js';
 import { clusterExport } from './suggestions.js';
 
 interface StartValues {

@@ -3,7 +3,7 @@
  * as `.railkv/data/n*` works whatever else the nodes keep in the data directory.
  */
 import { statSync } from 'node:fs';
-import { holdsJoinedNode, readJoinedNode, storeOf } from '../join/joined-node.js';
+import { holdsJoinedNode, readJoinedNode, storeOf } from '../../../local-cluster/joined-node.js';
 
 /** The list of known peers that each node keeps beside its directory, and its temporary file (server/main/known-cluster.ts). */
 const KNOWN_CLUSTER_FILE = /\.cluster\.json(\.new)?$/;

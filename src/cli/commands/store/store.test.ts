@@ -2,9 +2,9 @@ import { chmodSync, chownSync, cpSync, mkdtempSync, readdirSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { writeJoinedNode } from '../../../local-cluster/joined-node.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
-import { writeJoinedNode } from '../join/joined-node.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'railkv-store-'));
 const config = join(folder, 'cluster.yaml');

@@ -1,9 +1,9 @@
 /** The screen of `railkv top`: rates of all nodes, their recent history, and the busiest callers, lines and trains. */
 import type { HotName } from '../../../client/index.js';
+import type { NodeRates, Rates } from '../../../health/rates.js';
 import { formatBytes } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable } from '../../output/table.js';
-import type { NodeRates, Rates } from './rates.js';
 
 const BARS = '▁▂▃▄▅▆▇█';
 const HISTORY = 40;

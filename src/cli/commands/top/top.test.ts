@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type NodeTraffic, RailkvError } from '../../../client/index.js';
+import { ratesBetween } from '../../../health/rates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
 import { sampleCluster } from '../../testing/samples.js';
-import { ratesBetween } from './rates.js';
 
 function traffic(nodeId: string, over: Partial<NodeTraffic> = {}): NodeTraffic {
   return {

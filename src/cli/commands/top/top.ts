@@ -2,6 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type NodeTraffic, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { throwWhereAllRefuse } from '../../../health/caller-refused.js';
+import { type Rates, ratesBetween, type Sample } from '../../../health/rates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -10,8 +12,6 @@ import { parseDurationFlag } from '../../dates.js';
 import type { Invocation } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
-import { throwWhereAllRefuse } from '../../status/caller-refused.js';
-import { type Rates, ratesBetween, type Sample } from './rates.js';
 import { renderTop } from './screen.js';
 
 const NOTES = `Rates cover the time between two samples. Latencies are measured on the nodes and exclude the network. The busiest lines, trains

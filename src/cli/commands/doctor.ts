@@ -1,0 +1,74 @@
+/**
+ * `railkv doctor`: checks the cluster for problems and suggests a fix for each. It changes nothing. The nodes' responses are not
+ * a consistent snapshot of a running cluster, so it checks twice and reports only the problems found both times.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Command } from 'commander';
+import { type Diagnosis, diagnose, inBoth } from '../../health/doctor/diagnosis.js';
+import { examine } from '../../health/doctor/examination.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { plural } from '../../text/format.js';
+import { type Cli, examples } from '../cli.js';
+import { parseDurationFlag } from '../dates.js';
+import type { Invocation } from '../invocation.js';
+import { aliasOption, clusterOptions } from '../options.js';
+import { hanging } from '../output/table.js';
+
+const NOTES = `Reports every problem that status reports. It also finds gaps and overlaps between key ranges, epochs on which placement and a
+group disagree, replicas that differ at the same checkpoint, replicas that are missing, orphaned or far behind,
+and holds that are past their deadline. Exit code 5 means that it found a problem.`;
+
+export function addDoctor(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('doctor')
+    .helpGroup('Cluster:')
+    .description('Check the cluster for problems, and suggest a fix for each. Changes nothing.')
+    .option(
+      '--recheck <duration>',
+      'repeat the checks after this delay, and report only problems found both times (0: check once)',
+      '2s',
+    );
+  clusterOptions(aliasOption(command, '--again', '--recheck'))
+    .addHelpText('after', examples(['railkv doctor', 'railkv doctor -o json'], NOTES))
+    .action((values: { readonly recheck: string }) =>
+      cli.run(command, 'reads', async (invocation) => {
+        const client = await invocation.client();
+        const againMs = parseDurationFlag(values.recheck);
+        let examination = await examine(client, invocation.call);
+        let diagnoses = diagnose(examination);
+        if (againMs > 0 && diagnoses.some(({ findings }) => findings.length > 0)) {
+          invocation.note('found a problem: checking again to see whether it persists\n');
+          await sleep(againMs);
+          examination = await examine(client, invocation.call);
+          diagnoses = inBoth(diagnoses, diagnose(examination));
+        }
+        diagnoses = diagnoses.map(({ check, findings: found }) => ({
+          check,
+          findings: found.map((each) => ({ ...each, next: invocation.pasteable(each.next) })),
+        }));
+        const findings = diagnoses.flatMap((each) => each.findings);
+        const { nodes, groups } = examination.view;
+        return {
+          human: `${diagnoses.map((each) => render(each, invocation)).join('')}${plural(nodes.length, 'node')}, ${plural(groups.length, 'group')}: ${findings.length === 0 ? 'nothing found' : plural(findings.length, 'finding')}\n`,
+          json: {
+            clusterId: examination.view.cluster.clusterId,
+            findings: findings.map((finding) => ({ ...finding })),
+            checks: diagnoses.map(({ check, findings: found }) => ({
+              claim: check.claim,
+              findings: found.length,
+            })),
+          },
+          exitCode: findings.length === 0 ? EXIT.ok : EXIT.attention,
+        };
+      }),
+    );
+}
+
+function render({ check, findings }: Diagnosis, { colours, terminal }: Invocation): string {
+  if (findings.length === 0) return `${colours.green('ok')}  ${check.title}\n`;
+  const lines = findings.map(
+    ({ message, next }) =>
+      `    ${hanging(colours.red(message), 4, terminal.columns)}\n    ${colours.cyan('next:')} ${hanging(next, 10, terminal.columns)}\n`,
+  );
+  return `${colours.red('failed:')} ${check.title}\n${lines.join('')}`;
+}

@@ -1,0 +1,162 @@
+/** Renders the node table of `railkv status`. Optional columns appear only if some node has a value for them. */
+import type { NodePicture } from '../../client/index.js';
+import { certificateDaysLeft, type NodeView } from '../../health/cluster-view.js';
+import type { PlacementStatus } from '../../health/placement.js';
+import { formatBytes, formatElapsed } from '../../text/format.js';
+import type { Colours } from './colour.js';
+import type { Json } from './json.js';
+import { describeState, formatCertificateDays, healthOf, movingOf, stateOf } from './node-format.js';
+import { type Column, renderTable } from './table.js';
+
+interface Row {
+  readonly view: NodeView;
+  /** The placement driver's view of the node, if the driver responded. */
+  readonly driver: NodePicture | undefined;
+}
+
+interface NodeColumn extends Column {
+  readonly cell: (row: Row, colours: Colours) => string;
+  /** Whether to show the column. If this is absent, the column is always shown. */
+  readonly when?: (rows: readonly Row[]) => boolean;
+}
+
+const right = 'right' as const;
+const NOTHING = '-';
+
+type Status = NonNullable<NodeView['status']>;
+
+const fromStatus =
+  (say: (status: Status) => string) =>
+  ({ view: { status } }: Row): string =>
+    status === undefined ? NOTHING : say(status);
+
+const moving = ({ driver }: Row): string => (driver === undefined ? NOTHING : movingOf(driver));
+const label =
+  (key: string) =>
+  ({ view: { node } }: Row): string =>
+    node.labels[key] ?? NOTHING;
+const anyRowHas =
+  (cell: (row: Row) => string) =>
+  (rows: readonly Row[]): boolean =>
+    rows.some((row) => cell(row) !== NOTHING);
+const versions = (rows: readonly Row[]): Set<string> =>
+  new Set(rows.flatMap(({ view: { status } }) => (status === undefined ? [] : [status.version])));
+
+const COLUMNS: readonly NodeColumn[] = [
+  { title: 'NODE', cell: ({ view }, colours) => colours.bold(view.node.nodeId) },
+  { title: 'STATE', cell: stateCell },
+  { title: 'LEADS', align: right, cell: fromStatus((status) => String(status.groupsLed)) },
+  {
+    title: 'FOLLOWS',
+    spare: 6,
+    align: right,
+    cell: fromStatus((status) => String(status.groupsHosted - status.groupsLed)),
+  },
+  {
+    title: 'QUIESCED',
+    spare: 5,
+    align: right,
+    cell: fromStatus((status) => String(status.groupsAsleep)),
+    when: (rows) => rows.some(({ view }) => (view.status?.groupsAsleep ?? 0) > 0),
+  },
+  { title: 'MOVING', cell: moving, when: anyRowHas(moving) },
+  { title: 'MEMORY', spare: 3, align: right, cell: fromStatus((status) => formatBytes(status.rssBytes)) },
+  {
+    title: 'DISK FREE',
+    spare: 2,
+    align: right,
+    cell: fromStatus((status) => formatBytes(status.diskFreeBytes)),
+  },
+  { title: 'UP', spare: 4, align: right, cell: fromStatus((status) => formatElapsed(status.uptimeMs)) },
+  {
+    title: 'VERSION',
+    spare: 1,
+    cell: fromStatus((status) => status.version),
+    when: (rows) => versions(rows).size > 1,
+  },
+  {
+    title: 'CERTIFICATE',
+    align: right,
+    cell: certificateCell,
+    when: (rows) =>
+      rows.some(({ view }) => view.status !== undefined && certificateDaysLeft(view.status) !== undefined),
+  },
+  { title: 'CLIENT', cell: ({ view }) => view.node.clientAddress },
+  { title: 'ZONE', cell: label('zone'), when: anyRowHas(label('zone')) },
+  { title: 'HOST', cell: label('host'), when: anyRowHas(label('host')) },
+];
+
+export function renderNodes(
+  nodes: readonly NodeView[],
+  placement: PlacementStatus | undefined,
+  colours: Colours,
+  width: number | undefined,
+): string {
+  const rows = nodes.map((view) => ({ view, driver: placement?.nodes.get(view.node.nodeId) }));
+  const columns = COLUMNS.filter(({ when }) => when === undefined || when(rows));
+  return renderTable(
+    columns,
+    rows.map((row) => columns.map(({ cell }) => cell(row, colours))),
+    colours,
+    width,
+  );
+}
+
+/** Describes a node's health and lifecycle state: `up`, `up, draining, 3 left`, `unreachable`, `2 corrupt`. */
+function stateCell({ view: { status }, driver }: Row, colours: Colours): string {
+  const health = healthOf(driver?.node);
+  const words: string[] = [];
+  if (status === undefined) words.push(colours.red(health === 'down' ? 'down' : 'unreachable'));
+  else {
+    words.push(
+      status.groupsDamaged > 0 ? colours.red(`${status.groupsDamaged} corrupt`) : colours.green('up'),
+    );
+    // The node responds to this command, but its reports do not reach the placement driver.
+    if (health !== 'up') words.push(colours.yellow(health));
+  }
+  if (driver !== undefined && stateOf(driver.node) !== 'active') words.push(describeState(driver, colours));
+  return words.join(', ');
+}
+
+function certificateCell({ view: { status } }: Row, colours: Colours): string {
+  const days = status && certificateDaysLeft(status);
+  return days === undefined ? NOTHING : formatCertificateDays(days, colours);
+}
+
+export function nodeJson(
+  { node, status, silence }: NodeView,
+  placement: PlacementStatus | undefined,
+): { readonly [name: string]: Json } {
+  const driver = placement?.nodes.get(node.nodeId);
+  const known = {
+    nodeId: node.nodeId,
+    clientAddress: node.clientAddress,
+    labels: { ...node.labels },
+    lifecycle: driver === undefined ? null : stateOf(driver.node),
+    health: driver === undefined ? null : healthOf(driver.node),
+    leftToMove: driver?.leftToMove ?? 0,
+    copiesArriving: driver?.copiesArriving ?? 0,
+    copiesLeaving: driver?.copiesLeaving ?? 0,
+  };
+  if (status === undefined) return { ...known, up: false, silence: silence?.message ?? null };
+  return {
+    ...known,
+    up: true,
+    version: status.version,
+    level: status.level,
+    incarnation: status.incarnation,
+    uptimeMs: status.uptimeMs,
+    groupsLed: status.groupsLed,
+    groupsHosted: status.groupsHosted,
+    groupsAsleep: status.groupsAsleep,
+    groupsDamaged: status.groupsDamaged,
+    rssBytes: status.rssBytes,
+    cache: status.cache === undefined ? null : { ...status.cache },
+    cpuSeconds: status.cpuSeconds,
+    diskFreeBytes: status.diskFreeBytes,
+    lowOnDisk: status.lowOnDisk,
+    certificateDaysLeft: certificateDaysLeft(status) ?? null,
+    dataDirectory: status.dataDirectory,
+    peers: status.peers.map((peer) => ({ ...peer })),
+  };
+}

@@ -1,0 +1,142 @@
+/** Asks every node for its status, and combines the responses into a view of the nodes and groups. */
+
+import {
+  type Cluster,
+  type ClusterNode,
+  type GroupStatus,
+  type NodeStatus,
+  type RailkvClient,
+  RailkvError,
+} from '../client/index.js';
+import { throwWhereAllRefuse } from './caller-refused.js';
+import { contentOf } from './group-content.js';
+
+export interface NodeView {
+  readonly node: ClusterNode;
+  /** Absent when it did not answer. */
+  readonly status: NodeStatus | undefined;
+  readonly silence: RailkvError | undefined;
+}
+
+export interface ReplicaView {
+  readonly nodeId: string;
+  readonly status: GroupStatus;
+}
+
+export interface GroupView {
+  readonly group: number;
+  /** A description of the group's data: `placement`, `plain keys`, a line, or part of a line. */
+  readonly holds: string;
+  /** The replicas on the nodes that responded. */
+  readonly replicas: readonly ReplicaView[];
+  /** The leader with the highest term among the replicas that responded. */
+  readonly leader: ReplicaView | undefined;
+  /** All nodes that host a replica, including those that did not respond. */
+  readonly members: readonly string[];
+}
+
+export interface ClusterView {
+  readonly cluster: Cluster;
+  readonly nodes: readonly NodeView[];
+  readonly groups: readonly GroupView[];
+}
+
+export const NODE_TIMEOUT_MS = 2_000;
+const DAY_MS = 86_400_000;
+
+/** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
+export async function viewCluster(
+  client: RailkvClient,
+  call: { readonly timeoutMs?: number },
+): Promise<ClusterView> {
+  const cluster = await client.cluster.describe(call);
+  const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
+  const nodes = await Promise.all(cluster.nodes.map((node) => askNode(client, node, timeoutMs)));
+  throwWhereAllRefuse(nodes.map(({ silence }) => silence));
+  return { cluster, nodes, groups: groupsOf(nodes) };
+}
+
+async function askNode(client: RailkvClient, node: ClusterNode, timeoutMs: number): Promise<NodeView> {
+  try {
+    const status = await client.cluster.nodeStatus(node.nodeId, { groups: true, timeoutMs });
+    return { node, status, silence: undefined };
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return { node, status: undefined, silence: error };
+  }
+}
+
+function groupsOf(nodes: readonly NodeView[]): GroupView[] {
+  const replicasOf = new Map<number, ReplicaView[]>();
+  for (const { node, status } of nodes) {
+    for (const group of status?.groups ?? []) {
+      const replicas = replicasOf.get(group.group) ?? [];
+      replicas.push({ nodeId: node.nodeId, status: group });
+      replicasOf.set(group.group, replicas);
+    }
+  }
+  return [...replicasOf]
+    .sort(([a], [b]) => a - b)
+    .map(([group, replicas]) => ({
+      group,
+      holds: newestContentOf(group, replicas),
+      replicas,
+      leader: leaderOf(replicas),
+      members: membersOf(replicas),
+    }));
+}
+
+/** Describes the group by the newest range among its replicas, because a lagging replica may not have applied a split yet. */
+function newestContentOf(group: number, replicas: readonly ReplicaView[]): string {
+  let newest: GroupStatus | undefined;
+  for (const { status } of replicas)
+    if (newest === undefined || status.epoch.rangeVersion > newest.epoch.rangeVersion) newest = status;
+  return contentOf(group, newest?.range);
+}
+
+/** Returns the cluster level, which decides the enabled features, or undefined if no node responded. */
+export function clusterLevel(nodes: readonly NodeView[]): number | undefined {
+  const known = nodes.flatMap(({ status }) => (status === undefined ? [] : [status.clusterLevel]));
+  return known.length === 0 ? undefined : Math.max(...known);
+}
+
+/** Returns the days left by the node's own clock. The value is negative after expiry, and undefined for a node without TLS. */
+export function certificateDaysLeft({ certificateUntilMs, wallClockMs }: NodeStatus): number | undefined {
+  return certificateUntilMs === 0 ? undefined : Math.floor((certificateUntilMs - wallClockMs) / DAY_MS);
+}
+
+/** Picks the leader with the highest term. A leader with a lower term has been deposed and does not know it yet. */
+function leaderOf(replicas: readonly ReplicaView[]): ReplicaView | undefined {
+  let leader: ReplicaView | undefined;
+  for (const replica of replicas) {
+    if (replica.status.role !== 'leader') continue;
+    if (leader === undefined || replica.status.term > leader.status.term) leader = replica;
+  }
+  return leader;
+}
+
+/** Returns the members according to the replica with the newest configuration. */
+function membersOf(replicas: readonly ReplicaView[]): string[] {
+  let newest: GroupStatus | undefined;
+  for (const { status } of replicas) {
+    if (newest === undefined || status.epoch.confVersion > newest.epoch.confVersion) newest = status;
+  }
+  return (newest?.replicas ?? []).map((replica) => replica.nodeId).sort();
+}
+
+/** The JSON form of a replica in `status` and `group show`. */
+export const replicaJson = ({ nodeId, status }: ReplicaView) => ({
+  nodeId,
+  replicaId: status.replicaId,
+  role: status.role,
+  term: status.term,
+  commit: status.commit,
+  applied: status.applied,
+  firstIndex: status.firstIndex,
+  lastIndex: status.lastIndex,
+  checkpointIndex: status.checkpointIndex,
+  asleep: status.asleep,
+  damage: status.damage,
+  dispute: status.dispute,
+  digest: status.digest,
+});

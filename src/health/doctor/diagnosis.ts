@@ -1,0 +1,60 @@
+/** Lists the checks of `railkv doctor`, most important first, and runs them. */
+import { orderProblems } from '../outbox.js';
+import { nodeProblems } from '../problems.js';
+import type { Examination } from './examination.js';
+import type { Finding } from './finding.js';
+import { checkHolds } from './holds.js';
+import { checkRanges } from './ranges.js';
+import { checkReplicas } from './replicas.js';
+
+export interface Check {
+  /** The statement that holds if the check finds nothing, for the text output. */
+  readonly title: string;
+  /** Identifies the check in JSON output, so it must not change. */
+  readonly claim: string;
+  readonly run: (examination: Examination) => readonly Finding[];
+}
+
+const CHECKS: readonly Check[] = [
+  {
+    claim: 'nodes answer, have leaders, room, clocks and versions that fit',
+    title: 'nodes respond, groups have leaders, and disk space, clocks and versions are fine',
+    run: ({ view }) => nodeProblems(view),
+  },
+  {
+    claim: 'every key on sale has one group, and placement agrees with the groups',
+    title: 'every key on sale has one group, and placement agrees with the groups',
+    run: checkRanges,
+  },
+  {
+    claim: 'replicas are where they belong, and the same at the same index',
+    title: 'replicas are on the right nodes, and identical at the same log index',
+    run: checkReplicas,
+  },
+  { claim: 'holds ended at their deadlines', title: 'holds expired at their deadlines', run: checkHolds },
+  {
+    claim: 'somebody looks after what orders owe',
+    title: 'pending payments, refunds and notifications are being processed',
+    run: ({ view }) => orderProblems(view),
+  },
+];
+
+export interface Diagnosis {
+  readonly check: Check;
+  readonly findings: readonly Finding[];
+}
+
+export function diagnose(examination: Examination): readonly Diagnosis[] {
+  return CHECKS.map((check) => ({ check, findings: check.run(examination) }));
+}
+
+/** Keeps the findings of the second run that the first run also had. */
+export function inBoth(first: readonly Diagnosis[], second: readonly Diagnosis[]): readonly Diagnosis[] {
+  const seen = new Set(first.flatMap(({ findings }) => findings.map(nameOf)));
+  return second.map(({ check, findings }) => ({
+    check,
+    findings: findings.filter((finding) => seen.has(nameOf(finding))),
+  }));
+}
+
+const nameOf = ({ kind, subject }: Finding): string => `${kind} ${subject}`;

@@ -1,0 +1,24 @@
+/** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
+import type { RailkvClient, Route } from '../../client/index.js';
+import { type ClusterView, viewCluster } from '../cluster-view.js';
+import { withUnseen } from '../unseen-groups.js';
+
+export interface Examination {
+  readonly view: ClusterView;
+  /** The routes that the placement group has, in key order, including group 0. */
+  readonly routes: readonly Route[];
+  /** The keys of all registered lines. */
+  readonly lines: readonly string[];
+}
+
+/** @throws RailkvError if the list of nodes and groups cannot be read. */
+export async function examine(
+  client: RailkvClient,
+  call: { readonly timeoutMs?: number },
+): Promise<Examination> {
+  // Read the routes first. A concurrent change then makes the nodes newer than the routes, which is normal and not reported.
+  const routes = await client.cluster.routes(undefined, call);
+  const lines = await client.tickets.lines(call);
+  const view = withUnseen(await viewCluster(client, call), routes);
+  return { view, routes, lines: lines.map(({ line }) => line) };
+}

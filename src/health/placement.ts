@@ -1,0 +1,55 @@
+/**
+ * Fetches the node states, the number of running operators and the maintenance setting from the placement driver. If the driver
+ * does not respond, `railkv status` still shows everything else, so it works while group 0 has no leader.
+ */
+import { type NodePicture, type RailkvClient, RailkvError } from '../client/index.js';
+import { NODE_TIMEOUT_MS } from './cluster-view.js';
+
+export interface PlacementStatus {
+  /** By node id. */
+  readonly nodes: ReadonlyMap<string, NodePicture>;
+  readonly maintenance: {
+    readonly on: boolean;
+    readonly repairs: boolean;
+    readonly reason: string;
+    readonly caller: string;
+  };
+  /** The number of operators in progress, including drains and decommissions. */
+  readonly operators: number;
+  /** There are more than were counted. */
+  readonly more: boolean;
+}
+
+export interface PlacementUnavailable {
+  readonly silence: string;
+}
+
+export const OPERATORS_COUNTED = 1_000;
+
+export async function askPlacement(
+  client: RailkvClient,
+  call: { readonly timeoutMs?: number },
+): Promise<PlacementStatus | PlacementUnavailable> {
+  const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
+  try {
+    const [listed, running] = await Promise.all([
+      client.operations.nodes({ timeoutMs }),
+      client.operations.operators({ limit: OPERATORS_COUNTED }, { timeoutMs }),
+    ]);
+    const { on, repairs, reason, caller } = listed.settings?.maintenance ?? {};
+    return {
+      nodes: new Map(listed.nodes.map((picture) => [picture.node?.nodeId ?? '', picture])),
+      maintenance: {
+        on: on ?? false,
+        repairs: repairs ?? false,
+        reason: reason ?? '',
+        caller: caller ?? '',
+      },
+      operators: running.operators.length,
+      more: running.more,
+    };
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return { silence: error.message };
+  }
+}

@@ -1,0 +1,251 @@
+/** Finds the problems in a view of the cluster, worst first, each with a next step. */
+import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { formatBytes, plural } from '../text/format.js';
+import { shellWord } from '../text/shell-word.js';
+import { isCallerRefused } from './caller-refused.js';
+import {
+  type ClusterView,
+  certificateDaysLeft,
+  clusterLevel,
+  type GroupView,
+  type NodeView,
+} from './cluster-view.js';
+import { nextForDiverged } from './diverged.js';
+import { declaredLost, nextForUnreachable } from './lost-nodes.js';
+import { orderProblems } from './outbox.js';
+
+export interface Problem {
+  /** These values appear in JSON output and must not change. */
+  readonly kind:
+    | 'group-without-leader'
+    | 'replica-damaged'
+    | 'replicas-differ'
+    | 'sales-refused'
+    | 'node-silent'
+    | 'low-disk'
+    | 'cache-too-small'
+    | 'clock'
+    | 'certificate'
+    | 'versions-differ'
+    | 'no-order-service'
+    | 'orders-unattended'
+    | 'money-late'
+    | 'money-failed';
+  /** The affected node or group, or `cluster` or `orders`. */
+  readonly subject: string;
+  readonly message: string;
+  readonly next: string;
+}
+
+/** This much clock skew makes holds expire late and timestamps confusing. Nodes stop proposing only at a much larger skew. */
+const CLOCK_OFFSET_MS = 1_000;
+
+/** Expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
+const CERTIFICATE_DAYS = 14;
+
+/** A full cache that evicts is normal. It is too small once reloading takes this part of a node's time. */
+const RELOAD_SHARE_MAX = 0.2;
+
+/**
+ * Whether a problem makes `railkv status` exit with code 5. Mixed versions do not, because they are the normal state during a
+ * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade.
+ */
+export const needsAttention = ({ kind }: Problem): boolean => kind !== 'versions-differ';
+
+export const problemsOf = (view: ClusterView): Problem[] => [...nodeProblems(view), ...orderProblems(view)];
+
+/** Returns the problems of nodes and groups, without those of orders. */
+export function nodeProblems(view: ClusterView): Problem[] {
+  const unreachable = new Set(
+    view.nodes.filter((each) => each.status === undefined).map((each) => each.node.nodeId),
+  );
+  const lost = declaredLost(view);
+  return [
+    ...view.groups
+      .filter((group) => group.leader === undefined)
+      .map((group) => leaderless(group, unreachable, lost)),
+    ...view.groups.flatMap(damaged),
+    ...view.groups.flatMap((group) => diverged(group, unreachable)),
+    ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
+    ...view.nodes.flatMap((node) => unreachableNode(node, lost)),
+    ...view.nodes.flatMap(lowDisk),
+    ...view.nodes.flatMap(smallCache),
+    ...view.nodes.flatMap(clocks),
+    ...view.nodes.flatMap(certificates),
+    ...versions(view.nodes),
+  ];
+}
+
+type Lost = ReadonlyMap<string, number>;
+
+function leaderless(group: GroupView, unreachable: ReadonlySet<string>, lost: Lost): Problem {
+  const away = group.members.filter((node) => unreachable.has(node));
+  return {
+    kind: 'group-without-leader',
+    subject: `group ${group.group}`,
+    message: `group ${group.group} (${group.holds}) has no leader: ${group.group === PLACEMENT_GROUP ? 'replicas cannot move, lines cannot be registered and nodes cannot join, but sales continue' : 'it cannot serve writes or sales'}`,
+    next:
+      away.length === 0
+        ? 'an election may be in progress: check again in a few seconds'
+        : nextForUnreachable(
+            away,
+            lost,
+            (nodes) =>
+              `start ${nodes.join(', ')}: railkv serve --node ${shellWord(nodes[0] ?? 'ID')}; if they are permanently lost: railkv recover plan`,
+          ),
+  };
+}
+
+function damaged(group: GroupView): Problem[] {
+  return group.replicas
+    .filter(({ status }) => status.role === 'damaged' || status.damage !== '')
+    .map(({ nodeId, status }) => ({
+      kind: 'replica-damaged',
+      subject: `group ${group.group} on ${nodeId}`,
+      message: `the replica of group ${group.group} (${group.holds}) on ${nodeId} is corrupt and has stopped: ${status.damage}`,
+      next: `check the disk of ${nodeId} and keep its directory; the replica is replaced automatically; to check the progress: railkv group why ${group.group}`,
+    }));
+}
+
+function diverged(group: GroupView, unreachable: ReadonlySet<string>): Problem[] {
+  const [replica] = group.replicas.filter(({ status }) => status.dispute !== '');
+  if (replica === undefined) return [];
+  return [
+    {
+      kind: 'replicas-differ',
+      subject: `group ${group.group}`,
+      message: `group ${group.group} (${group.holds}) has stopped selling: ${replica.status.dispute}`,
+      next: nextForDiverged(group, unreachable),
+    },
+  ];
+}
+
+function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lost: Lost): Problem[] {
+  const { leader } = group;
+  if (leader === undefined) return [];
+  const { configuration, replicas } = leader.status;
+  const up = replicas.filter(
+    (replica) =>
+      configuration.voters.includes(replica.replicaId) &&
+      !unreachable.has(replica.nodeId) &&
+      !group.replicas.some((each) => each.nodeId === replica.nodeId && each.status.role === 'damaged'),
+  );
+  if (up.length >= configuration.ackQuorum) return [];
+  const away = group.members.filter((node) => unreachable.has(node));
+  const why = `to check the progress: railkv group why ${group.group}`;
+  return [
+    {
+      kind: 'sales-refused',
+      subject: `group ${group.group}`,
+      message: `group ${group.group} (${group.holds}) refuses sales: its ack quorum is ${configuration.ackQuorum}, and only ${up.length} of its replicas ${up.length === 1 ? 'is' : 'are'} up`,
+      next: away.some((node) => lost.has(node))
+        ? `replicas on nodes that were declared lost are replaced automatically if another node can host them; ${why}`
+        : away.length > 0
+          ? `start ${away.join(', ')}`
+          : `corrupt replicas are replaced automatically if a node can host them; ${why}`,
+    },
+  ];
+}
+
+function unreachableNode({ node, status, silence }: NodeView, lost: Lost): Problem[] {
+  if (status !== undefined) return [];
+  const epoch = lost.get(node.nodeId);
+  if (epoch !== undefined)
+    return [
+      {
+        kind: 'node-silent',
+        subject: node.nodeId,
+        message: `${node.nodeId} (${node.clientAddress}) was declared lost in recovery epoch ${epoch}: its groups continued without it, and it must not come back`,
+        next: `remove it: railkv node decommission ${shellWord(node.nodeId)} --lost; wipe its directory, and let the machine join under a new name: railkv serve --join`,
+      },
+    ];
+  return [
+    {
+      kind: 'node-silent',
+      subject: node.nodeId,
+      message: `${node.nodeId} (${node.clientAddress}) does not respond: ${silence?.message ?? 'the cause is unknown'}`,
+      next: isCallerRefused(silence)
+        ? 'give it the same CAs and token key as the other nodes: docs/security.md'
+        : `start it: railkv serve --node ${shellWord(node.nodeId)}; if it is running, read the end of its log; if its disk is permanently lost: railkv node decommission ${shellWord(node.nodeId)} --lost`,
+    },
+  ];
+}
+
+function lowDisk({ node, status }: NodeView): Problem[] {
+  if (status?.lowOnDisk !== true) return [];
+  return [
+    {
+      kind: 'low-disk',
+      subject: node.nodeId,
+      message: `${node.nodeId} is low on disk space and is transferring its leaderships`,
+      next: `free some space on the disk of ${status.dataDirectory}`,
+    },
+  ];
+}
+
+function smallCache({ node: { nodeId }, status }: NodeView): Problem[] {
+  const cache = status?.cache;
+  if (cache === undefined || cache.reloadShare < RELOAD_SHARE_MAX) return [];
+  return [
+    {
+      kind: 'cache-too-small',
+      subject: nodeId,
+      message: `the cache of ${nodeId} (${formatBytes(cache.limitBytes)}) is too small: the node spent ${Math.round(cache.reloadShare * 100)}% of the last minute loading rows while it evicted others`,
+      next: `raise limits.cache or give ${nodeId} more memory, and restart it; or add nodes. On its machine, this shows what bounds the cache: railkv config cache`,
+    },
+  ];
+}
+
+function clocks({ node, status }: NodeView): Problem[] {
+  const offsets = (status?.peers ?? []).filter(
+    (peer) => peer.heard && Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS,
+  );
+  // A wrong clock differs from most of the others, not only from one.
+  if (offsets.length === 0 || offsets.length * 2 <= (status?.peers.length ?? 0)) return [];
+  return [
+    {
+      kind: 'clock',
+      subject: node.nodeId,
+      message: `the clock of ${node.nodeId} is ${Math.abs(offsets[0]?.clockOffsetMs ?? 0)} ms off compared with ${offsets.map((peer) => peer.nodeId).join(', ')}`,
+      next: 'synchronise the clocks (NTP)',
+    },
+  ];
+}
+
+function certificates({ node, status }: NodeView): Problem[] {
+  const days = status && certificateDaysLeft(status);
+  if (days === undefined || days >= CERTIFICATE_DAYS) return [];
+  const { nodeId } = node;
+  return [
+    {
+      kind: 'certificate',
+      subject: nodeId,
+      message:
+        days < 0
+          ? `a certificate of ${nodeId} has expired: connections to it fail`
+          : `a certificate of ${nodeId} expires in ${plural(days, 'day')}: connections to it will then fail`,
+      next: `create a new one and replace the file: railkv cert node ${shellWord(nodeId)} --force`,
+    },
+  ];
+}
+
+function versions(nodes: readonly NodeView[]): Problem[] {
+  const up = nodes.flatMap(({ node, status }) => (status === undefined ? [] : [{ node, status }]));
+  const found = [...new Set(up.map(({ status }) => status.version))].sort();
+  const newest = Math.max(...up.map(({ status }) => status.level));
+  const old = up.filter(({ status }) => status.level < newest).map(({ node }) => node.nodeId);
+  if (found.length <= 1 && old.length === 0) return [];
+  const level = clusterLevel(nodes) ?? 0;
+  const running = found.map((version) => {
+    const who = up.filter(({ status }) => status.version === version).map(({ node }) => node.nodeId);
+    return `${version} (${who.join(', ')})`;
+  });
+  return [
+    {
+      kind: 'versions-differ',
+      subject: 'cluster',
+      message: `nodes run different versions: ${running.join('; ')}${old.length === 0 ? '' : `; the cluster stays at level ${level} until ${old.join(', ')} support${old.length === 1 ? 's' : ''} level ${newest}`}`,
+      next: `finish the upgrade: stop each node of the older version, one at a time, and start it with the newer one${level < newest ? '' : '; an older version that lacks the level cannot be started any more'}`,
+    },
+  ];
+}
