@@ -15,7 +15,9 @@ const ARROWS = {
   server: ['raft', 'store', 'shard', 'edge', 'text', 'env', 'proto'],
   services: ['client', 'edge', 'text', 'env', 'proto'],
   timetable: ['client', 'text', 'env', 'proto'],
-  cli: ['timetable', 'client', 'text', 'env', 'proto'],
+  health: ['client', 'text', 'env', 'proto'],
+  'local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
+  cli: ['local-cluster', 'health', 'timetable', 'client', 'text', 'env', 'proto'],
 };
 
 const forbidden = (folder) =>
@@ -27,7 +29,7 @@ const forbidden = (folder) =>
     }));
 
 /** The tests of these folders may use the CLI's fakes and check its output. */
-const TESTED_WITH_CLI = ['timetable'];
+const TESTED_WITH_CLI = ['timetable', 'health', 'local-cluster'];
 
 const arrows = Object.keys(ARROWS).map((folder) => ({
   files: [`src/${folder}/**/*.ts`],
@@ -149,16 +151,15 @@ export default tseslint.config(
   {
     // These commands run a node or open a stopped node's data directory, so they may import server and store code.
     files: [
-      'src/cli/commands/config/**',
-      'src/cli/commands/start/**',
+      'src/cli/commands/config/{cache,differences,differences.test}.ts',
+      'src/cli/commands/start/{file-node,flow,flow.test,screen,secure-cluster,start}.ts',
       'src/cli/commands/serve.ts',
       'src/cli/commands/services/**',
       'src/cli/commands/payments/{pay,sandbox}.ts',
-      'src/cli/commands/join/**',
-      'src/cli/commands/init.ts',
-      'src/cli/commands/store/**',
+      'src/cli/commands/join/{join-cluster,join-options}.ts',
+      'src/cli/commands/store/store.ts',
       'src/cli/commands/recover/**',
-      'src/cli/commands/snapshot/**',
+      'src/cli/commands/snapshot/{group-file,restore,save,verify}.ts',
     ],
     rules: { 'no-restricted-imports': 'off' },
   },

@@ -7,10 +7,10 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import type { SecurityOptions } from '../client/index.js';
+import { DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
 import { readKeyFile, readTextFile } from '../text/text-file.js';
 import { UsageError } from '../text/usage-error.js';
 import { whyUnreadable } from '../text/why-unreadable.js';
-import { DEFAULT_CONFIG } from './seeds.js';
 
 export interface SecuritySource {
   readonly ca: string | undefined;

@@ -4,10 +4,9 @@
  */
 import { existsSync } from 'node:fs';
 import { parse, YAMLParseError } from 'yaml';
+import { DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
 import { readTextFile, TextFileError } from '../text/text-file.js';
 import { UsageError } from '../text/usage-error.js';
-
-export const DEFAULT_CONFIG = 'cluster.yaml';
 
 export interface SeedSource {
   readonly cluster: string | undefined;

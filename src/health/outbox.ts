@@ -3,12 +3,15 @@
  * problem if no service processes the outbox, or if a task needs manual action.
  */
 
-import { tryServices } from '../cli/output/next-steps.js';
 import type { OwedFigures } from '../client/index.js';
 import { formatElapsed, plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
-import type { Problem } from './problems.js';
+import type { Problem } from './problem.js';
+
+/** Returns a command that starts the services with a sandbox bank. It works for any cluster without further configuration. */
+export const tryServices = (clusterId: string): string =>
+  `railkv services --cluster-id ${shellWord(clusterId)} --sandbox`;
 
 /** A running service picks up a task within seconds. */
 const UNATTENDED_MS = 60_000;

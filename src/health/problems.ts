@@ -13,29 +13,7 @@ import {
 import { nextForDiverged } from './diverged.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { orderProblems } from './outbox.js';
-
-export interface Problem {
-  /** These values appear in JSON output and must not change. */
-  readonly kind:
-    | 'group-without-leader'
-    | 'replica-damaged'
-    | 'replicas-differ'
-    | 'sales-refused'
-    | 'node-silent'
-    | 'low-disk'
-    | 'cache-too-small'
-    | 'clock'
-    | 'certificate'
-    | 'versions-differ'
-    | 'no-order-service'
-    | 'orders-unattended'
-    | 'money-late'
-    | 'money-failed';
-  /** The affected node or group, or `cluster` or `orders`. */
-  readonly subject: string;
-  readonly message: string;
-  readonly next: string;
-}
+import type { Problem } from './problem.js';
 
 /** This much clock skew makes holds expire late and timestamps confusing. Nodes stop proposing only at a much larger skew. */
 const CLOCK_OFFSET_MS = 1_000;

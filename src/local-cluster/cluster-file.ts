@@ -1,6 +1,5 @@
 /** Reads and validates the cluster file for the commands that run nodes. Validation errors become usage errors. */
 import { resolve } from 'node:path';
-import { DEFAULT_CONFIG } from '../cli/seeds.js';
 import {
   type ClusterConfig,
   type ConfiguredNode,
@@ -10,7 +9,7 @@ import {
 import { ConfigError } from '../server/config/config-error.js';
 import { readTextFile, TextFileError } from '../text/text-file.js';
 import { UsageError } from '../text/usage-error.js';
-import { type ClusterPaths, clusterPathsOf } from './data-directory.js';
+import { type ClusterPaths, clusterPathsOf, DEFAULT_CONFIG } from './data-directory.js';
 
 export interface ClusterFile {
   readonly path: string;

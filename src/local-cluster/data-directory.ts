@@ -2,6 +2,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
+export const DEFAULT_CONFIG = 'cluster.yaml';
+
 export interface ClusterPaths {
   /** Contains one directory for each node. */
   readonly data: string;

@@ -3,10 +3,17 @@
 import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { ListeningNode } from '../cli/listening-node.js';
 import { parseAddress } from '../edge/address.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { CommandFailed } from '../text/command-failed.js';
+
+/** A node's id and listen addresses. */
+export interface ListeningNode {
+  readonly id: string;
+  readonly peer: string;
+  readonly client: string;
+  readonly http: string;
+}
 
 export interface Address {
   readonly node: string;

@@ -1,5 +1,6 @@
 /** `railkv sales`: shows or sets the sales mode, which decides whether orders need payment and whether buyers are notified. */
 import { Argument, type Command } from 'commander';
+import { tryServices } from '../../health/outbox.js';
 import {
   SALES_MODE_INPUTS,
   SALES_MODES,
@@ -11,7 +12,6 @@ import {
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
-import { tryServices } from '../output/next-steps.js';
 
 const MEANING: Readonly<Record<SalesMode, string>> = {
   open: 'tickets are sold without payment, and buyers are not notified',

@@ -11,7 +11,8 @@ import {
 } from '../../health/cluster-view.js';
 import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
 import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
-import { needsAttention, type Problem, problemsOf } from '../../health/problems.js';
+import type { Problem } from '../../health/problem.js';
+import { needsAttention, problemsOf } from '../../health/problems.js';
 import { askUnseen } from '../../health/unseen-groups.js';
 import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { EXIT } from '../../proto/exit-codes.js';

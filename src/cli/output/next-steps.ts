@@ -2,8 +2,9 @@
  * The default next step for each error reason, used when a command has no better one. The type ensures that every reason has an
  * entry.
  */
+
+import { tryServices } from '../../health/outbox.js';
 import type { RailkvError, Reason } from '../../proto/errors.js';
-import { shellWord } from '../../text/shell-word.js';
 
 export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   // --- routing ---
@@ -109,10 +110,6 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   PRICE_CHANGED: 'check the new price, and try again',
   ORDER_LIMIT: 'list your orders: railkv orders; pay or cancel the unpaid ones',
 };
-
-/** Returns a command that starts the services with a sandbox bank. It works for any cluster without further configuration. */
-export const tryServices = (clusterId: string): string =>
-  `railkv services --cluster-id ${shellWord(clusterId)} --sandbox`;
 
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */
 export function nextStepOf({ reason, metadata }: RailkvError): string {

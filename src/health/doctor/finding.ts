@@ -1,5 +1,5 @@
 /** A problem found by a check of `railkv doctor`. */
-import type { Problem } from '../problems.js';
+import type { Problem } from '../problem.js';
 
 /** These values appear in JSON output and must not change. */
 export type FindingKind =

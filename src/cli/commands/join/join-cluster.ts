@@ -17,12 +17,12 @@ import {
   writeJoinedNode,
 } from '../../../local-cluster/joined-node.js';
 import { nextId } from '../../../local-cluster/next-id.js';
+import type { ListeningNode } from '../../../local-cluster/ports.js';
 import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { NodeAddress } from '../../../server/host/node-config.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
-import type { ListeningNode } from '../../listening-node.js';
 
 /** The node's settings from the command line. A setting is undefined if it was omitted, which is allowed on later starts. */
 export interface NodeSettings {

@@ -1,8 +1,8 @@
 /** Gives `start` a cluster file in a folder that has none, by copying the package's default: three nodes on this machine. */
 import { constants, copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
 import { packageRoot } from '../../package-root.js';
-import { DEFAULT_CONFIG } from '../../seeds.js';
 
 /**
  * @param main The path of the CLI's entry script.

@@ -4,7 +4,7 @@
  */
 
 import type { ClusterView } from '../../../health/cluster-view.js';
-import type { Problem } from '../../../health/problems.js';
+import type { Problem } from '../../../health/problem.js';
 import type { ConfiguredNode } from '../../../server/config/cluster-config.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
