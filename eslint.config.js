@@ -123,7 +123,7 @@ export default tseslint.config(
     ignores: [
       'dist/**',
       'node_modules/**',
-      'src/proto/generated.*',
+      'src/proto/generated/**',
       'scripts/**',
       'coverage/**',
       '*.js',

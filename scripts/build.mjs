@@ -53,7 +53,7 @@ function protosAreNewer() {
   const protos = readdirSync(join(root, 'proto'), { recursive: true }).map((name) =>
     modified(join('proto', name)),
   );
-  return Math.max(...protos) > modified('src/proto/generated.js');
+  return Math.max(...protos) > modified('src/proto/generated/index.js');
 }
 
 if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp()) process.exit(0);
@@ -61,8 +61,8 @@ rmSync(stampFile, { force: true });
 if (!existsSync(join(root, 'dist')))
   process.stderr.write('building railkv for the first time: up to a minute\n');
 if (protosAreNewer()) step(join(root, 'scripts/codegen.mjs'));
-mkdirSync(join(root, 'dist/src/proto'), { recursive: true });
-for (const name of ['generated.js', 'generated.d.ts', 'protobuf.js']) {
+mkdirSync(join(root, 'dist/src/proto/generated'), { recursive: true });
+for (const name of ['generated/index.js', 'generated/index.d.ts', 'protobuf.js']) {
   copyFileSync(join(root, 'src/proto', name), join(root, 'dist/src/proto', name));
 }
 step(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(root, 'tsconfig.json'));

@@ -1,4 +1,4 @@
-// Generates src/proto/generated.{js,d.ts}, the only protobuf codec, from proto/railkv/v1/*.proto with protobufjs.
+// Generates src/proto/generated/index.{js,d.ts}, the only protobuf codec, from proto/railkv/v1/*.proto with protobufjs.
 // With --check, it writes nothing and fails if the committed files are out of date.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ const protos = readdirSync(join(protoDir, 'railkv/v1'))
   .concat(join(protoDir, 'google/rpc/status.proto'));
 const out = mkdtempSync(join(tmpdir(), 'railkv-codegen-'));
 const bin = (name) => join(root, 'node_modules/protobufjs-cli/bin', name);
-const js = join(out, 'generated.js');
+const js = join(out, 'index.js');
 const flags = [
   '--force-number',
   '--no-verify',
@@ -57,16 +57,16 @@ try {
     js,
     ...protos,
   ]);
-  const code = readFileSync(js, 'utf8').replace('"protobufjs/minimal.js"', '"./protobuf.js"');
+  const code = readFileSync(js, 'utf8').replace('"protobufjs/minimal.js"', '"../protobuf.js"');
   writeFileSync(js, trimmed(code));
-  execFileSync(process.execPath, [bin('pbts'), '-o', join(out, 'generated.d.ts'), js]);
-  for (const name of ['generated.js', 'generated.d.ts']) {
+  execFileSync(process.execPath, [bin('pbts'), '-o', join(out, 'index.d.ts'), js]);
+  for (const name of ['index.js', 'index.d.ts']) {
     const made = `// Made by scripts/codegen.mjs from proto/. Not to be edited.\n${readFileSync(join(out, name), 'utf8')}`;
-    const target = join(root, 'src/proto', name);
+    const target = join(root, 'src/proto/generated', name);
     if (!check) writeFileSync(target, made);
     else if (readFileSync(target, 'utf8') !== made) {
       console.error(
-        `src/proto/${name} is out of date with proto/: run "npm run codegen" and commit the result`,
+        `src/proto/generated/${name} is out of date with proto/: run "npm run codegen" and commit the result`,
       );
       process.exitCode = 1;
     }

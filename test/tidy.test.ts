@@ -10,7 +10,7 @@ const tracked = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], {
   encoding: 'utf8',
 })
   .split('\n')
-  .filter((path) => path !== '' && !path.startsWith('src/proto/generated.'));
+  .filter((path) => path !== '' && !path.startsWith('src/proto/generated/'));
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 const sources = tracked.filter((path) => /^(src|test|bench|examples)\/.*\.ts$/.test(path));
 
