@@ -1,18 +1,5 @@
 /** The types of the client that `connect` returns. This file holds only types and documentation. */
 import type { pb } from '../proto/index.js';
-import type {
-  Cluster,
-  ClusterNode,
-  GroupChange,
-  GroupChangeProgress,
-  NodeStatus,
-  NodeTraffic,
-  RecoveryRequest,
-  ReplicaChunk,
-  Route,
-  RoutesQuery,
-  ScrubProgress,
-} from './admin/cluster-types.js';
 import type { OperationsApi } from './admin/operations-api.js';
 import type {
   BuyerOption,
@@ -39,6 +26,19 @@ import type { MessagesApi } from './orders/messages-api.js';
 import type { OrdersApi } from './orders/orders-api.js';
 import type { PaymentsApi } from './orders/payments-api.js';
 import type {
+  Cluster,
+  ClusterNode,
+  GroupChange,
+  GroupChangeProgress,
+  NodeStatus,
+  NodeTraffic,
+  RecoveryRequest,
+  ReplicaChunk,
+  Route,
+  RoutesQuery,
+  ScrubProgress,
+} from './routing/cluster-types.js';
+import type {
   BuyRequest,
   HoldRequest,
   Line,
@@ -53,7 +53,7 @@ import type {
   SearchResult,
   Settlement,
   StationLines,
-} from './tickets/ticket-types.js';
+} from './types/ticket-types.js';
 
 /**
  * A connection to a railkv cluster. It routes, batches and retries calls, and is meant to be shared by the whole application.

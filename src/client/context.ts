@@ -2,7 +2,6 @@
 import { RailkvError } from '../proto/errors.js';
 import type { CallOptions } from './call-options.js';
 import type { CallMetadata, ClientTransport } from './client-transport.js';
-import { Deadline } from './delivery/deadline.js';
 import { Queries } from './delivery/queries.js';
 import { RetryBudget } from './delivery/retry-budget.js';
 import { Lifetime } from './lifetime.js';
@@ -13,6 +12,7 @@ import {
   NODES_REFRESH_MS_MIN,
   READ_TIMEOUT_MS,
 } from './options.js';
+import { Deadline } from './retry/deadline.js';
 import { Leaders } from './routing/leaders.js';
 import { NodeDirectory } from './routing/node-directory.js';
 import { RouteCache } from './routing/route-cache.js';

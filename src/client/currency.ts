@@ -1,7 +1,7 @@
 /** Formats amounts of money, which are integers in the currency's smallest unit as defined by ISO 4217. */
 import currencies from 'currency-codes';
-import type { OrderChange } from './orders/money-types.js';
-import type { Order } from './tickets/ticket-types.js';
+import type { OrderChange } from './types/money-types.js';
+import type { Order } from './types/ticket-types.js';
 
 /** Matches the ISO 4217 entries that are not currencies, such as precious metals and test codes. */
 const NO_MONEY = /^zz/i;

@@ -7,7 +7,6 @@ import type { ConnectOptions, SecurityOptions } from './options.js';
 
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
 export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
-export type * from './admin/cluster-types.js';
 export type * from './admin/operations-api.js';
 export type * from './api.js';
 export type * from './call-options.js';
@@ -16,10 +15,11 @@ export type * from './kv/kv-types.js';
 export type * from './ledger/ledger-api.js';
 export type { ConnectOptions, SecurityOptions, TlsOptions } from './options.js';
 export type * from './orders/messages-api.js';
-export type * from './orders/money-types.js';
 export type * from './orders/orders-api.js';
 export type * from './orders/payments-api.js';
-export type * from './tickets/ticket-types.js';
+export type * from './routing/cluster-types.js';
+export type * from './types/money-types.js';
+export type * from './types/ticket-types.js';
 
 /**
  * Connects to a cluster over gRPC, and resolves once one seed has responded. Without `options.tls`, the connection is not

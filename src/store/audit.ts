@@ -12,7 +12,6 @@ import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { judge, type Verdict } from './node-recovery.js';
 import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { scanAll } from './scan-all.js';
-import { verifiedRows } from './snapshot/snapshot-export.js';
 import { decodeIntent } from './snapshot/snapshot-install.js';
 import { readRows, readStaged, type Staged, stagedGroups } from './snapshot/staging.js';
 import { type Digest, formatDigest } from './state/digest.js';
@@ -25,6 +24,7 @@ import {
   TABLE_ROWS,
   tableRange,
 } from './state/physical-key.js';
+import { verifiedRows } from './state/snapshot-export.js';
 import { recoverMetas } from './state/state-recovery.js';
 import { StoreError } from './store-error.js';
 

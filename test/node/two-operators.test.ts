@@ -1,7 +1,7 @@
 /** Two people who change one group at once and know nothing of each other: each change is carried out, and each hears so. */
 import { afterEach, describe, expect, it } from 'vitest';
-import type { GroupChange } from '../../src/client/admin/cluster-types.js';
 import type { RailkvClient } from '../../src/client/index.js';
+import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';

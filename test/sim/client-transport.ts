@@ -7,8 +7,8 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../../src/client/client-transport.js';
-import { abortReason } from '../../src/client/delivery/deadline.js';
 import { closedError } from '../../src/client/lifetime.js';
+import { abortReason } from '../../src/client/retry/deadline.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Method } from '../../src/proto/services.js';
 import { openStream, type Served, type ServedStream, serve } from './client-services.js';

@@ -1,7 +1,7 @@
 /** A sale on a run of its own, its answers, and where each stands in the log; at the end every answer is compared with what the
  *  cluster has. */
 import type { RailkvClient } from '../../src/client/api.js';
-import type { Order, RunPlan } from '../../src/client/tickets/ticket-types.js';
+import type { Order, RunPlan } from '../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { PlannedReplica, RecoveryPlan } from '../../src/server/recovery/plan.js';
 import { decodeEntry } from './checkers/canon.js';

@@ -1,6 +1,6 @@
 /** Whether a group takes for late what was sent just now, by a clock that is right. */
 import type { RailkvClient } from '../../src/client/index.js';
-import type { RunKey } from '../../src/client/tickets/ticket-types.js';
+import type { RunKey } from '../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { formatOrderReference } from '../../src/proto/order-reference.js';
 

@@ -1,5 +1,5 @@
 /** Who carries a group, as the newest of its sound replicas has it; and what an operator may make of that. */
-import type { GroupChange } from '../../src/client/admin/cluster-types.js';
+import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { quorumSizes } from '../../src/raft/quorum-sizes.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { Cluster } from './cluster.js';

@@ -1,8 +1,8 @@
 /** Who changes members, ack quorums and leaders of groups while everything else goes on: through the SDK, over a network as
  *  faulty as everybody's, asking again until each change is done or refused for a reason. */
 
-import type { GroupChange } from '../../src/client/admin/cluster-types.js';
 import type { RailkvClient } from '../../src/client/api.js';
+import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { describeKey } from '../../src/proto/boundary.js';
 import { RailkvError } from '../../src/proto/errors.js';
 

@@ -1,5 +1,5 @@
 /** A recovery from lost quorum, as an operator makes it: a survey of those who answer, a plan, and its orders one by one. */
-import { nodeStatusFrom } from '../../src/client/admin/cluster-results.js';
+import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
 import { pb } from '../../src/proto/index.js';
 import { ordersOf } from '../../src/server/recovery/carry-out.js';
 import { planRecovery, type RecoveryPlan } from '../../src/server/recovery/plan.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Route } from '../../src/client/admin/cluster-types.js';
+import type { Route } from '../../src/client/routing/cluster-types.js';
 import { RememberingRoutes } from './remembering-routes.js';
 
 const key = (at: number): Uint8Array => Uint8Array.of(at);

@@ -1,6 +1,6 @@
 /** The ranges that a simulated client knows, which can be taken from it, or be put back as it first heard of them: what a client has
  *  after a long pause, or from a node that is far behind. */
-import type { Route } from '../../src/client/admin/cluster-types.js';
+import type { Route } from '../../src/client/routing/cluster-types.js';
 import { type Insertion, RouteCache } from '../../src/client/routing/route-cache.js';
 
 export class RememberingRoutes extends RouteCache {

@@ -6,12 +6,12 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { ADMIN } from '../../proto/services.js';
 import type { ClientContext } from '../context.js';
-import type { Deadline } from '../delivery/deadline.js';
 import { makeRandomId } from '../delivery/request-id.js';
-import { callWithRetries } from '../delivery/retrying.js';
+import type { Deadline } from '../retry/deadline.js';
+import { callWithRetries } from '../retry/retrying.js';
+import { routeFrom } from '../routing/cluster-results.js';
+import type { GroupChange, GroupChangeProgress, Route } from '../routing/cluster-types.js';
 import type { Placement } from '../routing/placement.js';
-import { routeFrom } from './cluster-results.js';
-import type { GroupChange, GroupChangeProgress, Route } from './cluster-types.js';
 
 export interface ChangeRequest {
   readonly group: number;

@@ -5,10 +5,8 @@ import { ADMIN } from '../../proto/services.js';
 import type { ClusterApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
-import type { Deadline } from '../delivery/deadline.js';
-import type { Placement } from '../routing/placement.js';
-import { changeGroup } from './change-group.js';
-import { chunkFrom, nodeStatusFrom, nodeTrafficFrom } from './cluster-results.js';
+import type { Deadline } from '../retry/deadline.js';
+import { chunkFrom, nodeStatusFrom, nodeTrafficFrom } from '../routing/cluster-results.js';
 import type {
   Cluster,
   ClusterNode,
@@ -21,7 +19,9 @@ import type {
   Route,
   RoutesQuery,
   ScrubProgress,
-} from './cluster-types.js';
+} from '../routing/cluster-types.js';
+import type { Placement } from '../routing/placement.js';
+import { changeGroup } from './change-group.js';
 
 /** A scan reads a whole replica, which may be large. */
 const SCAN_TIMEOUT_MS = 10 * 60_000;

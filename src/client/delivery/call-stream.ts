@@ -14,8 +14,8 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
-import { abortReason } from './deadline.js';
-import { onAbort } from './on-abort.js';
+import { abortReason } from '../retry/deadline.js';
+import { onAbort } from '../retry/on-abort.js';
 import { type Numbered, type SharedRequest, SharedStream } from './shared-stream.js';
 
 interface StreamedCall extends SharedRequest {

@@ -6,16 +6,16 @@
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import type { Route } from '../admin/cluster-types.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
+import { abortReason, type Deadline } from '../retry/deadline.js';
+import { onAbort } from '../retry/on-abort.js';
+import { callWithRetries, type Destination, type FailedAttempt } from '../retry/retrying.js';
+import type { Route } from '../routing/cluster-types.js';
 import type { Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
 import { Command, type CommandIdentity } from './command.js';
 import { type CommandAttempt, CommandStream } from './command-stream.js';
-import { abortReason, type Deadline } from './deadline.js';
-import { onAbort } from './on-abort.js';
-import { callWithRetries, type Destination, type FailedAttempt } from './retrying.js';
 import { refusalError, unknownError } from './unknown-outcome.js';
 
 /** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */

@@ -2,13 +2,13 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Method } from '../../proto/services.js';
-import type { Route } from '../admin/cluster-types.js';
 import type { AsOf, ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
+import type { Deadline } from '../retry/deadline.js';
+import { callWithRetries } from '../retry/retrying.js';
+import type { Route } from '../routing/cluster-types.js';
 import type { Located, Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
-import type { Deadline } from './deadline.js';
-import { callWithRetries } from './retrying.js';
 
 /** A replica that takes longer is unhealthy or too far behind. */
 const ATTEMPT_MS = 1_500;

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { seededRandom } from '../../env/seeded-random.js';
+import { BACKOFF_BASE_MS, BACKOFF_CAP_MS, Backoff } from '../retry/backoff.js';
 import { PURCHASE, testClient } from '../testing/test-client.js';
 import { VirtualClock } from '../testing/virtual-clock.js';
-import { BACKOFF_BASE_MS, BACKOFF_CAP_MS, Backoff } from './backoff.js';
 import { RetryBudget } from './retry-budget.js';
 
 function spend(budget: RetryBudget): number {

@@ -4,7 +4,7 @@ import type { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
 import { errorFromFailure } from '../../proto/status-details.js';
-import type { RunKey } from '../tickets/ticket-types.js';
+import type { RunKey } from '../types/ticket-types.js';
 
 /** The run or plain key that a command concerns. */
 export interface Subject {

@@ -22,9 +22,9 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
-import { abortReason } from '../delivery/deadline.js';
-import { onAbort } from '../delivery/on-abort.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
+import { abortReason } from '../retry/deadline.js';
+import { onAbort } from '../retry/on-abort.js';
 import { BidiCall } from './bidi-call.js';
 import { callFailure } from './call-failure.js';
 import { SecureChannels } from './channel-credentials.js';

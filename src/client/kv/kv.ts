@@ -3,13 +3,13 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, decodeKey, PLAIN_VALUE_BYTES_MAX, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { KV } from '../../proto/services.js';
-import { copyOf } from '../admin/cluster-results.js';
 import type { KvApi } from '../api.js';
 import type { CommandOptions, Position, ReadCallOptions, SettleOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
 import { asOfFrom, type Reads } from '../delivery/reads.js';
 import { expiredError, keySubject } from '../delivery/unknown-outcome.js';
+import { copyOf } from '../routing/cluster-results.js';
 import type {
   CompareAndSetRequest,
   DecrementRequest,

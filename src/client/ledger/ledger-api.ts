@@ -6,7 +6,7 @@
  */
 import type { RailkvError } from '../../proto/errors.js';
 import type { BuyerOption, CallOptions, CommandOptions } from '../call-options.js';
-import type { HoldRequest, Order } from '../tickets/ticket-types.js';
+import type { HoldRequest, Order } from '../types/ticket-types.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
 

@@ -3,7 +3,7 @@ import type { pb } from '../../proto/index.js';
 import { PLACEMENT } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { PURCHASE, type TestClient, testClient } from '../testing/test-client.js';
-import type { Order } from '../tickets/ticket-types.js';
+import type { Order } from '../types/ticket-types.js';
 
 const REFERENCE = 'jinghu/G1/2026-12-01/r1';
 const PRICED = { ...PURCHASE, holdMs: 60_000, fares: [55_300], currency: 'CNY' };

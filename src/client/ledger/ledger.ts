@@ -3,10 +3,10 @@ import { RailkvError } from '../../proto/errors.js';
 import { OWED } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
-import { amountOf, numberOf } from '../orders/money-results.js';
 import type { Placement } from '../routing/placement.js';
+import { amountOf, numberOf } from '../tickets/money-results.js';
 import type { OrderCommands, OrderOptions } from '../tickets/order-commands.js';
-import type { HoldRequest, Order } from '../tickets/ticket-types.js';
+import type { HoldRequest, Order } from '../types/ticket-types.js';
 import type {
   FollowOptions,
   HoldOptions,

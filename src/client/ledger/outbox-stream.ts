@@ -13,7 +13,7 @@ import type { pb } from '../../proto/index.js';
 import { OWED } from '../../proto/services.js';
 import type { OutgoingStream } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
-import { Backoff } from '../delivery/backoff.js';
+import { Backoff } from '../retry/backoff.js';
 
 /** A connection that stayed open this long counts as accepted by the node. */
 const ACCEPTED_AFTER_MS = 1_000;

@@ -1,6 +1,6 @@
 /** Types of the orders API, which sells tickets at a price through the order and payment services. */
 import type { BuyerOption, CallOptions } from '../call-options.js';
-import type { BuyRequest, Order, Trip } from '../tickets/ticket-types.js';
+import type { BuyRequest, Order, Trip } from '../types/ticket-types.js';
 
 /**
  * Sells tickets at a price: fares, orders, payments and refunds. Amounts are integers in the currency's smallest unit, and

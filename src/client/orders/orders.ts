@@ -8,7 +8,7 @@ import type { ClientContext } from '../context.js';
 import { makeOrderId } from '../delivery/request-id.js';
 import { type OrderCommands, passengerOf } from '../tickets/order-commands.js';
 import { orderFrom } from '../tickets/ticket-results.js';
-import type { BuyRequest, Trip } from '../tickets/ticket-types.js';
+import type { BuyRequest, Trip } from '../types/ticket-types.js';
 import { OrderKeys } from './order-keys.js';
 import type {
   ListOrdersOptions,

@@ -1,6 +1,6 @@
 /** Types of the payments API, with which operators retry refunds and reconcile payments. Buyers pay through `orders`. */
 import type { BuyerOption, CallOptions } from '../call-options.js';
-import type { Order } from '../tickets/ticket-types.js';
+import type { Order } from '../types/ticket-types.js';
 
 /** Operator calls of the payment service. */
 export interface PaymentsApi {

@@ -2,7 +2,7 @@
 import { PAYMENTS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import { orderFrom } from '../tickets/ticket-results.js';
-import type { Order } from '../tickets/ticket-types.js';
+import type { Order } from '../types/ticket-types.js';
 import type { PaymentsApi, ReconcileOptions, ReconcileProgress } from './payments-api.js';
 import type { ServiceCalls } from './service-calls.js';
 

@@ -8,7 +8,7 @@ import type { CallOptions } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import { CallStream } from '../delivery/call-stream.js';
-import { callWithRetries } from '../delivery/retrying.js';
+import { callWithRetries } from '../retry/retrying.js';
 import type { Placement } from '../routing/placement.js';
 import { ServiceDirectory } from './service-directory.js';
 

@@ -5,7 +5,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { PLACEMENT } from '../../proto/services.js';
 import type { ClientContext } from '../context.js';
-import type { Deadline } from '../delivery/deadline.js';
+import type { Deadline } from '../retry/deadline.js';
 import type { Placement } from '../routing/placement.js';
 
 /** A call that finds the list older than this refreshes it in the background. An idle client does not refresh it. */

@@ -4,7 +4,7 @@
  */
 import type { RailkvError } from '../../proto/errors.js';
 import { readLeaderHint } from '../../proto/leader-hint.js';
-import type { Route } from '../admin/cluster-types.js';
+import type { Route } from './cluster-types.js';
 import type { NodeDirectory } from './node-directory.js';
 import type { RouteCache } from './route-cache.js';
 

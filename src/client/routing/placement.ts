@@ -5,11 +5,11 @@ import type { pb } from '../../proto/index.js';
 import { compareKeys, PLACEMENT_GROUP } from '../../proto/keys.js';
 import { type Method, PLACEMENT } from '../../proto/services.js';
 import { levelFromWire } from '../../proto/versions.js';
-import { clusterFrom, routeFrom } from '../admin/cluster-results.js';
-import type { Cluster, Route } from '../admin/cluster-types.js';
 import type { ClientContext } from '../context.js';
-import type { Deadline } from '../delivery/deadline.js';
-import { callWithRetries, isTransient } from '../delivery/retrying.js';
+import type { Deadline } from '../retry/deadline.js';
+import { callWithRetries, isTransient } from '../retry/retrying.js';
+import { clusterFrom, routeFrom } from './cluster-results.js';
+import type { Cluster, Route } from './cluster-types.js';
 
 /** Nodes serve these reads from memory, so a node that takes longer is unhealthy. */
 const READ_ATTEMPT_MS = 1_500;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareKeys, inRange } from '../../proto/keys.js';
-import type { Route } from '../admin/cluster-types.js';
+import type { Route } from './cluster-types.js';
 import { RouteCache } from './route-cache.js';
 
 const FOREVER = 1_000_000;

@@ -4,7 +4,7 @@
  */
 import { compareEpochs } from '../../proto/epoch.js';
 import { RangeMap } from '../../proto/range-map.js';
-import type { Route } from '../admin/cluster-types.js';
+import type { Route } from './cluster-types.js';
 
 interface CachedRoute {
   readonly route: Route;

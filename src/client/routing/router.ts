@@ -5,12 +5,12 @@
 import { RailkvError } from '../../proto/errors.js';
 import { decodeKey, inRange, SPACE_LINES } from '../../proto/keys.js';
 import { PLACEMENT } from '../../proto/services.js';
-import { routeFrom } from '../admin/cluster-results.js';
-import type { Route } from '../admin/cluster-types.js';
 import type { ClientContext } from '../context.js';
-import { Backoff } from '../delivery/backoff.js';
-import type { Deadline } from '../delivery/deadline.js';
-import { isTransient } from '../delivery/retrying.js';
+import { Backoff } from '../retry/backoff.js';
+import type { Deadline } from '../retry/deadline.js';
+import { isTransient } from '../retry/retrying.js';
+import { routeFrom } from './cluster-results.js';
+import type { Route } from './cluster-types.js';
 import type { Placement } from './placement.js';
 import type { Session } from './session.js';
 

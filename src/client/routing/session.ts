@@ -3,7 +3,7 @@
  * ranges that came from splits.
  */
 import { overlaps } from '../../proto/range-map.js';
-import type { Route } from '../admin/cluster-types.js';
+import type { Route } from './cluster-types.js';
 
 /** The version of a range that was never split and did not come from a split. */
 const FIRST_RANGE_VERSION = 1;

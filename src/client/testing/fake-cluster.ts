@@ -15,7 +15,7 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
-import { abortReason } from '../delivery/deadline.js';
+import { abortReason } from '../retry/deadline.js';
 import type { VirtualClock } from './virtual-clock.js';
 
 /**

@@ -9,9 +9,9 @@ import type { CommandBody } from '../delivery/command.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
 import type { HoldOptions } from '../ledger/ledger-api.js';
+import type { BuyRequest, Order, Passenger, RunKey, Trip, TripChoice } from '../types/ticket-types.js';
 import type { Search } from './search.js';
 import { orderFrom } from './ticket-results.js';
-import type { BuyRequest, Order, Passenger, RunKey, Trip, TripChoice } from './ticket-types.js';
 
 export type OrderOptions = CommandOptions & BuyerOption;
 

@@ -3,7 +3,7 @@
  * parts, whose stations the driver merges.
  */
 import type { pb } from '../../proto/index.js';
-import type { LineRegistration, Station } from './ticket-types.js';
+import type { LineRegistration, Station } from '../types/ticket-types.js';
 
 /** The placement driver's limit on lines per message. */
 const LINES_MAX = 256;

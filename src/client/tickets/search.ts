@@ -8,10 +8,9 @@ import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import type { ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
-import type { Deadline } from '../delivery/deadline.js';
 import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';
+import type { Deadline } from '../retry/deadline.js';
 import type { Placement } from '../routing/placement.js';
-import { offerFrom, stationLinesFrom } from './ticket-results.js';
 import type {
   Offer,
   SearchRequest,
@@ -19,7 +18,8 @@ import type {
   Station,
   StationLines,
   UnansweredLine,
-} from './ticket-types.js';
+} from '../types/ticket-types.js';
+import { offerFrom, stationLinesFrom } from './ticket-results.js';
 
 /**
  * The maximum number of prefix matches per name in a wider search. Each pair of stations costs a query to every line that serves

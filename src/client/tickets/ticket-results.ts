@@ -3,7 +3,6 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { AsOf } from '../call-options.js';
 import { asOfFrom } from '../delivery/reads.js';
-import { ledgerFieldsFrom } from '../orders/money-results.js';
 import type {
   ClassInventory,
   Coach,
@@ -21,7 +20,8 @@ import type {
   StopTime,
   StopUse,
   Ticket,
-} from './ticket-types.js';
+} from '../types/ticket-types.js';
+import { ledgerFieldsFrom } from './money-results.js';
 
 type Maybe<T> = T | null | undefined;
 

@@ -5,7 +5,7 @@ import { lineKey, prefixEnd, trainKey } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { addressOf } from '../testing/fake-cluster.js';
 import { PURCHASE, type TestClient, testClient } from '../testing/test-client.js';
-import type { RunSummary } from './ticket-types.js';
+import type { RunSummary } from '../types/ticket-types.js';
 
 const STATIONS: Readonly<Record<string, readonly pb.StationLines.$Properties[]>> = {
   北京南: [{ station: { code: 'VNP', name: '北京南' }, lines: ['jinghu', 'jingjin'] }],

@@ -16,10 +16,6 @@ import type { Commands, ResultMapping } from '../delivery/commands.js';
 import type { Reads } from '../delivery/reads.js';
 import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
-import { type OrderCommands, requireOrderAddress } from './order-commands.js';
-import { registrationBatches } from './registration-batches.js';
-import type { Search } from './search.js';
-import { lineFrom, orderFrom, publishFrom, runDetailFrom, runSummaryFrom } from './ticket-results.js';
 import type {
   BuyRequest,
   HoldRequest,
@@ -35,7 +31,11 @@ import type {
   SearchResult,
   Settlement,
   StationLines,
-} from './ticket-types.js';
+} from '../types/ticket-types.js';
+import { type OrderCommands, requireOrderAddress } from './order-commands.js';
+import { registrationBatches } from './registration-batches.js';
+import type { Search } from './search.js';
+import { lineFrom, orderFrom, publishFrom, runDetailFrom, runSummaryFrom } from './ticket-results.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
 

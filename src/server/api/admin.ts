@@ -10,10 +10,10 @@ import { encodeConfiguration, encodeMembers } from '../../store/state/group-meta
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import { outboxStats } from '../host/node/node-stats.js';
 import type { Vitals } from '../host/node-config.js';
+import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../host/peers/lost-nodes.js';
 import { waitForApplied } from '../host/peers/wait-for-applied.js';
 import type { HostedReplica } from '../host/replica/hosted-replica.js';
 import type { AdminService } from '../node-api.js';
-import { lostNodesOf, recoveriesOf, recoveryEpochOf } from '../recovery/lost-nodes.js';
 import { recoverReplicas } from '../recovery/recover-replicas.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { changeGroup } from './group-change.js';

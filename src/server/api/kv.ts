@@ -1,6 +1,6 @@
 /** The read methods of the key-value service. Writes are commands, and go through the tickets service. */
 import { pb } from '../../proto/index.js';
-import { kvScan, missingKvScan } from '../../store/tickets/keys/plain-scan.js';
+import { kvScan, missingKvScan } from '../../store/tickets/reads/plain-scan.js';
 import { kvGet, missingKvGet } from '../../store/tickets/reads/reads.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { KvService } from '../node-api.js';

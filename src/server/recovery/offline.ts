@@ -5,9 +5,9 @@
 import type { GroupId } from '../../raft/ids.js';
 import type { NodeStore } from '../../store/node-store.js';
 import { NO_CONFIGURATION } from '../../store/state/group-meta.js';
+import { lostNodesOf, recoveryEpochOf } from '../host/peers/lost-nodes.js';
 import { encodeRecoveryContext } from '../host/replica/hosted-replica.js';
 import { encodeConfChange } from '../host/replica/raft-codec.js';
-import { lostNodesOf, recoveryEpochOf } from './lost-nodes.js';
 import type { RecoveryPlan } from './plan.js';
 import type { Survey, SurveyedNode, SurveyedReplica } from './survey.js';
 

@@ -12,9 +12,9 @@ import type { Env } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../raft/ids.js';
 import type { Entry, HardState } from '../../raft/message.js';
-import type { Holding } from '../directory/reclaimer.js';
 import type { Engine, Op } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
+import type { Holding } from '../reclaimer.js';
 import { GroupPart, newRecord } from './batch-composer.js';
 import { GroupLog } from './group-log.js';
 import {

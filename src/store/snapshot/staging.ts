@@ -10,9 +10,9 @@ import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
 import { readU53, verifyChecksum, withChecksum, writeU53 } from '../checksum.js';
-import type { Holding } from '../directory/reclaimer.js';
 import type { Engine, Op, Pair } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
+import type { Holding } from '../reclaimer.js';
 import { scanAll } from '../scan-all.js';
 import { decodeGroupMeta, encodeGroupMeta, type GroupMeta } from '../state/group-meta.js';
 import {

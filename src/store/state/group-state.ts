@@ -12,7 +12,6 @@ import { withChecksum } from '../checksum.js';
 import type { Engine, Op } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
 import { costOf, inSlices, WRITE_SLICE } from '../slices.js';
-import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from '../snapshot/snapshot-export.js';
 import { StoreError } from '../store-error.js';
 import type { BucketId, PagedStore, RowKey, Rows } from './bucket.js';
 import type { BucketDigest } from './bucket-digest.js';
@@ -32,6 +31,7 @@ import {
 } from './physical-key.js';
 import { readBucket, storedDigest, storedValue } from './read-bucket.js';
 import { type BucketChanges, RowsView } from './rows-view.js';
+import { exportChunks, type PinnedSnapshot, pinSnapshot, scrubGroup } from './snapshot-export.js';
 
 /** The metadata fields that a checkpoint may change. */
 export type MetaChange = Partial<

@@ -25,12 +25,12 @@ import { applyCommand } from './commands/apply-command.js';
 import type { Applying } from './commands/applying.js';
 import { commandPlainKey, commandRun } from './commands/command.js';
 import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
-import { clarifyRefusal, refusal } from './commands/refusals.js';
+import { expireDue } from './commands/holds.js';
 import { EntryEvents } from './entry-events.js';
 import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
-import { expireDue } from './orders/holds.js';
 import { heldUntilMs } from './orders/order.js';
-import { mayTravel } from './runs/run-plan.js';
+import { clarifyRefusal, refusal } from './refusals.js';
+import { mayTravel } from './run-plan.js';
 import { type SplitRows, TicketState, type TicketStateParts } from './ticket-state.js';
 
 export class TicketMachine implements StateMachine<pb.Answer.$Properties> {

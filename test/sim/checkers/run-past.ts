@@ -1,6 +1,6 @@
 /** Each run's past: seats free, held and sold per class and segment as of every position of the log, and the instants at which too
  *  few seats were left for a party. What reads and unrecorded refusals are judged by. */
-import type { RunDetail } from '../../../src/client/tickets/ticket-types.js';
+import type { RunDetail } from '../../../src/client/types/ticket-types.js';
 import type { Books } from './books.js';
 import type { CanonEntry, CanonListener } from './canon.js';
 

@@ -1,6 +1,6 @@
 /** Members, ack quorums and leaders that an operator changes in the middle of everything else. A change strikes when a leader takes
  *  it up; one that is refused before is drawn again, for the group as it is then. */
-import type { GroupChange } from '../../../src/client/admin/cluster-types.js';
+import type { GroupChange } from '../../../src/client/routing/cluster-types.js';
 import { type Carriers, ChangeDrawer } from '../members.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 

@@ -1,7 +1,7 @@
 /** Sells on a train of its own at a price, and is the bank of who buys there. Says what a payment service says, twice, late and after
  *  the buyer has changed his mind; at the end nothing may be open or owed, and each order knows what came in for it, to the cent. */
 import type { RailkvClient } from '../../../src/client/api.js';
-import type { Order } from '../../../src/client/tickets/ticket-types.js';
+import type { Order } from '../../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';

@@ -1,6 +1,6 @@
 /** What clients ask and what they are told, as `call` and `return` events carry it in `detail`. */
 import type { AsOf, ReadLevel } from '../../../src/client/call-options.js';
-import type { Order, RunDetail, RunKey } from '../../../src/client/tickets/ticket-types.js';
+import type { Order, RunDetail, RunKey } from '../../../src/client/types/ticket-types.js';
 
 export interface TripOf {
   readonly run: RunKey;

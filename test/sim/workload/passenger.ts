@@ -2,7 +2,7 @@
  *  and remembers what it has to settle. */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { ReadLevel } from '../../../src/client/call-options.js';
-import type { Order, RunKey } from '../../../src/client/tickets/ticket-types.js';
+import type { Order, RunKey } from '../../../src/client/types/ticket-types.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { keyScope, type Operation, type Outcome, runScope } from './operation.js';

@@ -2,7 +2,7 @@
  *  bank is busy and slow, loses answers and webhooks, and ends; so do the services. PaidIsKept: in the end the bank has what the orders
  *  say, to the cent, nothing is owed, and nobody has a ticket without having paid. */
 import type { RailkvClient } from '../../../src/client/api.js';
-import type { Order } from '../../../src/client/tickets/ticket-types.js';
+import type { Order } from '../../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { HttpSend } from '../../../src/services/http-exchange.js';

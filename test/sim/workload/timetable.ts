@@ -1,6 +1,6 @@
 /** The small railway of a simulation: few seats, so that the last one is fought for; a hot train that nearly everybody wants; a
  *  train that is only bought outright, whose history a search can judge; segments that overlap. */
-import type { LineRegistration, RunKey, RunPlan } from '../../../src/client/tickets/ticket-types.js';
+import type { LineRegistration, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
 import { SeededRandom } from '../seeded-random.js';
 
 export const CLASS = 'second';

@@ -3,8 +3,8 @@ import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { recoveriesToWire } from '../../../shard/recoveries.js';
 import type { NodeStore } from '../../../store/node-store.js';
-import { recoveriesOf } from '../../recovery/lost-nodes.js';
 import type { NodeView } from '../node-view.js';
+import { recoveriesOf } from '../peers/lost-nodes.js';
 import { listensAt } from '../peers/peer-addresses.js';
 
 export interface ReportedNode extends NodeView {

@@ -12,7 +12,7 @@ import { type DriverTurn, PlacementDriver } from '../../../shard/driver/placemen
 import type { LatestReports } from '../../../shard/driver/reports.js';
 import type { PlacementAnswer } from '../../../shard/placement-answer.js';
 import type { NodeStore } from '../../../store/node-store.js';
-import { recoveriesOf } from '../../recovery/lost-nodes.js';
+import { recoveriesOf } from '../peers/lost-nodes.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
 import { type PlacementNode, type PlacementReplica, proposePlacement } from './placement-proposals.js';
 

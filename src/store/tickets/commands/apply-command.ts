@@ -10,8 +10,8 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { plainRequestRow, plainRouteKey, requestRow } from '../buckets.js';
 import type { KeyStore } from '../keys/key-store.js';
-import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from '../keys/plain-commands.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
+import { type Result, refuse, refuseForgotten, refuseUnrecorded } from '../refusals.js';
 import { keepUntil, type RequestRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand } from './applying.js';
@@ -21,8 +21,8 @@ import { report } from './ledger-commands.js';
 import { publish, setSale } from './operator-commands.js';
 import { endHold, refund } from './order-commands.js';
 import { getOutcome, recordAnswer, recordedAnswer } from './outcomes.js';
+import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
 import { purchase } from './purchase.js';
-import { type Result, refuse, refuseForgotten, refuseUnrecorded } from './refusals.js';
 
 /** The run or key store that records a command's request id, and a function that gives the row key for a request id. */
 type Home =

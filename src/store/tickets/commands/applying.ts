@@ -1,8 +1,8 @@
 /** The context in which a command is applied: its sender, the effective time and the log position. */
 
 import type { EntryEvents } from '../entry-events.js';
+import type { CommandHash } from '../requests/command-hash.js';
 import type { TicketState } from '../ticket-state.js';
-import type { CommandHash } from './command-hash.js';
 
 /** The context that all commands of an entry share. */
 export interface Applying {

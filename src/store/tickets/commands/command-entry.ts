@@ -13,8 +13,8 @@ import {
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
+import { type CommandHash, commandHash } from '../requests/command-hash.js';
 import { commandProblem, commandRun } from './command.js';
-import { type CommandHash, commandHash } from './command-hash.js';
 import { dropLedger } from './ledger-rules.js';
 import { dropStopRules, isOfLongRun } from './plan-rules.js';
 import { PurchaseColumns, readPurchases } from './purchase-columns.js';

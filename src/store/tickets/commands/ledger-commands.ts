@@ -12,12 +12,12 @@ import { BACK, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from '../orders
 import { orderState } from '../orders/order.js';
 import { CHANGES, recordDelivery } from '../orders/order-history.js';
 import { type OrderEvent, transitionFor } from '../orders/order-states.js';
-import { applyStep, changed } from '../orders/order-steps.js';
+import { type Result, refuse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { findOrder, isRecord, show } from './order-commands.js';
-import { type Result, refuse } from './refusals.js';
+import { applyStep, changed } from './order-steps.js';
 
 export function report(at: Applying, caller: string, run: Run, command: pb.Command.$Properties): Result {
   const record = findOrder(at, caller, run, reportOf(command)?.order);

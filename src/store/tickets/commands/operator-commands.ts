@@ -2,10 +2,10 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import { type Result, refuse } from '../refusals.js';
 import type { Run } from '../runs/run.js';
 import type { ApplyingCommand } from './applying.js';
 import { runNotFound } from './purchase.js';
-import { type Result, refuse } from './refusals.js';
 
 /** Publishing the same plan again succeeds and changes nothing. A different plan for the same run is rejected. */
 export function publish(at: ApplyingCommand, run: Run, plan: pb.Publish.$Properties): Result {

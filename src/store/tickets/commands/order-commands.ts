@@ -3,16 +3,16 @@
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { requestRow } from '../buckets.js';
-import { expireHold } from '../orders/holds.js';
 import { debtOf, PAID, sumOf } from '../orders/money.js';
 import { describeOrder, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
-import { applyStep } from '../orders/order-steps.js';
+import { type Result, refuse } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand } from './applying.js';
+import { expireHold } from './holds.js';
+import { applyStep } from './order-steps.js';
 import { runNotFound } from './purchase.js';
-import { type Result, refuse } from './refusals.js';
 
 /** Returns the caller's order, after expiring it if it is an overdue hold. Returns a refusal if there is no such order. */
 export function findOrder(

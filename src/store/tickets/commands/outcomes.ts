@@ -4,10 +4,10 @@ import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import { describeOrder, recordedPart, stopRulesOf } from '../orders/order.js';
+import { type Result, refusal } from '../refusals.js';
 import { keepUntil, type RequestLog, type RequestRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { ApplyingCommand } from './applying.js';
-import { type Result, refusal } from './refusals.js';
 
 /** @param run the record's run, or undefined for plain keys */
 export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.Answer.$Properties {

@@ -5,16 +5,16 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
-import { expireHold } from '../orders/holds.js';
 import { priceOf } from '../orders/money.js';
 import { describeOrder, HELD, type Order, SOLD } from '../orders/order.js';
 import { CHANGES, startHistory } from '../orders/order-history.js';
+import { type Result, refuse, refuseStopUse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
+import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
-import { mayAlight, mayBoard, type RunPlan } from '../runs/run-plan.js';
 import type { Preference } from '../seats/seat-choice.js';
 import type { Applying, ApplyingCommand } from './applying.js';
-import { type Result, refuse, refuseStopUse } from './refusals.js';
+import { expireHold } from './holds.js';
 
 export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Properties): Result {
   const { plan } = run;

@@ -3,7 +3,7 @@
  * and a payment state. An event without a matching rule changes nothing, and is answered with the current order.
  */
 
-import type { RefusalReason } from '../commands/refusals.js';
+import type { RefusalReason } from '../refusals.js';
 import { CLOSING, DUE, type MoneyState, NO_PRICE, OPEN, PAID, UNPAID } from './money.js';
 import { CANCELLED, EXPIRED, HELD, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
 import { CHANGES, type ChangeKind } from './order-history.js';

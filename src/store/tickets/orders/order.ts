@@ -4,7 +4,7 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
 import { CLOSING_MS } from '../limits.js';
-import type { RunPlan } from '../runs/run-plan.js';
+import type { RunPlan } from '../run-plan.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
 

@@ -1,11 +1,11 @@
 /** The record of one request id and its outcome, in memory and as a row. */
 import { pb } from '../../../proto/index.js';
 import type { RowKey } from '../../state/bucket.js';
-import type { CommandHash } from '../commands/command-hash.js';
 import { damage } from '../damage.js';
 import { ENDED_ORDER_KEPT_MS, NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import { HELD, type Order } from '../orders/order.js';
 import { decodeOrder, encodeOrder } from '../orders/order-row.js';
+import type { CommandHash } from './command-hash.js';
 
 export type Outcome =
   | { readonly kind: 'order'; readonly order: Order }

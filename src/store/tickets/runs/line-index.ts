@@ -11,7 +11,7 @@ import { matchesTrainLoosely } from '../../../proto/train-names.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
 import { dueRow, runBucket } from '../buckets.js';
 import { hasTasks, NO_TASKS, type Tally } from '../orders/outbox.js';
-import { type Stop, stopsOf, tripsBetween } from './run-plan.js';
+import { type Stop, stopsOf, tripsBetween } from '../run-plan.js';
 
 export interface Pattern {
   readonly stops: readonly Stop[];

@@ -26,10 +26,10 @@ import { RecordRow, textsOf } from '../requests/record-row.js';
 import { isOrder } from '../requests/request-record.js';
 import { RequestTable } from '../requests/request-table.js';
 import { RunIndex } from '../requests/run-index.js';
+import { RunPlan } from '../run-plan.js';
 import { Inventory } from '../seats/inventory.js';
 import { decodeTaken } from '../seats/inventory-row.js';
 import { Run } from './run.js';
-import { RunPlan } from './run-plan.js';
 
 export interface RunParts {
   readonly store: PagedStore;

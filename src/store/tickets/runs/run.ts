@@ -28,9 +28,9 @@ import {
 import { type GroupOutbox, pendingTasksOf, TASK_BITS } from '../orders/outbox.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
+import { RunPlan } from '../run-plan.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
-import { RunPlan } from './run-plan.js';
 
 /** What a run, each of its stops and each of its coaches take in memory. */
 const RUN_BYTES = 3_000;

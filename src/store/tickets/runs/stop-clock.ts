@@ -3,7 +3,7 @@
  * time zone, but passengers search by the stop's local date. Use it only for reads, because replicas may have different time zone
  * data.
  */
-import type { Stop } from './run-plan.js';
+import type { Stop } from '../run-plan.js';
 
 const DAY_MS = 86_400_000;
 /** UTC offsets change only on a quarter of an hour, so they are cached in slots of that length. */

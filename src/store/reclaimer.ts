@@ -6,8 +6,8 @@
  * disk with its live data, and compacts ranges that are mostly deleted. It works in pieces with long pauses, because sales use
  * the same disk.
  */
-import type { Env } from '../../env/env.js';
-import type { BoundedRange, Engine } from '../engine.js';
+import type { Env } from '../env/env.js';
+import type { BoundedRange, Engine } from './engine.js';
 import { piecesOf } from './range-pieces.js';
 
 /** The key ranges of one owner, and the size of the live data in them. */

@@ -1,12 +1,12 @@
 /** Expires holds. Expiry uses the time in the log entry and never a local clock, so all replicas agree, and no hold expires early. */
 
 import { fail } from '../../../env/invariant.js';
-import type { Applying } from '../commands/applying.js';
 import { ENTRY_DUE_RUNS_MAX, ENTRY_EXPIRES_MAX } from '../limits.js';
+import { HELD, heldUntilMs } from '../orders/order.js';
+import { transitionFor } from '../orders/order-states.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
-import { HELD, heldUntilMs } from './order.js';
-import { transitionFor } from './order-states.js';
+import type { Applying } from './applying.js';
 import { applyStep } from './order-steps.js';
 
 /**

@@ -1,5 +1,5 @@
 /** Cuts a range of keys into pieces of about the same size on disk, without reading it. */
-import type { BoundedRange, Engine } from '../engine.js';
+import type { BoundedRange, Engine } from './engine.js';
 
 /** Yields pieces of about `bytes` in key order. The last has at most twice that size, and an empty range yields none. */
 export async function* piecesOf(

@@ -1,7 +1,7 @@
 /** The reasons for which the state machine refuses a command, and their messages. */
-import type { Reason } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
-import { ORDER_DEBTS_MAX } from '../limits.js';
+import type { Reason } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { ORDER_DEBTS_MAX } from './limits.js';
 
 export type RefusalReason = Extract<
   Reason,

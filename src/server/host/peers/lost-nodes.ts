@@ -11,9 +11,9 @@ import {
   mergeRecoveries,
   type Recovery,
   splitBrainEpoch,
-} from '../../shard/recoveries.js';
-import type { RecoveryRecord } from '../../store/replica-records.js';
-import type { HelloRefusal } from '../peer-transport.js';
+} from '../../../shard/recoveries.js';
+import type { RecoveryRecord } from '../../../store/replica-records.js';
+import type { HelloRefusal } from '../../peer-transport.js';
 
 type Records = ReadonlyMap<number, RecoveryRecord>;
 

@@ -7,10 +7,10 @@ import { verifyChecksum } from '../checksum.js';
 import type { Engine, EngineSnapshot } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
 import { scanAll } from '../scan-all.js';
-import { decodeGroupMeta, encodeConfiguration, encodeMembers, type GroupMeta } from '../state/group-meta.js';
-import { metaKey, ownedSpans, TABLE_DIGESTS, TABLE_ROWS, tableRange } from '../state/physical-key.js';
-import { StateVerifier } from '../state/state-verifier.js';
 import { StoreError } from '../store-error.js';
+import { decodeGroupMeta, encodeConfiguration, encodeMembers, type GroupMeta } from './group-meta.js';
+import { metaKey, ownedSpans, TABLE_DIGESTS, TABLE_ROWS, tableRange } from './physical-key.js';
+import { StateVerifier } from './state-verifier.js';
 
 /** A checkpoint that can be exported while the group keeps running. Release it once no receiver can ask for it any more. */
 export interface PinnedSnapshot {

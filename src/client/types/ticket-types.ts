@@ -1,6 +1,6 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 import type { AsOf, ReadCallOptions } from '../call-options.js';
-import type { FailedNotification, OrderChange, OrderMoney } from '../orders/money-types.js';
+import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
 
 /** Identifies a run: one train on one date of origin. */
 export interface RunKey {

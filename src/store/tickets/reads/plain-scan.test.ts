@@ -6,11 +6,11 @@ import type { GroupState } from '../../state/group-state.js';
 import { KEY_TREE_BUCKET, rowKey } from '../../state/physical-key.js';
 import { append, entries, hard, metaOf, newDisk, newGroup, openNode } from '../../testing/world.js';
 import { plainBucket, plainRow } from '../buckets.js';
+import { nodeRow } from '../keys/key-node.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../limits.js';
 import { T0 } from '../testing/commands.js';
 import { encodeEntry, newCache, newMachine, WHOLE_RANGE } from '../testing/replica.js';
 import type { TicketMachine } from '../ticket-machine.js';
-import { nodeRow } from './key-node.js';
 import { kvScan } from './plain-scan.js';
 
 /** A group of plain keys over a real store. */

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { pb } from '../../../proto/index.js';
-import { requestRow } from '../buckets.js';
-import { follow, getOutcome, publish, purchase, T0 } from '../testing/commands.js';
-import { Replica } from '../testing/replica.js';
+import { pb } from '../../proto/index.js';
+import { requestRow } from './buckets.js';
 import { STORED_MESSAGES } from './refusals.js';
+import { follow, getOutcome, publish, purchase, T0 } from './testing/commands.js';
+import { Replica } from './testing/replica.js';
 
 describe('the message of a refusal', () => {
   it('is stored with the same text as in the released versions', () => {

@@ -4,11 +4,11 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { BoundedRange, Engine } from '../engine.js';
-import { LevelDisk } from '../level/level-disk.js';
-import { testEnv } from '../testing/world.js';
+import type { BoundedRange, Engine } from './engine.js';
+import { LevelDisk } from './level/level-disk.js';
 import { piecesOf } from './range-pieces.js';
 import { type Holding, Reclaimer } from './reclaimer.js';
+import { testEnv } from './testing/world.js';
 
 const MIB = 1 << 20;
 const ROW_BYTES = 16 << 10;

@@ -4,13 +4,22 @@
  */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
-import type { Applying } from '../commands/applying.js';
+import { CLOSING, type MoneyState, OPEN } from '../orders/money.js';
+import {
+  addsUp,
+  EXPIRED,
+  HELD,
+  isLive,
+  type Order,
+  REFUNDED,
+  SOLD,
+  type TicketStatus,
+} from '../orders/order.js';
+import { type ChangeKind, recordChange, startHistory } from '../orders/order-history.js';
+import type { Step } from '../orders/order-states.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
-import { CLOSING, type MoneyState, OPEN } from './money.js';
-import { addsUp, EXPIRED, HELD, isLive, type Order, REFUNDED, SOLD, type TicketStatus } from './order.js';
-import { type ChangeKind, recordChange, startHistory } from './order-history.js';
-import type { Step } from './order-states.js';
+import type { Applying } from './applying.js';
 
 interface Details {
   /** The positions of the affected tickets. If absent, all are affected. */

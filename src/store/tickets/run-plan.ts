@@ -1,8 +1,8 @@
 /** The decoded, immutable plan of a run: its stops, its times and the seats of each class. */
 
-import { fail } from '../../../env/invariant.js';
-import { pb } from '../../../proto/index.js';
-import { SeatLayout } from '../seats/seat-layout.js';
+import { fail } from '../../env/invariant.js';
+import { pb } from '../../proto/index.js';
+import { SeatLayout } from './seats/seat-layout.js';
 
 export interface Stop {
   readonly station: string;

@@ -1,9 +1,9 @@
 /** Commands on plain keys. Values are arbitrary bytes, except that a decrement needs a decimal integer. */
 import { pb } from '../../../proto/index.js';
 import { plainRow } from '../buckets.js';
-import type { ApplyingCommand } from '../commands/applying.js';
-import { type Result, refuse } from '../commands/refusals.js';
-import type { KeyStore } from './key-store.js';
+import type { KeyStore } from '../keys/key-store.js';
+import { type Result, refuse } from '../refusals.js';
+import type { ApplyingCommand } from './applying.js';
 
 const INTEGER = /^-?\d{1,16}$/;
 

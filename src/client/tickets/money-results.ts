@@ -1,8 +1,8 @@
 /** Decodes an order's payment, refund and notification fields, and validates the numbers that ledger commands send. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import type { Order } from '../tickets/ticket-types.js';
-import type { FailedNotification, OrderChange, OrderMoney, RefundRecord } from './money-types.js';
+import type { FailedNotification, OrderChange, OrderMoney, RefundRecord } from '../types/money-types.js';
+import type { Order } from '../types/ticket-types.js';
 
 type LedgerFields = Pick<Order, 'money' | 'changes' | 'told' | 'untold'>;
 

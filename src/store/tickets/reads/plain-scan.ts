@@ -6,12 +6,12 @@ import type { BucketId, RowKey } from '../../state/bucket.js';
 import { componentEnd } from '../../state/physical-key.js';
 import type { RowsView } from '../../state/rows-view.js';
 import { plainKeyOfRow, plainRouteKey, plainRow } from '../buckets.js';
+import { type FoundKey, type KeyPage, type Stretch, scanHashBuckets } from '../keys/hash-bucket-scan.js';
+import { bytesOf, treeKeyOf } from '../keys/key-store.js';
+import type { KeyTree } from '../keys/key-tree.js';
 import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
-import { limitOf } from '../reads/reads.js';
 import type { TicketMachine } from '../ticket-machine.js';
-import { type FoundKey, type KeyPage, type Stretch, scanHashBuckets } from './hash-bucket-scan.js';
-import { bytesOf, treeKeyOf } from './key-store.js';
-import type { KeyTree } from './key-tree.js';
+import { limitOf } from './reads.js';
 
 /** After every row of a plain key. */
 const ROWS_END: RowKey = 'l';
