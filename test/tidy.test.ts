@@ -1,7 +1,7 @@
 /** The rules of the house that a program can check. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { projectRoot } from './cluster/project-root.js';
 
@@ -13,6 +13,62 @@ const tracked = execFileSync('git', ['ls-files', '-co', '--exclude-standard'], {
   .filter((path) => path !== '' && !path.startsWith('src/proto/generated/'));
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 const sources = tracked.filter((path) => /^(src|test|bench|examples)\/.*\.ts$/.test(path));
+
+type Edge = readonly [from: string, to: string];
+
+/** Lists the imports between the files of src, including type-only imports. Tests and their fakes are left out. */
+function importsOfProduct(): Edge[] {
+  return sources
+    .filter((path) => path.startsWith('src/') && !/\.test\.ts$|\/testing\//.test(path))
+    .flatMap((path) =>
+      [...read(path).matchAll(/(?:from |import |import\()'(\.[^']*)\.js'/g)].map(
+        ([, target]): Edge => [path, posix.join(posix.dirname(path), `${target}.ts`)],
+      ),
+    );
+}
+
+/** Maps an import to the two sibling folders that it connects. An import between a folder and a file beside it connects none. */
+function betweenFolders([from, to]: Edge): Edge[] {
+  const source = posix.dirname(from).split('/');
+  const target = posix.dirname(to).split('/');
+  const fork = source.findIndex((name, at) => name !== target[at]);
+  if (fork < 0 || fork >= target.length) return [];
+  return [[source.slice(0, fork + 1).join('/'), target.slice(0, fork + 1).join('/')]];
+}
+
+/** Returns the cycles that a depth-first search finds, each as `a -> b -> a`. */
+function cyclesIn(edges: readonly Edge[]): string[] {
+  const targets = new Map<string, Set<string>>();
+  for (const [from, to] of edges) targets.set(from, (targets.get(from) ?? new Set<string>()).add(to));
+  const cycles: string[] = [];
+  const visited = new Set<string>();
+  const visit = (name: string, trail: readonly string[]): void => {
+    if (trail.includes(name)) cycles.push([...trail.slice(trail.indexOf(name)), name].join(' -> '));
+    if (visited.has(name)) return;
+    visited.add(name);
+    for (const next of targets.get(name) ?? []) visit(next, [...trail, name]);
+  };
+  for (const name of targets.keys()) visit(name, []);
+  return cycles;
+}
+
+describe('the imports of src', () => {
+  const imports = importsOfProduct();
+
+  it('form no cycle between files', () => {
+    expect(cyclesIn(imports)).toEqual([]);
+  });
+
+  it('form no cycle between sibling folders', () => {
+    expect(cyclesIn(imports.flatMap(betweenFolders))).toEqual([]);
+  });
+
+  it('would form both kinds of cycle if a low layer imported a high one', () => {
+    const upward: Edge[] = [...imports, ['src/env/env.ts', 'src/server/node.ts']];
+    expect(cyclesIn(upward)).not.toEqual([]);
+    expect(cyclesIn(upward.flatMap(betweenFolders))).not.toEqual([]);
+  });
+});
 
 describe('the house', () => {
   it('has sources to check', () => {

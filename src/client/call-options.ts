@@ -76,3 +76,14 @@ export interface Position {
   /** The index of the log entry. */
   readonly index: number;
 }
+
+/** Options for a `ledger.hold` whose `requestId` the caller chose. */
+export interface HoldOptions {
+  /**
+   * Declares that no other attempt with this id is in progress. The leader may then return SOLD_OUT from memory, without a log entry,
+   * which leaves the id unused. An id that already has an order is never rejected that way.
+   */
+  readonly soleAttempt?: boolean;
+  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning that order as it was when it was placed. */
+  readonly failIfRepeated?: boolean;
+}

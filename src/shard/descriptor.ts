@@ -12,7 +12,6 @@ import { NODE_HEALTHS, NODE_STATES, type NodeHealth, type NodeState } from '../p
 import type { KeyRange } from '../proto/range-map.js';
 import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
-import { reservationFromWire, type SplitReservation } from './split-placement.js';
 
 /** The group that the bootstrap creates for all plain keys. */
 export const PLAIN_GROUP: GroupId = 1;
@@ -50,6 +49,16 @@ export interface PlacedReplica {
   readonly replica: ReplicaId;
   readonly node: string;
   readonly learner: boolean;
+}
+
+/**
+ * A group id that is reserved for the child of a split. It is valid while the parent is at this rangeVersion. At most one split
+ * per rangeVersion takes effect, so the id is used at most once.
+ */
+export interface SplitReservation {
+  readonly key: Uint8Array;
+  readonly child: GroupId;
+  readonly rangeVersion: number;
 }
 
 export interface PlacedGroup {
@@ -227,3 +236,14 @@ export const encodeGroup = (group: PlacedGroup): Uint8Array =>
 export const decodeNode = (bytes: Uint8Array): PlacedNode => nodeFromWire(pb.NodeDescriptor.decode(bytes));
 export const decodeGroup = (bytes: Uint8Array): PlacedGroup =>
   groupFromWire(pb.GroupDescriptor.decode(bytes));
+
+export function reservationFromWire(
+  wire: pb.SplitReservation.$Properties | null | undefined,
+): SplitReservation | undefined {
+  if (!wire) return undefined;
+  return {
+    key: Uint8Array.from(wire.key ?? []),
+    child: wire.child ?? 0,
+    rangeVersion: wire.rangeVersion ?? 0,
+  };
+}

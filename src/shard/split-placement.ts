@@ -9,16 +9,6 @@ import { compareEnds, isEmptyRange, type KeyRange } from '../proto/range-map.js'
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 
-/**
- * A group id that is reserved for the child of a split. It is valid while the parent is at this rangeVersion. At most one split
- * per rangeVersion takes effect, so the id is used at most once.
- */
-export interface SplitReservation {
-  readonly key: Uint8Array;
-  readonly child: GroupId;
-  readonly rangeVersion: number;
-}
-
 /** The child that a group's most recent split created. */
 export interface SplitBirth {
   readonly child: GroupId;
@@ -134,15 +124,4 @@ function birthFromWire(wire: pb.SplitBirth.$Properties | null | undefined): Spli
   const distinct = new Set(replicas.map(({ replica }) => replica)).size === replicas.length;
   if (!whole || !distinct || (wire.child ?? 0) === 0) return undefined;
   return { child: wire.child ?? 0, range, replicas, rangeVersion: wire.rangeVersion ?? 0 };
-}
-
-export function reservationFromWire(
-  wire: pb.SplitReservation.$Properties | null | undefined,
-): SplitReservation | undefined {
-  if (!wire) return undefined;
-  return {
-    key: Uint8Array.from(wire.key ?? []),
-    child: wire.child ?? 0,
-    rangeVersion: wire.rangeVersion ?? 0,
-  };
 }

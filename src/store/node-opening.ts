@@ -1,5 +1,6 @@
 /** Opens a data directory: checks its identity, verifies both databases, and finishes operations that a crash interrupted. */
 
+import type { Env } from '../env/env.js';
 import { fail } from '../env/invariant.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
 import { withFatalReads } from './directory/fatal-reads.js';
@@ -14,7 +15,6 @@ import { startLog } from './log/log-start.js';
 import { LogStore } from './log/log-store.js';
 import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
 import { type GroupFindings, judge, type RecoveredReplica } from './node-recovery.js';
-import type { NodeParts, OpenOptions } from './node-store.js';
 import { decodeDamage, decodeRecovery, decodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { decodeIntent, installRows, type SnapshotIntent } from './snapshot/snapshot-install.js';
 import { readStaged, type Staged, Staging, stagedGroups } from './snapshot/staging.js';
@@ -23,6 +23,30 @@ import { metadataOf } from './state/snapshot-export.js';
 import { recoverMetas } from './state/state-recovery.js';
 import { StateStore } from './state/state-store.js';
 import { StoreError } from './store-error.js';
+
+export interface OpenOptions {
+  readonly cluster: string;
+  readonly node: string;
+  readonly env: Env;
+  readonly limits?: Partial<StoreLimits>;
+}
+
+export interface NodeParts {
+  readonly disk: Disk;
+  readonly env: Env;
+  readonly limits: StoreLimits;
+  readonly identity: OpenIdentity;
+  readonly slots: SlotFile;
+  readonly peerBootIds: PeerBootIds;
+  readonly engines: readonly Engine[];
+  readonly log: LogStore;
+  readonly state: StateStore;
+  readonly staging: Staging;
+  readonly tombstones: Map<GroupId, ReplicaId>;
+  readonly damaged: Set<GroupId>;
+  readonly recoveries: Map<GroupId, RecoveryRecord>;
+  readonly replicas: readonly RecoveredReplica[];
+}
 
 export async function openParts(disk: Disk, options: OpenOptions, limits: StoreLimits): Promise<NodeParts> {
   const { identity, file } = await readIdentity(disk);

@@ -4,29 +4,28 @@
  */
 
 import { die } from '../env/end-process.js';
-import type { Env } from '../env/env.js';
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import type { KeyRange } from '../proto/range-map.js';
 import { RECOVERIES_DIRECTORY_FORMAT } from '../proto/versions.js';
 import type { GroupId, LogIndex, ReplicaId } from '../raft/ids.js';
 import { DirectoryWatch } from './directory/directory-watch.js';
-import { createIdentity, type NodeIdentity, type OpenIdentity, readIdentity } from './directory/identity.js';
+import { createIdentity, type NodeIdentity, readIdentity } from './directory/identity.js';
 import { PeerBootIds } from './directory/peer-boot-ids.js';
 import { keepReserve } from './directory/reserve.js';
-import type { Disk, Engine } from './engine.js';
+import type { Disk } from './engine.js';
 import { giveUp, type LogEnd, logEnd, type Takeover, takeOver } from './group-recovery.js';
 import { STORE_LIMITS, type StoreLimits } from './limits.js';
 import { encodeHead, encodeHeadRow, firstChain, HEAD_KEY } from './log/log-layout.js';
 import { startLog } from './log/log-start.js';
 import type { LogStore } from './log/log-store.js';
 import { SLOTS_FILE, SlotFile } from './log/slot-file.js';
-import { openParts } from './node-opening.js';
+import { type NodeParts, type OpenOptions, openParts } from './node-opening.js';
 import type { RecoveredReplica } from './node-recovery.js';
 import { Reclaimer } from './reclaimer.js';
 import { encodeDamage, encodeTombstone, type RecoveryRecord } from './replica-records.js';
 import { encodeIntent, installRows, metaOfHeader } from './snapshot/snapshot-install.js';
-import type { Staged, Staging } from './snapshot/staging.js';
+import type { Staged } from './snapshot/staging.js';
 import { ZERO_DIGEST } from './state/digest.js';
 import type { GroupMeta, GroupSeed } from './state/group-meta.js';
 import { type SplitRequest, split } from './state/group-split.js';
@@ -48,30 +47,6 @@ export type Refusal =
 export type StageResult = { readonly kind: 'staged'; readonly staged: Staged } | Refusal;
 export type InstallResult = { readonly kind: 'installed'; readonly meta: GroupMeta } | Refusal;
 export type CreateResult = { readonly kind: 'created'; readonly state: GroupState } | Refusal;
-
-export interface OpenOptions {
-  readonly cluster: string;
-  readonly node: string;
-  readonly env: Env;
-  readonly limits?: Partial<StoreLimits>;
-}
-
-export interface NodeParts {
-  readonly disk: Disk;
-  readonly env: Env;
-  readonly limits: StoreLimits;
-  readonly identity: OpenIdentity;
-  readonly slots: SlotFile;
-  readonly peerBootIds: PeerBootIds;
-  readonly engines: readonly Engine[];
-  readonly log: LogStore;
-  readonly state: StateStore;
-  readonly staging: Staging;
-  readonly tombstones: Map<GroupId, ReplicaId>;
-  readonly damaged: Set<GroupId>;
-  readonly recoveries: Map<GroupId, RecoveryRecord>;
-  readonly replicas: readonly RecoveredReplica[];
-}
 
 export class NodeStore {
   /** The children of splits in progress. Their rows exist before their logs do. */

@@ -5,21 +5,10 @@
  * whether each was applied. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch.
  */
 import type { RailkvError } from '../../proto/errors.js';
-import type { BuyerOption, CallOptions, CommandOptions } from '../call-options.js';
+import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
-
-/** Options for a `ledger.hold` whose `requestId` the caller chose. */
-export interface HoldOptions {
-  /**
-   * Declares that no other attempt with this id is in progress. The leader may then return SOLD_OUT from memory, without a log entry,
-   * which leaves the id unused. An id that already has an order is never rejected that way.
-   */
-  readonly soleAttempt?: boolean;
-  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning that order as it was when it was placed. */
-  readonly failIfRepeated?: boolean;
-}
 
 /**
  * Records payments, refunds and notifications on orders, and consumes the outbox. The outbox is the list of pending tasks that each

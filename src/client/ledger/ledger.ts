@@ -2,6 +2,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { OWED } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import type { HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
 import { amountOf, numberOf } from '../tickets/money-results.js';
@@ -9,7 +10,6 @@ import type { OrderCommands, OrderOptions } from '../tickets/order-commands.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 import type {
   FollowOptions,
-  HoldOptions,
   LedgerApi,
   ListOutboxOptions,
   NotificationResult,

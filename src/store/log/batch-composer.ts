@@ -10,6 +10,7 @@ import type { Entry, HardState } from '../../raft/message.js';
 import type { Op } from '../engine.js';
 import { smallBytes } from '../small-bytes.js';
 import type { GroupLog } from './group-log.js';
+import type { GroupWrite } from './group-write.js';
 import {
   encodeEntry,
   encodeGroupRecord,
@@ -19,7 +20,6 @@ import {
   type GroupRecord,
   type LogStart,
 } from './log-layout.js';
-import type { GroupWrite } from './log-store.js';
 import type { RecordTable } from './record-table.js';
 
 /** A change to apply to an in-memory log once the batch is durable. */

@@ -10,13 +10,13 @@
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
-import type { GroupId, LogIndex, ReplicaId, Term } from '../../raft/ids.js';
-import type { Entry, HardState } from '../../raft/message.js';
+import type { GroupId, LogIndex } from '../../raft/ids.js';
 import type { Engine, Op } from '../engine.js';
 import type { StoreLimits } from '../limits.js';
 import type { Holding } from '../reclaimer.js';
 import { GroupPart, newRecord } from './batch-composer.js';
 import { GroupLog } from './group-log.js';
+import type { GroupWrite, StoredRecord } from './group-write.js';
 import {
   ENTRIES,
   encodeHead,
@@ -30,32 +30,6 @@ import {
 } from './log-layout.js';
 import type { RecordTable } from './record-table.js';
 import type { SlotFile } from './slot-file.js';
-
-/** One group's part of a batch. Writes of a group become durable in the order submitted. */
-export interface GroupWrite {
-  readonly group: GroupId;
-  readonly replica: ReplicaId;
-  /** The complete hard state as of these entries, whether it has changed or not. */
-  readonly hardState: HardState;
-  /** May be empty. Existing entries from `entries[0].index` on are deleted in the same batch. */
-  readonly entries: readonly Entry[];
-  /** Empties the log and restarts it at this position, before `entries` are appended. This is the last step of a snapshot install. */
-  readonly reset?: { readonly index: LogIndex; readonly term: Term };
-  /** Discards the entries up to this index, which must not exceed the applied index of the last checkpoint. */
-  readonly compactTo?: LogIndex;
-  /** The replica's new id from this write on, after a recovery from lost quorum. */
-  readonly becomes?: ReplicaId;
-  /** Records to write in the same batch. */
-  readonly records?: readonly StoredRecord[];
-  /** Called once the write is durable. Callbacks run in the order of submission. */
-  readonly done?: () => void;
-}
-
-/** A record that is stored beside a group's log. An undefined value deletes it. */
-export interface StoredRecord {
-  readonly kind: RecordKind;
-  readonly value: Uint8Array | undefined;
-}
 
 /** An internal operation of the store, which is queued in order with the groups' writes. */
 interface Chore {

@@ -23,8 +23,8 @@ import type { ApplyContext, GroupRange, StateMachine } from '../state/state-mach
 import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
 import { applyCommand } from './commands/apply-command.js';
 import type { Applying } from './commands/applying.js';
-import { commandPlainKey, commandRun } from './commands/command.js';
-import { type DecodedCommand, type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
+import { commandPlainKey, commandRun, type DecodedCommand } from './commands/command.js';
+import { type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
 import { expireDue } from './commands/holds.js';
 import { EntryEvents } from './entry-events.js';
 import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';

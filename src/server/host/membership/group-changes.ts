@@ -19,9 +19,10 @@ import type { PeerVersions } from '../peers/peer-versions.js';
 import { encodeMemberContext, type HostedReplica } from '../replica/hosted-replica.js';
 import { beginningAt } from '../replica/siblings.js';
 import { encodeSplitEntry } from '../replica/split-order.js';
+import type { Step } from './change-step.js';
 import { CompletedChanges } from './completed-changes.js';
 import { type GroupChange, namedNodes, targetNode } from './group-change.js';
-import { byMajority, type LeaderView, planChange, type Step, type Votes, votesAfter } from './plan-change.js';
+import { byMajority, type LeaderView, planChange, type Votes, votesAfter } from './plan-change.js';
 import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {

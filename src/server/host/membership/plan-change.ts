@@ -8,11 +8,12 @@
  */
 import { fail } from '../../../env/invariant.js';
 import type { Reason } from '../../../proto/errors.js';
-import type { GroupId, LogIndex, ReplicaId } from '../../../raft/ids.js';
-import type { ConfChange, Configuration } from '../../../raft/message.js';
+import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
+import type { Configuration } from '../../../raft/message.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
+import type { Refused, Step } from './change-step.js';
 import { type GroupChange, namedNodes, targetNode } from './group-change.js';
 import { planSplit, type SplitView } from './plan-split.js';
 
@@ -45,27 +46,6 @@ export interface Votes {
   readonly voters: number;
   readonly ackQuorum: number;
 }
-
-export interface Refused {
-  readonly kind: 'refused';
-  readonly reason: Reason;
-  readonly message: string;
-}
-
-export type Step =
-  | { readonly kind: 'done' }
-  | Refused
-  | {
-      readonly kind: 'propose';
-      readonly changes: ConfChange['changes'];
-      readonly added: readonly Member[];
-      /** 0 leaves the ack quorum unchanged. */
-      readonly ackQuorum: number;
-      readonly doing: string;
-    }
-  | { readonly kind: 'transferLeader'; readonly to: ReplicaId; readonly doing: string }
-  | { readonly kind: 'splitGroup'; readonly key: Uint8Array; readonly child: GroupId; readonly doing: string }
-  | { readonly kind: 'wait'; readonly doing: string };
 
 const refuse = (reason: Reason, message: string): Refused => ({ kind: 'refused', reason, message });
 const wait = (doing: string): Step => ({ kind: 'wait', doing });

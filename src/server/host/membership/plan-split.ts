@@ -9,7 +9,7 @@ import { boundaryOf, describeKey } from '../../../proto/boundary.js';
 import { compareKeys, inRange } from '../../../proto/keys.js';
 import type { KeyRange } from '../../../proto/range-map.js';
 import { isDate } from '../../../store/tickets/commands/field-rules.js';
-import type { Refused, Step } from './plan-change.js';
+import type { Refused, Step } from './change-step.js';
 
 export interface SplitView {
   readonly range: KeyRange;

@@ -3,6 +3,7 @@
  * it. The core exists while the store is open. node.ts starts and stops it, and the API reads from it.
  */
 import type { Env } from '../../../env/env.js';
+import type { GroupId } from '../../../raft/ids.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import { RowCache } from '../../../store/state/row-cache.js';
@@ -34,6 +35,7 @@ import { SnapshotExports } from '../state/snapshot-exports.js';
 import { SnapshotInstalls } from '../state/snapshot-installs.js';
 import { CachePressure } from './cache-pressure.js';
 import { DiskSpace } from './disk-space.js';
+import type { NodeComponents } from './node-components.js';
 import { type NodeStats, nodeStats } from './node-stats.js';
 import { NodeTicker } from './node-ticker.js';
 import { ReplicaRegistry } from './replica-registry.js';
@@ -52,7 +54,7 @@ export interface NodeRef {
   readonly core: NodeCore;
 }
 
-export class NodeCore {
+export class NodeCore implements NodeComponents {
   readonly config: NodeConfig;
   readonly env: Env;
   readonly store: NodeStore;
@@ -64,8 +66,8 @@ export class NodeCore {
   /** The local replica of group 0, if this node has one. */
   placement: PlacementReplica | undefined;
 
-  readonly roster = new ReplicaRegistry(this);
-  readonly damaged = this.roster.damaged;
+  readonly roster: ReplicaRegistry = new ReplicaRegistry(this);
+  readonly damaged: Map<GroupId, string> = this.roster.damaged;
   readonly host: GroupHost;
 
   readonly versions: PeerVersions;

@@ -1,7 +1,8 @@
 /** Collects the counters and gauges of a running node for its metrics. */
 import { countOf, type OwedKind, sinceMsOf, sumOf } from '../../../store/tickets/orders/outbox.js';
 import { owedTally } from '../../../store/tickets/reads/outbox-reads.js';
-import type { NodeCore } from './node-core.js';
+import type { NodeComponents } from './node-components.js';
+import type { ReplicaRegistry } from './replica-registry.js';
 
 export interface NodeStats {
   readonly groupsHosted: number;
@@ -35,7 +36,9 @@ export interface NodeStats {
   readonly followers: number;
 }
 
-export function nodeStats(core: NodeCore): NodeStats {
+type StatsNode = NodeComponents & { readonly roster: ReplicaRegistry };
+
+export function nodeStats(core: StatsNode): NodeStats {
   let groupsLed = 0;
   let groupsAsleep = 0;
   let queuedCommands = 0;
@@ -76,7 +79,7 @@ export function nodeStats(core: NodeCore): NodeStats {
 }
 
 /** Sums the outbox statistics of the groups that this node leads. */
-export function outboxStats({ roster, env }: NodeCore): OwedFigures {
+export function outboxStats({ roster, env }: StatsNode): OwedFigures {
   const total = sumOf([...roster.led()].map(({ machine }) => owedTally(machine)));
   const waitedMs = (kind: OwedKind): number => {
     const sinceMs = sinceMsOf(total, kind);

@@ -7,7 +7,7 @@ import type { pb } from '../../../proto/index.js';
 import { leaveJointWithoutLostNodes } from '../membership/leave-joint.js';
 import { AdaptiveTimeout } from '../peers/adaptive-timeout.js';
 import { deposeWithout, replaceLeadersOn, wakeGroupsOf } from '../replica/waking.js';
-import type { NodeCore } from './node-core.js';
+import type { NodeComponents } from './node-components.js';
 
 const SWEEP_MS = 1_000;
 const SPREAD_MS = 15_000;
@@ -23,7 +23,7 @@ export class NodeTicker {
   #sequence = 0;
   readonly #diskTimeout: AdaptiveTimeout;
 
-  constructor(private readonly core: NodeCore) {
+  constructor(private readonly core: NodeComponents) {
     const { tickMs, electionTicks } = core.config.limits;
     this.#diskTimeout = new AdaptiveTimeout(tickMs * electionTicks);
     this.#nextSpreadMs = core.env.clock.monotonicMs() + SPREAD_MS;

@@ -22,7 +22,7 @@ import type { PlacementReplica } from '../placement/placement-proposals.js';
 import { PlacementTurns } from '../placement/placement-turns.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { Replica } from '../replica/replica.js';
-import type { NodeCore } from './node-core.js';
+import type { NodeComponents } from './node-components.js';
 
 export class ReplicaRegistry {
   /** The groups whose local replica has halted permanently, with the reason. */
@@ -31,7 +31,7 @@ export class ReplicaRegistry {
   readonly recovering = new Set<GroupId>();
   readonly #proposals = new Map<GroupId, Proposals>();
 
-  constructor(private readonly node: NodeCore) {}
+  constructor(private readonly node: NodeComponents) {}
 
   /** Opens a group's replica from the store, at start-up or after it was created or installed from a snapshot. */
   open(group: GroupId): HostedReplica {

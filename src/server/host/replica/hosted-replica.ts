@@ -10,7 +10,14 @@ import type { GroupLog } from '../../../store/log/group-log.js';
 import { encodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
 import type { GroupState } from '../../../store/state/group-state.js';
 import type { Waiter } from './in-flight.js';
-import type { ReadRequest } from './read-rounds.js';
+
+export interface ReadRequest {
+  /** On the monotonic clock. */
+  readonly deadlineMs: number;
+  /** Called when the replica has applied every write that was acknowledged before the read began. */
+  ready(): void;
+  failed(why: string): void;
+}
 
 export interface HostedReplica {
   readonly group: GroupId;

@@ -7,14 +7,7 @@ import type { RawNode } from '../../../raft/raw-node.js';
 import type { ReadState } from '../../../raft/ready.js';
 import type { HostLimits } from '../node-config.js';
 import type { Applier } from './applying.js';
-
-export interface ReadRequest {
-  /** On the monotonic clock. */
-  readonly deadlineMs: number;
-  /** Called when the replica has applied every write that was acknowledged before the read began. */
-  ready(): void;
-  failed(why: string): void;
-}
+import type { ReadRequest } from './hosted-replica.js';
 
 interface Round {
   readonly requestId: number;

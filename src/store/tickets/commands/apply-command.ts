@@ -15,8 +15,7 @@ import { type Result, refuse, refuseForgotten, refuseUnrecorded } from '../refus
 import { keepUntil, type RequestRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand } from './applying.js';
-import { commandPlainKey } from './command.js';
-import type { DecodedCommand } from './command-entry.js';
+import { commandPlainKey, type DecodedCommand } from './command.js';
 import { report } from './ledger-commands.js';
 import { publish, setSale } from './operator-commands.js';
 import { endHold, refund } from './order-commands.js';

@@ -10,11 +10,10 @@ import {
   STOP_RULES_ENTRY_FORMAT,
   TIME_ENTRY_FORMAT,
 } from '../../../proto/versions.js';
-import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
-import { type CommandHash, commandHash } from '../requests/command-hash.js';
-import { commandProblem, commandRun } from './command.js';
+import { commandHash } from '../requests/command-hash.js';
+import { commandProblem, commandRun, type DecodedCommand } from './command.js';
 import { dropLedger } from './ledger-rules.js';
 import { dropStopRules, isOfLongRun } from './plan-rules.js';
 import { PurchaseColumns, readPurchases } from './purchase-columns.js';
@@ -90,18 +89,6 @@ export interface DecodedEntry {
   readonly notes: boolean;
   readonly migrateKeys: boolean;
   readonly split: pb.SplitOrder.$Properties | undefined;
-}
-
-export interface DecodedCommand {
-  readonly caller: string;
-  readonly rangeVersion: number;
-  /** Whether this request id was sent before, with the same or another `notAfterMs`. */
-  readonly maybeDone: boolean;
-  readonly hash: CommandHash;
-  /** Undefined if the command is invalid. */
-  readonly command: pb.Command.$Properties | undefined;
-  /** The bucket of the command's run. Undefined for a command on a plain key. */
-  readonly bucket: BucketId | undefined;
 }
 
 /** @returns undefined if the data is not a valid CommandEntry. Every replica reaches the same result. */

@@ -9,6 +9,7 @@ import { plainKey, runKey } from '../../../proto/keys.js';
 import { memoiseLastRun } from '../../../proto/last-run.js';
 import { reportOf } from '../../../proto/order-reports.js';
 import { whyUndecodable } from '../../../proto/why-undecodable.js';
+import type { BucketId } from '../../state/bucket.js';
 import {
   HOLD_MS_MAX,
   NOT_AFTER_AHEAD_MS_MAX,
@@ -16,6 +17,7 @@ import {
   PLAIN_VALUE_BYTES_MAX,
   STOPS_MAX,
 } from '../limits.js';
+import type { CommandHash } from '../requests/command-hash.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem } from './ledger-rules.js';
 import { planProblem } from './plan-rules.js';
@@ -222,4 +224,16 @@ export function commandKey(command: pb.Command.$Properties): Uint8Array {
   const run = commandRun(command);
   if (run !== undefined) return sharedRunKey(run.line ?? '', run.train ?? '', run.date ?? '');
   return plainKey(commandPlainKey(command) ?? '');
+}
+
+export interface DecodedCommand {
+  readonly caller: string;
+  readonly rangeVersion: number;
+  /** Whether this request id was sent before, with the same or another `notAfterMs`. */
+  readonly maybeDone: boolean;
+  readonly hash: CommandHash;
+  /** Undefined if the command is invalid. */
+  readonly command: pb.Command.$Properties | undefined;
+  /** The bucket of the command's run. Undefined for a command on a plain key. */
+  readonly bucket: BucketId | undefined;
 }

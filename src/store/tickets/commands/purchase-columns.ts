@@ -9,8 +9,7 @@ import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { PASSENGERS_MAX, STOPS_MAX } from '../limits.js';
 import { commandHash } from '../requests/command-hash.js';
-import { journeyProblem, partyProblem } from './command.js';
-import type { DecodedCommand } from './command-entry.js';
+import { type DecodedCommand, journeyProblem, partyProblem } from './command.js';
 
 export class PurchaseColumns {
   readonly #buyers: pb.Purchases.Buyer.$Properties[] = [];

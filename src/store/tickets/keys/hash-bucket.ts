@@ -7,16 +7,15 @@ import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
 import { rowComponents } from '../buckets.js';
 import { dueHeap } from '../heap.js';
 import { COMMAND_SWEEPS_MAX } from '../limits.js';
-import { encodeRecord, type RequestRecord, recordOf } from '../requests/request-record.js';
+import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from '../requests/request-record.js';
 import { sweepExpired } from '../requests/request-sweep.js';
-import type { KeyStore } from './key-store.js';
 
 /** What the bucket, a key and a request record take in memory beyond their values. */
 const BUCKET_BYTES = 512;
 const KEY_BYTES = 200;
 const RECORD_BYTES = 600;
 
-export class HashBucket implements KeyStore {
+export class HashBucket implements RequestLog {
   readonly values = new Map<RowKey, Uint8Array>();
   readonly records = new Map<RowKey, RequestRecord>();
   readonly #expiring = dueHeap();

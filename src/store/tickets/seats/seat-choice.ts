@@ -9,8 +9,16 @@
  * A preference never outweighs sitting together, and never causes a refusal.
  */
 import { fail } from '../../../env/invariant.js';
-import type { Inventory } from './inventory.js';
+import type { GapSeats } from './gap-seats.js';
 import { AISLE, type SeatKind, type SeatLayout, WINDOW } from './seat-layout.js';
+
+/** The parts of an inventory from which seats are chosen. */
+interface FreeSeats {
+  readonly layout: SeatLayout;
+  readonly segments: number;
+  readonly gaps: GapSeats;
+  remaining(from: number, to: number): number;
+}
 
 export type Preference = SeatKind | undefined;
 
@@ -24,7 +32,7 @@ function* seatsOf(set: Int32Array): Generator<number> {
 }
 
 /** The best-fitting free seat of a kind, or -1. @param least the smallest slack of any free seat */
-function tightest(inventory: Inventory, from: number, to: number, kind: number, least: number): number {
+function tightest(inventory: FreeSeats, from: number, to: number, kind: number, least: number): number {
   const { gaps, layout, segments } = inventory;
   const among = layout.ofKind(kind);
   for (let slack = least; slack <= segments - (to - from); slack += 1) {
@@ -35,7 +43,7 @@ function tightest(inventory: Inventory, from: number, to: number, kind: number, 
 }
 
 export function chooseSeats(
-  inventory: Inventory,
+  inventory: FreeSeats,
   from: number,
   to: number,
   party: readonly Preference[],
@@ -51,7 +59,7 @@ export function chooseSeats(
 }
 
 function seatParty(
-  inventory: Inventory,
+  inventory: FreeSeats,
   from: number,
   to: number,
   party: readonly Preference[],
