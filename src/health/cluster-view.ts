@@ -8,6 +8,7 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../client/index.js';
+import { DAY_MS } from '../proto/dates.js';
 import { throwWhereAllRefuse } from './caller-refused.js';
 import { contentOf } from './group-content.js';
 
@@ -42,7 +43,6 @@ export interface ClusterView {
 }
 
 export const NODE_TIMEOUT_MS = 2_000;
-const DAY_MS = 86_400_000;
 
 /** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
 export async function viewCluster(

@@ -1,6 +1,6 @@
 /** Arithmetic on calendar dates such as `2026-12-01`, which identify runs. It is done in UTC, where every day has 24 hours. */
 
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 
 const startMs = (date: string): number => Date.parse(`${date}T00:00:00Z`);
 

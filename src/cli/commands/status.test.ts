@@ -5,12 +5,12 @@ import {
   type PlacementOperator,
   RailkvError,
 } from '../../client/index.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { lineKey, prefixEnd, trainKey } from '../../proto/keys.js';
 import { type FakeApis, runWith } from '../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../testing/samples.js';
 
-const DAY_MS = 86_400_000;
 const NOW = sampleNode('n1', []).wallClockMs;
 
 interface Seen {

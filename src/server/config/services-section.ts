@@ -2,6 +2,7 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { parseAddress } from '../../edge/address.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { type LimitRow, parseLimit } from './limits.js';
 
 /** @returns An error message, or undefined if the text is a valid listen address. */
@@ -26,8 +27,6 @@ export const limit = (row: LimitRow) =>
       return z.NEVER;
     })
     .optional();
-
-const DAY_MS = 86_400_000;
 
 const webAddress = (what: string) =>
   z.string(`must be ${what}`).refine((text) => /^https?:\/\//.test(text) && URL.canParse(text), {

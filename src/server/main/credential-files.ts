@@ -13,13 +13,13 @@ import type { TlsMaterial, TlsSource } from '../../edge/identity/tls-source.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
 import { readKeyFile } from '../../text/text-file.js';
 import type { ClusterConfig, ConfiguredTls } from '../config/cluster-config.js';
 import { NodeStartError } from './start-error.js';
 
 const POLL_MS = 2_000;
-const DAY_MS = 86_400_000;
 /** A warning is logged once a day when a certificate expires in fewer than this many days. */
 const WARN_DAYS = 30;
 

@@ -5,6 +5,7 @@
 
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Env, Timer } from '../../env/env.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { VERSIONS } from '../../proto/versions.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
@@ -282,10 +283,7 @@ class NodeRun {
 function certificateDays(credentials: CredentialFiles | undefined, nowMs: number): ScrapedFigures {
   const ends = credentials?.expiries() ?? [];
   return Object.fromEntries(
-    ends.map(({ use, notAfterMs }) => [
-      `${use}CertificateDays`,
-      Math.floor((notAfterMs - nowMs) / 86_400_000),
-    ]),
+    ends.map(({ use, notAfterMs }) => [`${use}CertificateDays`, Math.floor((notAfterMs - nowMs) / DAY_MS)]),
   );
 }
 

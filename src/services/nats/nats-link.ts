@@ -19,6 +19,7 @@ import {
 } from '@nats-io/jetstream';
 import { type ConnectionOptions, connect, errors, type NatsConnection, nanos } from '@nats-io/transport-node';
 import { describe } from '../../env/describe.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { DELIVERIES_MAX, DUPLICATE_WINDOW_MS } from '../notifications/event-queue.js';
 
 /** The name of the durable consumer that all service processes of the cluster share. */
@@ -28,7 +29,6 @@ export const ACK_WAIT_MS = 30_000;
 /** Unacknowledged events are unlimited, so that events for unreachable buyers cannot block the others. */
 const NO_LIMIT = -1;
 
-const DAY_MS = 24 * 3_600_000;
 const KEPT_MS = 7 * DAY_MS;
 const KEPT_BYTES = 2 ** 30;
 

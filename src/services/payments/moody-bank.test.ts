@@ -3,6 +3,7 @@ import type { Order } from '../../client/index.js';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/seeded-random.js';
+import { DAY_MS } from '../../proto/dates.js';
 import type { HttpSend } from '../http-exchange.js';
 import { ProviderPayments } from './payments-service.js';
 import type { ProviderPayment } from './provider.js';
@@ -13,7 +14,6 @@ import { keysInMemory } from './testing/keys-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 
 const MINUTE_MS = 60_000;
-const DAY_MS = 1_440 * MINUTE_MS;
 const ALICE = { id: 'alice', role: 'buyer' } as const;
 const OPERATOR = { id: 'olga', role: 'operator' } as const;
 

@@ -1,5 +1,6 @@
 /** The options and the output that the `cert` subcommands share. */
 import { type Command, Option } from 'commander';
+import { DAY_MS } from '../../../proto/dates.js';
 import { type CallerRole, ROLES } from '../../../proto/principal.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Result } from '../../invocation.js';
@@ -13,7 +14,6 @@ export interface CertValues {
   readonly force?: true;
 }
 
-const DAY_MS = 86_400_000;
 const DAYS_MAX = 36_500;
 
 /** Adds the options of a command that creates certificates. @param days The default of --days. */

@@ -1,6 +1,7 @@
 /** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import type { Command } from 'commander';
+import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -15,8 +16,6 @@ interface Shown {
   readonly json: Readonly<Record<string, Json>>;
   readonly expiresMs?: number;
 }
-
-const DAY_MS = 86_400_000;
 
 export function addCertShow(parent: Command, cli: Cli): void {
   const command = parent

@@ -8,6 +8,7 @@ import { parseDocument } from 'yaml';
 import type { SecurityOptions } from '../../../client/index.js';
 import { parseAddress } from '../../../edge/address.js';
 import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { DAY_MS } from '../../../proto/dates.js';
 import { ROLES } from '../../../proto/principal.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -15,7 +16,6 @@ import { findSecurity, type SecuritySource } from '../../security.js';
 import { makeAuthorities, makeCaller, makeNode, type Validity } from '../cert/authority.js';
 import { writeNewFiles } from '../cert/secret-files.js';
 
-const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3_650;
 const CERTIFICATE_DAYS = 365;
 const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];

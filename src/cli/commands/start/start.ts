@@ -1,11 +1,12 @@
 /** `railkv start`: runs a whole cluster on this machine, with one process for each node. */
 
-import { existsSync } from 'node:fs';
+import { constants, copyFileSync, existsSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { createNodes } from '../../../local-cluster/create-nodes.js';
+import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
 import { spawnServe } from '../../../local-cluster/node-process.js';
 import { checkPortsFree, freePort } from '../../../local-cluster/ports.js';
 import { Sidecars } from '../../../local-cluster/sidecars.js';
@@ -16,7 +17,6 @@ import type { CliHost } from '../../host.js';
 import { securityOptions, timezoneOption } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
-import { makeFirstClusterFile } from './first-cluster-file.js';
 import { startCluster } from './flow.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { operatorCertificate, operatorSecurity, secureCluster } from './secure-cluster.js';
@@ -142,4 +142,15 @@ function commandName({ terminal, main }: CliHost): string {
     );
   if (onPath) return 'railkv';
   return env['npm_lifecycle_event'] === undefined ? `node ${main}` : 'npx railkv';
+}
+
+/**
+ * Copies the package's default cluster file (three nodes on this machine) into a folder that has none.
+ * @param main The path of the CLI's entry script.
+ * @returns true if the file was created, false if one already existed
+ */
+function makeFirstClusterFile(main: string): boolean {
+  if (existsSync(DEFAULT_CONFIG)) return false;
+  copyFileSync(join(packageRoot(main), DEFAULT_CONFIG), DEFAULT_CONFIG, constants.COPYFILE_EXCL);
+  return true;
 }

@@ -1,4 +1,5 @@
 /** The test cards of the sandbox bank and the behaviour that each triggers. An unknown card behaves like `good`. */
+import { DAY_MS } from '../../../proto/dates.js';
 
 export interface Card {
   /** A description for the payment page and the help text. It completes the phrase "a card that ...". */
@@ -19,7 +20,6 @@ export interface Card {
 }
 
 const MINUTE_MS = 60_000;
-const DAY_MS = 1_440 * MINUTE_MS;
 
 export const CARDS = {
   good: { does: 'pays' },

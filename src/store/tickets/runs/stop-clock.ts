@@ -3,9 +3,10 @@
  * time zone, but passengers search by the stop's local date. Use it only for reads, because replicas may have different time zone
  * data.
  */
+
+import { DAY_MS } from '../../../proto/dates.js';
 import type { Stop } from '../run-plan.js';
 
-const DAY_MS = 86_400_000;
 /** UTC offsets change only on a quarter of an hour, so they are cached in slots of that length. */
 const SLOT_MS = 900_000;
 const SLOTS_KEPT_MAX = 100_000;
