@@ -102,7 +102,7 @@ describe('the house', () => {
 
   it('asserts something in every test file', () => {
     const idle = sources.filter(
-      (path) => path.endsWith('.test.ts') && !/\bexpect\b|\bassert\b|conformance/i.test(read(path)),
+      (path) => path.endsWith('.test.ts') && !/\bexpect(TypeOf)?\b|\bassert\b|conformance/i.test(read(path)),
     );
     expect(idle).toEqual([]);
   });
