@@ -116,13 +116,13 @@ export class RailNode implements NodeRef {
     for (const found of core.store.replicas()) {
       switch (found.kind) {
         case 'live':
-          core.roster.open(found.group);
+          core.registry.open(found.group);
           break;
         case 'uninitialised':
           core.membership.repair(found.group, found.replica);
           break;
         case 'damaged':
-          core.roster.keepDamaged(found.group, found.replica, found.reason);
+          core.registry.keepDamaged(found.group, found.replica, found.reason);
           core.env.log.error({ group: found.group, reason: found.reason }, 'replica is damaged');
           break;
         case 'tombstone':

@@ -68,8 +68,8 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
     const logEngine = await open('log');
     const stateEngine = await open('state');
     await giveUpReserve(); // safe now, because holding the database locks excludes other processes
-    const peerLives = await PeerBootIds.open(disk, options.env);
-    files.push(peerLives);
+    const peerBootIds = await PeerBootIds.open(disk, options.env);
+    files.push(peerBootIds);
     const life = 1 + Math.floor(options.env.random.next() * 2 ** 32);
     const raised = new OpenIdentity(file, await raiseIncarnation(file, identity, life), options.env);
     const recovery = new Recovery(logEngine, withFormatUpgrade(stateEngine, raised), slots, options, limits);
@@ -81,7 +81,7 @@ export async function openParts(disk: Disk, options: OpenOptions, limits: StoreL
       limits,
       identity: raised,
       slots,
-      peerBootIds: peerLives,
+      peerBootIds,
       engines,
       ...recovered,
     };

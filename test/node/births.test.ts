@@ -149,7 +149,7 @@ describe('a vote that is asked for', () => {
     const replica = core.host.get(made.group)!;
     core.membership.onRemovalNotices([{ group: 77, replicaId: 3 }]);
     await cluster.run(1_000);
-    await cluster.finish(core.roster.close(replica, new RailkvError('NO_LEADER', 'a test says so')));
+    await cluster.finish(core.registry.close(replica, new RailkvError('NO_LEADER', 'a test says so')));
     for (let turn = 0; turn < 3; turn += 1) {
       for (const type of ['preVote', 'vote', 'heartbeat'] as const) {
         core.membership.onMessageForAbsentReplica(77, asking(type, 3), 'n1');

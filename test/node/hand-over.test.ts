@@ -12,7 +12,7 @@ const DELAYS: Record<string, (node: SimNode, group: number, nowMs: number) => ()
     return () => undefined;
   },
   apply: (node, group) => {
-    const { machine, buckets } = node.running.core.roster.tickets(group)!.replica;
+    const { machine, buckets } = node.running.core.registry.tickets(group)!.replica;
     let loaded = (): void => undefined;
     vi.spyOn(machine, 'missing').mockReturnValueOnce(['a run']);
     vi.spyOn(buckets, 'load').mockReturnValueOnce(

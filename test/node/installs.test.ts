@@ -59,10 +59,10 @@ it('a copy that was stopped for a snapshot, and needs none after all, begins at 
   await cluster.run(100);
   const leader = await cluster.waitForLeader(group);
   const follower = cluster.live().find((node) => node !== leader)!;
-  const { roster } = follower.running.core;
+  const { registry } = follower.running.core;
   hosted(follower)!.machine.flush();
-  await cluster.finish(roster.close(hosted(follower)!, new RailkvError('NO_LEADER', 'replaced')));
-  const again = roster.open(group);
+  await cluster.finish(registry.close(hosted(follower)!, new RailkvError('NO_LEADER', 'replaced')));
+  const again = registry.open(group);
   expect([...again.state.loadedBuckets()].length).toBe(0);
   await buy('order-2');
   await cluster.until(() => again.applied.index === hosted(leader)!.applied.index, 'it catches up');
@@ -149,10 +149,10 @@ it.each(['stays away', 'is back at once'])(
   async (then) => {
     const { leader, behind } = await oneBehind();
     await cluster.finish(behind.start());
-    const { roster, installs } = behind.running.core;
-    const close = roster.close.bind(roster);
+    const { registry, installs } = behind.running.core;
+    const close = registry.close.bind(registry);
     let hasEnded = false;
-    roster.close = async (replica, why) => {
+    registry.close = async (replica, why) => {
       await close(replica, why);
       if (replica.group !== group) return;
       leader.kill();

@@ -68,7 +68,7 @@ describe('a machine that joins', () => {
     await changeGroup(cluster, 0, { transferLeader: { nodeId: 'n1' } });
     cluster.network.isolate('n2', ['n1', 'n3', 'n4']);
     const n4 = await cluster.join('n4');
-    const hears = (): boolean => [n1!, n3!].every((node) => node.running.core.liveness.isHeard('n4'));
+    const hears = (): boolean => [n1!, n3!].every((node) => node.running.core.liveness.isReachable('n4'));
     await cluster.until(hears, 'the others hear it');
     for (const group of [0, line])
       await changeGroup(cluster, group, { moveReplica: { fromNodeId: 'n3', toNodeId: 'n4' } });

@@ -41,11 +41,11 @@ async function sale(longEntryBytes: number) {
 }
 
 it('sells the same seats as short ones, and leaves the same rows on every copy', async () => {
-  const meanwhile = vi.spyOn(TicketMachine.prototype, 'doDeferredWork');
+  const doDeferredWork = vi.spyOn(TicketMachine.prototype, 'doDeferredWork');
   const short = await sale(2 ** 30);
-  expect(meanwhile).not.toHaveBeenCalled();
+  expect(doDeferredWork).not.toHaveBeenCalled();
   const long = await sale(1);
-  expect(meanwhile).toHaveBeenCalledWith(expect.any(Uint8Array));
+  expect(doDeferredWork).toHaveBeenCalledWith(expect.any(Uint8Array));
   expect(new Set(long.seats).size).toBe(WAVES * BUYERS);
   expect(long.seats).toEqual(short.seats);
   for (const { digests } of [short, long]) expect(new Set(digests).size).toBe(1);

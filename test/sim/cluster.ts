@@ -186,7 +186,7 @@ export class Cluster {
   /** Lets time pass until everybody who is up hears everybody. */
   async hearEachOther(): Promise<void> {
     const hears = (node: SimNode): boolean =>
-      this.live().every((other) => other === node || node.running.core.liveness.isHeard(other.id));
+      this.live().every((other) => other === node || node.running.core.liveness.isReachable(other.id));
     await this.until(() => this.live().every(hears), 'everybody hears everybody');
   }
 

@@ -25,15 +25,15 @@ interface Splitting {
 
 /** Before the node runs: its recovered replicas, and those that it opens later. */
 export function observe(node: string, core: NodeCore, observer: Observer): void {
-  const { host, roster } = core;
+  const { host, registry } = core;
   for (const replica of host.replicas()) observeReplica(node, replica, observer);
   const add = host.add.bind(host);
   host.add = (replica) => {
     observeReplica(node, replica, observer);
     add(replica);
   };
-  const halted = roster.halted.bind(roster);
-  roster.halted = (replica, reason) => {
+  const halted = registry.halted.bind(registry);
+  registry.halted = (replica, reason) => {
     if (observer.alive()) observer.emit({ kind: 'halted', node, group: replica.group, reason });
     halted(replica, reason);
   };

@@ -29,7 +29,7 @@ function owedStatus(core: NodeCore): pb.OwedFigures.$Properties {
     untold: figures.owedUntold,
     moneyWaitsMs: figures.owedMoneyMs,
     messagesWaitMs: figures.owedMessagesMs,
-    followers: core.handingOut.followers.all.size,
+    followers: core.outbox.followers.all.size,
   };
 }
 
@@ -196,7 +196,7 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
     timeMs: replica.machine.timeMs,
     migratingKeys:
       core.view.level >= LEVEL_OF.keyRanges &&
-      core.roster.tickets(replica.group)?.replica.machine.canSplitKeys === false,
+      core.registry.tickets(replica.group)?.replica.machine.canSplitKeys === false,
     checkpointIndex: checkpoint,
     // The digest is reported only if the checkpoint is current. Otherwise one status request would have to encode every row that
     // changed since the checkpoint, in hundreds of groups.

@@ -16,7 +16,7 @@ export class NodeKvService implements KvService {
       read: () => {
         const response = kvGet(machine, request);
         if (isLeader && request.read?.level === pb.ReadLevel.READ_LEVEL_LINEARIZABLE)
-          core.roster.tickets(group)?.load.noteLinearizableRead(request.key ?? '');
+          core.registry.tickets(group)?.load.noteLinearizableRead(request.key ?? '');
         return response;
       },
     }));

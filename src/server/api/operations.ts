@@ -35,7 +35,7 @@ export class NodeOperationsService implements OperationsService {
   #live() {
     const { core } = this.node;
     const facts = placementLeader(core).machine;
-    const { driving, hearing, env } = core;
+    const { driving, receivedReports, env } = core;
     const { picture, agenda, sinceMs } = driving.driver;
     if (picture === undefined || agenda === undefined || sinceMs === undefined)
       throw new RailkvError('NO_LEADER', 'the leader of group 0 was only just elected: try again', {
@@ -44,7 +44,7 @@ export class NodeOperationsService implements OperationsService {
     const nowMs = env.clock.monotonicMs();
     const times = { nowMs, sinceMs, wallMs: env.clock.wallMs() };
     const readiness = driving.driver.readiness(nowMs);
-    return { facts, picture, agenda, hearing, times, readiness, nowMs };
+    return { facts, picture, agenda, hearing: receivedReports, times, readiness, nowMs };
   }
 
   async listNodes(request: pb.ListNodesRequest.$Properties): Promise<pb.ListNodesResponse.$Properties> {

@@ -34,7 +34,7 @@ export class NodeOutboxService implements OutboxService {
   constructor(private readonly node: NodeRef) {}
 
   follow(send: (batch: pb.OwedBatch.$Properties) => void): OutboxStream {
-    return this.node.core.handingOut.follow(send);
+    return this.node.core.outbox.follow(send);
   }
 
   async listOwed(
@@ -45,7 +45,7 @@ export class NodeOutboxService implements OutboxService {
     const asked = KINDS.filter(({ wire }) => !request.kind || wire === request.kind);
     const tallies: Tally[] = [];
     const parts: Part[] = [];
-    for (const replica of this.node.core.roster.led())
+    for (const replica of this.node.core.registry.led())
       for (const [run, tally] of runsWithTasks(replica.machine)) {
         tallies.push(tally);
         for (const { wire, waits, givenUp } of asked) {

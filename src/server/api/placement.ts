@@ -24,8 +24,8 @@ export class NodePlacementService implements PlacementService {
   ) {}
 
   async getCluster(): Promise<pb.GetClusterResponse.$Properties> {
-    const { config, view, placement, handingOut } = this.node.core;
-    const services = handingOut.followers.addresses;
+    const { config, view, placement, outbox } = this.node.core;
+    const services = outbox.followers.addresses;
     if (placement?.machine.bootstrapped === true)
       return { ...placement.machine.cluster(config.nodeId), services };
     // Until the first placement data has been pulled, return the configured nodes, so that a client can still find the others.

@@ -6,16 +6,16 @@ import { HOST_LIMITS } from '../host/node-config.js';
 import type { NodeView } from '../host/node-view.js';
 import { type ReadableReplica, readAt } from './reads.js';
 
-const nodeWith = (clock: Clock, isHeard: boolean): NodeView => {
+const nodeWith = (clock: Clock, isReachable: boolean): NodeView => {
   const config = { nodeId: 'n1', limits: HOST_LIMITS };
-  const liveness = { isHeard: () => isHeard };
+  const liveness = { isReachable: () => isReachable };
   return { env: { ...testEnv(), clock }, config, liveness } as unknown as NodeView;
 };
 
 const never = () => ({ missing: () => [], read: () => 'never' });
 
 /** Runs a session read on a replica that has applied index 5, and returns how long the read waits for its position. */
-async function waitOf(leaderNode: string | undefined, isHeard: boolean): Promise<number | undefined> {
+async function waitOf(leaderNode: string | undefined, isReachable: boolean): Promise<number | undefined> {
   const replica = {
     group: 2,
     applied: { index: 5, term: 1 },
@@ -30,7 +30,7 @@ async function waitOf(leaderNode: string | undefined, isHeard: boolean): Promise
     queueMicrotask(run);
     return { cancel() {} };
   };
-  const node = nodeWith({ ...env.clock, after }, isHeard);
+  const node = nodeWith({ ...env.clock, after }, isReachable);
   const options = { level: pb.ReadLevel.READ_LEVEL_SESSION, minPosition: { group: 2, index: 6 } };
   const read = readAt(node, replica as unknown as ReadableReplica, options, Number.POSITIVE_INFINITY, never);
   await expect(read).rejects.toMatchObject({ reason: 'READ_TOO_OLD' });

@@ -33,11 +33,11 @@ export class NodeTicketsService implements TicketsService {
   }
 
   executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void {
-    const { env, roster, gates } = this.node.core;
+    const { env, registry, gates } = this.node.core;
     const deadline = monotonicDeadline(env.clock, deadlineMs);
     for (const { group, buyer, commands } of partsOf(batch.commands ?? [])) {
       try {
-        const proposals = roster.tickets(group);
+        const proposals = registry.tickets(group);
         if (proposals === undefined) throw gates.absent(group);
         const { caller: owner, seller } = actingFor(caller, buyer);
         proposals.submit({ caller: owner, seller, role: caller.role, commands, deadlineMs: deadline, reply });

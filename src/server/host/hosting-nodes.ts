@@ -7,7 +7,7 @@ import type { NodeView } from './node-view.js';
 export function nodesHosting({ view, config, liveness }: NodeView, group: GroupId): string[] {
   const placed = view.group(group)?.replicas.map(({ node }) => node);
   const first = isPlacement(group) ? config.nodes.filter(({ placement }) => placement) : [];
-  const rank = (node: string): number => (liveness.isHeard(node) ? 0 : 1);
+  const rank = (node: string): number => (liveness.isReachable(node) ? 0 : 1);
   return (placed ?? first.map(({ nodeId }) => nodeId))
     .filter((node) => node !== config.nodeId)
     .sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1));

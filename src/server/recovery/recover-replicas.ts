@@ -37,16 +37,16 @@ export async function recoverReplicas(
   const orders = ordersOf(core, request);
   const open = orders.filter((order) => !isDone(core, order));
   for (const node of request.lostNodes ?? [])
-    if (core.liveness.isHeard(node))
+    if (core.liveness.isReachable(node))
       throw stale(`node ${node}, which the plan declares lost, is reachable from node ${core.config.nodeId}`);
   for (const order of open) check(core, order, core.host.get(order.group));
   for (const order of open) {
-    core.roster.recovering.add(order.group);
+    core.registry.recovering.add(order.group);
     try {
       if (order.takeOver) await takeOver(core, order);
       else await giveUp(core, order);
     } finally {
-      core.roster.recovering.delete(order.group);
+      core.registry.recovering.delete(order.group);
     }
   }
   return { changed: open.length };
@@ -125,10 +125,10 @@ async function stopReplica(core: NodeCore, order: Order): Promise<HostedReplica 
   const replica = core.host.get(order.group);
   check(core, order, replica);
   if (replica === undefined) return undefined;
-  await core.roster.close(replica, new RailkvError('NO_LEADER', ENDING));
+  await core.registry.close(replica, new RailkvError('NO_LEADER', ENDING));
   const end = core.store.logEnd(order.group);
   if (end.term !== order.end.term || end.index !== order.end.index) {
-    core.roster.open(order.group);
+    core.registry.open(order.group);
     throw stale(`the log of group ${order.group} on node ${core.config.nodeId} has changed`);
   }
   return replica;
@@ -150,7 +150,7 @@ async function takeOver(core: NodeCore, order: Order): Promise<void> {
     { group, replica: successor, epoch, index },
     'replica took over its group after lost quorum',
   );
-  const after = core.roster.open(group);
+  const after = core.registry.open(group);
   after.whenApplied(index, () => after.campaign());
 }
 
@@ -163,7 +163,7 @@ async function giveUp(core: NodeCore, order: Order): Promise<void> {
   // This also finds a replica that has only a log because it is still waiting for its snapshot.
   const replica = store.log.has(group) ? store.log.group(group).replica : undefined;
   const reason = `its group lost its quorum and was recovered on another node in recovery epoch ${epoch}`;
-  if (replica !== undefined) core.roster.keepDamaged(group, replica, reason);
+  if (replica !== undefined) core.registry.keepDamaged(group, replica, reason);
   await store.giveUp(group, { epoch, id, lostNodes, successor });
   if (replica !== undefined)
     core.env.log.warn({ group, replica, epoch }, 'replica discarded in a recovery from lost quorum');

@@ -33,7 +33,7 @@ export class Delivery implements HasMetrics {
 
   /** Returns why messages to this contact are blocked until an operator acts, such as a missing mail server, or undefined. */
   blockerFor(contact: Contact | undefined): string | undefined {
-    return this.channelsTo(contact).find(({ blocker: obstacle }) => obstacle !== undefined)?.blocker;
+    return this.channelsTo(contact).find(({ blocker }) => blocker !== undefined)?.blocker;
   }
 
   /** Makes one attempt. Returns undefined, without sending, if too many messages are queued for the same receiver. */

@@ -88,7 +88,7 @@ export class Notifications implements NotificationsService, Worker, HasMetrics {
   async #blocked(
     asked: Parameters<RailkvClient['ledger']['owed']>[0],
   ): Promise<readonly pb.Message.$Properties[]> {
-    if (this.parts.ways.every(({ blocker: obstacle }) => obstacle === undefined)) return [];
+    if (this.parts.ways.every(({ blocker }) => blocker === undefined)) return [];
     const { orders } = await this.parts.railkv.ledger.owed(asked);
     const found = await Promise.all(
       orders.map(async ({ order, buyer }) => {

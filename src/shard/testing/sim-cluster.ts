@@ -75,16 +75,16 @@ function afterStep(group: ViewGroup, step: OperatorStep): ViewGroup {
       const members = without(step.remove === step.add ? '' : step.remove).map((member) =>
         member.node === step.add ? { ...member, learner: false } : member,
       );
-      const begun = group.placementLearners.filter((node) => node !== step.add);
+      const placementLearners = group.placementLearners.filter((node) => node !== step.add);
       const stays = members.some(({ node }) => node === group.leader);
       const leader = stays ? group.leader : (members.find(({ learner }) => !learner)?.node ?? '');
-      return { ...group, confVersion, members, placementLearners: begun, leader, preferred: leader };
+      return { ...group, confVersion, members, placementLearners, leader, preferred: leader };
     }
     case 'transferLeader':
       return { ...group, leader: step.node, preferred: step.node };
     case 'remove': {
-      const begun = group.placementLearners.filter((node) => node !== step.node);
-      return { ...group, confVersion, placementLearners: begun, members: without(step.node) };
+      const placementLearners = group.placementLearners.filter((node) => node !== step.node);
+      return { ...group, confVersion, placementLearners, members: without(step.node) };
     }
     case 'setAckQuorum':
       return { ...group, confVersion, ackQuorum: step.ackQuorum };

@@ -28,7 +28,7 @@ function unheard(world: World, { id, running }: NodeView, replica: HostedReplica
   // A replica that has stopped for good is called silent too, and elects nobody.
   const isSilent = (node: string): boolean =>
     node !== id &&
-    running?.core.liveness.isAway(node, group) === true &&
+    running?.core.liveness.isUnavailable(node, group) === true &&
     !world.nodes.some((other) => other.id === node && other.damaged().has(group));
   if (!isLeader)
     return leaderNode !== undefined && isSilent(leaderNode)

@@ -49,7 +49,7 @@ function restart(node: SimNode, { keeper, random }: FaultContext): boolean {
 export function unmigrated(cluster: Cluster): string | undefined {
   for (const { id, node } of cluster.live()) {
     if (node === undefined || node.core.view.level < LEVEL_OF.keyRanges) continue;
-    if (node.core.roster.tickets(PLAIN_GROUP)?.replica.machine.canSplitKeys === false)
+    if (node.core.registry.tickets(PLAIN_GROUP)?.replica.machine.canSplitKeys === false)
       return `the plain keys on ${id} are not migrated`;
   }
   return undefined;

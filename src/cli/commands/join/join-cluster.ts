@@ -115,8 +115,8 @@ export async function joinCluster(parts: JoinParts): Promise<JoinResult> {
 }
 
 /** Chooses the node's identity and persists it before the cluster learns of it. */
-async function begin({ data, settings: wishes }: JoinParts, client: RailkvClient): Promise<JoinedNode> {
-  const { peer, client: clientAddress } = wishes;
+async function begin({ data, settings }: JoinParts, client: RailkvClient): Promise<JoinedNode> {
+  const { peer, client: clientAddress } = settings;
   if (peer === undefined || clientAddress === undefined)
     throw new UsageError(
       `a joining node needs its listen addresses: ${peer === undefined ? '--peer' : '--client'} is missing`,
@@ -125,15 +125,15 @@ async function begin({ data, settings: wishes }: JoinParts, client: RailkvClient
   const node: JoinedNode = {
     phase: 'asking',
     joinId: randomUUID(),
-    nodeId: wishes.id ?? (await freeId(client, new Set())),
+    nodeId: settings.id ?? (await freeId(client, new Set())),
     clusterId: '',
     peer,
     client: clientAddress,
-    http: wishes.http ?? '127.0.0.1:0',
-    labels: wishes.labels ?? {},
-    ...(wishes.certs && { certs: wishes.certs }),
-    logLevel: wishes.logLevel ?? 'info',
-    ...(wishes.clusterFile !== undefined && { clusterFile: wishes.clusterFile }),
+    http: settings.http ?? '127.0.0.1:0',
+    labels: settings.labels ?? {},
+    ...(settings.certs && { certs: settings.certs }),
+    logLevel: settings.logLevel ?? 'info',
+    ...(settings.clusterFile !== undefined && { clusterFile: settings.clusterFile }),
     replicas: 0,
     ackQuorum: 0,
   };
@@ -146,7 +146,7 @@ async function begin({ data, settings: wishes }: JoinParts, client: RailkvClient
  * the node id was chosen automatically and another node took it in the meantime, the next free id is used.
  */
 async function register(
-  { data, settings: wishes, version, say, wait }: JoinParts,
+  { data, settings, version, say, wait }: JoinParts,
   client: RailkvClient,
   begun: JoinedNode,
 ): Promise<{ node: JoinedNode; peers: readonly NodeAddress[] }> {
@@ -195,7 +195,7 @@ async function register(
       taken.add(nodeId);
       const another =
         error instanceof RailkvError && (error.reason === 'NODE_EXISTS' || error.reason === 'NODE_REMOVED');
-      if (wishes.id !== undefined || !another || taken.size > IDS_MAX) throw error;
+      if (settings.id !== undefined || !another || taken.size > IDS_MAX) throw error;
       node = { ...node, nodeId: await freeId(client, taken) };
       writeJoinedNode(data, node);
     }
@@ -216,8 +216,8 @@ async function freeId(client: RailkvClient, taken: ReadonlySet<string>): Promise
 }
 
 /** Rejects options that contradict those that the node joined with. Its addresses may change after the join, but its identity may not. */
-function checkOptions({ data, settings: wishes }: JoinParts, held: JoinedNode): void {
-  if (held.clusterFile !== undefined && wishes.clusterFile === undefined)
+function checkOptions({ data, settings }: JoinParts, held: JoinedNode): void {
+  if (held.clusterFile !== undefined && settings.clusterFile === undefined)
     throw new UsageError(
       `node ${held.nodeId} in ${data} is configured by the cluster file ${held.clusterFile}`,
       `start it with that file: railkv serve --config ${held.clusterFile} --node ${held.nodeId}`,
@@ -229,18 +229,18 @@ function checkOptions({ data, settings: wishes }: JoinParts, held: JoinedNode): 
       `leave ${name} out, because a node keeps the value that it joined with; for a different node, pass another directory with --data`,
     );
   };
-  differs('--id', wishes.id, held.nodeId);
+  differs('--id', settings.id, held.nodeId);
   if (held.phase !== 'made') {
-    differs('--peer', wishes.peer, held.peer);
-    differs('--client', wishes.client, held.client);
+    differs('--peer', settings.peer, held.peer);
+    differs('--client', settings.client, held.client);
   }
   if (held.clusterFile === undefined)
-    differs('--certs', wishes.certs?.directory, held.certs?.directory ?? 'none: it joined without TLS');
+    differs('--certs', settings.certs?.directory, held.certs?.directory ?? 'none: it joined without TLS');
 }
 
 /** Persists changed addresses, labels and log level. The running node reports its new addresses to the cluster itself. */
-function applyOptions({ data, settings: wishes }: JoinParts, held: JoinedNode): JoinedNode {
-  const { peer, client, http, labels, logLevel, clusterFile } = wishes;
+function applyOptions({ data, settings }: JoinParts, held: JoinedNode): JoinedNode {
+  const { peer, client, http, labels, logLevel, clusterFile } = settings;
   const node: JoinedNode = {
     ...held,
     peer: peer ?? held.peer,

@@ -140,7 +140,7 @@ class Start {
   }
 
   #waitUntilReady(): Promise<Readiness> {
-    const { file, readyTimeoutMs: patienceMs } = this.#options;
+    const { file, readyTimeoutMs: timeoutMs } = this.#options;
     const { connect, nowMs, wait, signals } = this.#machine;
     let lastReported = '';
     return waitUntilReady({
@@ -155,7 +155,7 @@ class Start {
       },
       nowMs,
       wait,
-      timeoutMs: patienceMs,
+      timeoutMs,
       abortReason: () => {
         if (signals.isAsked()) return 'it was stopped';
         return this.#reasonToGiveUp();

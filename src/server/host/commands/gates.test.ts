@@ -37,38 +37,38 @@ describe('a leader', () => {
       new Gates({
         config: { nodeId: 'n1' },
         view: { revision, sales },
-        handingOut: { followers: { addresses } },
+        outbox: { followers: { addresses } },
       } as unknown as GatesNode);
     const buyer = { role: 'buyer', seller: '' } as const;
     const buying = { purchase: {} };
-    expect(selling(7, 'told').paymentObstacle(true, buyer, buying)).toBeUndefined();
-    expect(selling(7, 'paid', ['a:1', 'b:1']).paymentObstacle(true, buyer, { confirm: {} })).toMatchObject({
+    expect(selling(7, 'told').paymentBlocker(true, buyer, buying)).toBeUndefined();
+    expect(selling(7, 'paid', ['a:1', 'b:1']).paymentBlocker(true, buyer, { confirm: {} })).toMatchObject({
       reason: 'PAYMENT_REQUIRED',
       metadata: { services: 'a:1,b:1' },
     });
-    expect(selling(7, 'paid').paymentObstacle(true, buyer, { cancel: {} })).toBeUndefined();
-    expect(selling(7, 'paid').paymentObstacle(true, { role: 'seller', seller: 's' }, buying)).toBeUndefined();
-    expect(selling(0, 'open').paymentObstacle(true, buyer, buying)).toMatchObject({ reason: 'NO_LEADER' });
-    expect(selling(0, 'open').paymentObstacle(false, buyer, buying)).toBeUndefined();
+    expect(selling(7, 'paid').paymentBlocker(true, buyer, { cancel: {} })).toBeUndefined();
+    expect(selling(7, 'paid').paymentBlocker(true, { role: 'seller', seller: 's' }, buying)).toBeUndefined();
+    expect(selling(0, 'open').paymentBlocker(true, buyer, buying)).toMatchObject({ reason: 'NO_LEADER' });
+    expect(selling(0, 'open').paymentBlocker(false, buyer, buying)).toBeUndefined();
   });
 
   it('publishes no run whose rules an older replica would drop', () => {
     const plain = { stops: [{ station: 'A' }, { station: 'B' }] };
     const ruled = { stops: [{ station: 'A', boarding: pb.StopUse.STOP_USE_NONE }, { station: 'B' }] };
-    expect(knowing(7, 3).levelObstacle({ publish: ruled })).toMatchObject({ reason: 'VERSION_TOO_OLD' });
-    expect(knowing(0, 1).levelObstacle({ publish: ruled })).toMatchObject({ reason: 'NO_LEADER' });
-    expect(knowing(7, 3).levelObstacle({ publish: plain })).toBeUndefined();
-    expect(knowing(7, 4).levelObstacle({ publish: ruled })).toBeUndefined();
+    expect(knowing(7, 3).levelBlocker({ publish: ruled })).toMatchObject({ reason: 'VERSION_TOO_OLD' });
+    expect(knowing(0, 1).levelBlocker({ publish: ruled })).toMatchObject({ reason: 'NO_LEADER' });
+    expect(knowing(7, 3).levelBlocker({ publish: plain })).toBeUndefined();
+    expect(knowing(7, 4).levelBlocker({ publish: ruled })).toBeUndefined();
   });
 
   it('takes no command on a long run that an older replica would refuse', () => {
     const stops = Array.from({ length: 65 }, (_, at) => ({ station: `S${at}` }));
     for (const long of [{ publish: { stops } }, { purchase: { fromStop: 3, toStop: 64 } }]) {
-      expect(knowing(7, 7).levelObstacle(long)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
-      expect(knowing(0, 1).levelObstacle(long)).toMatchObject({ reason: 'NO_LEADER' });
-      expect(knowing(7, 8).levelObstacle(long)).toBeUndefined();
+      expect(knowing(7, 7).levelBlocker(long)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
+      expect(knowing(0, 1).levelBlocker(long)).toMatchObject({ reason: 'NO_LEADER' });
+      expect(knowing(7, 8).levelBlocker(long)).toBeUndefined();
     }
-    expect(knowing(7, 6).levelObstacle({ purchase: { fromStop: 3, toStop: 63 } })).toBeUndefined();
+    expect(knowing(7, 6).levelBlocker({ purchase: { fromStop: 3, toStop: 63 } })).toBeUndefined();
   });
 
   it('takes no price, and nothing about money and messages, that an older replica would drop', () => {
@@ -79,17 +79,17 @@ describe('a leader', () => {
       { paid: { payment: 'p1' } },
       { told: { revision: 1 } },
     ]) {
-      expect(knowing(7, ledger - 1).levelObstacle(command)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
-      expect(knowing(0, 1).levelObstacle(command)).toMatchObject({ reason: 'NO_LEADER' });
-      expect(knowing(7, ledger).levelObstacle(command)).toBeUndefined();
+      expect(knowing(7, ledger - 1).levelBlocker(command)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
+      expect(knowing(0, 1).levelBlocker(command)).toMatchObject({ reason: 'NO_LEADER' });
+      expect(knowing(7, ledger).levelBlocker(command)).toBeUndefined();
     }
     for (const command of [{ purchase: { fares: [] } }, { refund: {} }])
-      expect(knowing(7, ledger - 1).levelObstacle(command)).toBeUndefined();
+      expect(knowing(7, ledger - 1).levelBlocker(command)).toBeUndefined();
   });
 
   it('reports no outcome before it knows the cluster level', () => {
-    expect(knowing(0, 1).outcomeObstacle()).toMatchObject({ reason: 'NO_LEADER', retryAfterMs: 200 });
-    expect(knowing(1, 1).outcomeObstacle()).toBeUndefined();
+    expect(knowing(0, 1).outcomeBlocker()).toMatchObject({ reason: 'NO_LEADER', retryAfterMs: 200 });
+    expect(knowing(1, 1).outcomeBlocker()).toBeUndefined();
   });
 
   it.each([

@@ -21,12 +21,12 @@ export class Gates {
     private readonly node: NodeView & {
       readonly installs: { isInstalling(group: GroupId): boolean };
       /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
-      readonly handingOut: { readonly followers: { readonly addresses: readonly string[] } };
+      readonly outbox: { readonly followers: { readonly addresses: readonly string[] } };
     },
   ) {}
 
   /** Returns the reason why a leader must not propose commands now, or undefined if it may. */
-  obstacle(replica: HostedReplica): RailkvError | undefined {
+  blocker(replica: HostedReplica): RailkvError | undefined {
     const { stopping, liveness, config } = this.node;
     if (stopping) return new RailkvError('SHUTTING_DOWN', 'this node is shutting down: try another node');
     if (replica.divergence !== undefined)
@@ -74,7 +74,7 @@ export class Gates {
    * has received the state of group 0. Until then it writes entries in the first format, whose reported outcomes could still
    * change.
    */
-  outcomeObstacle(): RailkvError | undefined {
+  outcomeBlocker(): RailkvError | undefined {
     return this.node.view.revision > 0 ? undefined : this.#placementUnknown('report outcomes');
   }
 
@@ -89,7 +89,7 @@ export class Gates {
    * older node would store a run without its stop rules and sell forbidden journeys, or reject a long run that the others
    * publish.
    */
-  levelObstacle(command: pb.Command.$Properties): RailkvError | undefined {
+  levelBlocker(command: pb.Command.$Properties): RailkvError | undefined {
     const { level, revision } = this.node.view;
     if (level >= LEVEL_OF.ledger) return undefined; // the highest of the levels below
     const needed = [
@@ -128,7 +128,7 @@ export class Gates {
    * @param notes whether the group's orders record their changes. After a restart, this is the only hint of the sales mode until
    *   the node has received the state of group 0.
    */
-  paymentObstacle(
+  paymentBlocker(
     notes: boolean,
     { role, seller }: { readonly role: CallerRole; readonly seller: string },
     { purchase, confirm }: pb.Command.$Properties,
@@ -140,7 +140,7 @@ export class Gates {
       role === 'buyer' || (role === 'operator' && seller === '' && (purchase?.fares ?? []).length === 0);
     if (!isBuyer) return undefined;
     if (revision === 0) return this.#placementUnknown('determine whether tickets require payment');
-    const { addresses } = this.node.handingOut.followers;
+    const { addresses } = this.node.outbox.followers;
     const where =
       addresses.length === 0
         ? "no order service is connected: try again later, or contact the cluster's operator"

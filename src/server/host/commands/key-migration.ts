@@ -8,8 +8,8 @@ import type { Gates } from './gates.js';
 import { NO_WAITER, type TicketReplica } from './proposals.js';
 
 export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
-  readonly roster: { led(): Iterable<TicketReplica> };
-  readonly gates: Pick<Gates, 'obstacle'>;
+  readonly registry: { led(): Iterable<TicketReplica> };
+  readonly gates: Pick<Gates, 'blocker'>;
 }
 
 export class KeyMigration {
@@ -21,9 +21,9 @@ export class KeyMigration {
 
   /** Called about once a second. */
   sweep(): void {
-    const { view, roster, env } = this.node;
+    const { view, registry, env } = this.node;
     if (this.#replica !== undefined || view.level < LEVEL_OF.keyRanges) return;
-    this.#replica = [...roster.led()].find(({ machine }) => !machine.canSplitKeys);
+    this.#replica = [...registry.led()].find(({ machine }) => !machine.canSplitKeys);
     if (this.#replica !== undefined) env.log.info({ group: this.#replica.group }, 'migrating plain keys');
   }
 
@@ -37,7 +37,7 @@ export class KeyMigration {
       this.#replica = undefined;
       return;
     }
-    if (gates.obstacle(replica) !== undefined) return;
+    if (gates.blocker(replica) !== undefined) return;
     const ended = (): void => {
       this.#isStepPending = false;
     };

@@ -49,12 +49,12 @@ function soldOut(queuedCommandsMax: number) {
     stir: () => {},
   };
   const gates = {
-    obstacle: () => undefined,
+    blocker: () => undefined,
     notLeader: () => new RailkvError('NOT_LEADER', 'another leads'),
     epochStale: () => new RailkvError('EPOCH_STALE', 'it is elsewhere'),
-    outcomeObstacle: () => undefined,
-    levelObstacle: () => undefined,
-    paymentObstacle: () => undefined,
+    outcomeBlocker: () => undefined,
+    levelBlocker: () => undefined,
+    paymentBlocker: () => undefined,
     notesOrders: false,
     commandFormat: () => 1,
     latestMs: () => 0,
@@ -148,7 +148,7 @@ describe('a command', () => {
 
 describe('a GetOutcome command', () => {
   it('is rejected while the cluster level is unknown, or if its notAfter is too far ahead', async () => {
-    let obstacle: RailkvError | undefined = new RailkvError('NO_LEADER', 'not yet');
+    let blocker: RailkvError | undefined = new RailkvError('NO_LEADER', 'not yet');
     const replica = {
       group: 2,
       isLeader: true,
@@ -160,9 +160,9 @@ describe('a GetOutcome command', () => {
       stir: () => {},
     };
     const gates = {
-      obstacle: () => undefined,
-      outcomeObstacle: () => obstacle,
-      paymentObstacle: () => undefined,
+      blocker: () => undefined,
+      outcomeBlocker: () => blocker,
+      paymentBlocker: () => undefined,
     } as unknown as Gates;
     const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, gates);
     const ask = async (askedNotAfterMs: number): Promise<string> => {
@@ -178,7 +178,7 @@ describe('a GetOutcome command', () => {
     };
     const latest = 9_000_000_000_000 + 15 * 60_000;
     expect(await ask(latest)).toBe('NO_LEADER');
-    obstacle = undefined;
+    blocker = undefined;
     expect(await ask(latest + 1)).toBe('INVALID_REQUEST');
     expect(await ask(latest)).toBe('taken');
     expect(proposals.size).toBe(1);
@@ -192,7 +192,7 @@ describe('a command that may already have run', () => {
     const refused = async (change: { forgottenMs: number; isCurrentLeader: boolean; heard: boolean }) => {
       replica.machine.state = { timeMs: 1_000, forgottenMs: change.forgottenMs };
       replica.isCurrentLeader = change.isCurrentLeader;
-      gates.outcomeObstacle = () => (change.heard ? undefined : unheard);
+      gates.outcomeBlocker = () => (change.heard ? undefined : unheard);
       const { size } = proposals;
       submit(1, true);
       await Promise.resolve();
@@ -232,9 +232,9 @@ describe('an entry', () => {
       },
     };
     const gates = {
-      obstacle: () => undefined,
-      outcomeObstacle: () => undefined,
-      paymentObstacle: () => undefined,
+      blocker: () => undefined,
+      outcomeBlocker: () => undefined,
+      paymentBlocker: () => undefined,
       commandFormat: () => format,
       latestMs: () => 0,
     } as unknown as Gates;

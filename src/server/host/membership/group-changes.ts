@@ -27,7 +27,7 @@ import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {
   readonly versions: PeerVersions;
-  readonly roster: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
+  readonly registry: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
   /** The steps ordered by the placement driver. An administrator's change overrules a conflicting one. */
   readonly orders: { overrule(group: GroupId, person: GroupChange): void };
 }
@@ -114,7 +114,7 @@ export class GroupChanges {
   }
 
   #isMigrating(group: GroupId): boolean {
-    return this.node.roster.tickets(group)?.replica.machine.canSplitKeys === false;
+    return this.node.registry.tickets(group)?.replica.machine.canSplitKeys === false;
   }
 
   /**
@@ -206,7 +206,7 @@ export class GroupChanges {
     const open = this.#open.get(replica.group);
     if (open === undefined || open.key === key) return;
     const node = open.change.kind === 'transferLeader' ? open.change.node : targetNode(open.change);
-    if (node === undefined || this.node.liveness.isHeard(node)) return;
+    if (node === undefined || this.node.liveness.isReachable(node)) return;
     if (replica.meta.configuration.votersOutgoing.length > 0) return;
     this.#open.delete(replica.group);
     const { group } = replica;
@@ -336,7 +336,7 @@ export class GroupChanges {
     const heard = new Set<string>();
     const damaged = new Set<string>();
     for (const node of nodes) {
-      if (liveness.isHeard(node)) heard.add(node);
+      if (liveness.isReachable(node)) heard.add(node);
       if (heard.has(node) && !liveness.responds(node, group)) damaged.add(node);
     }
     return {

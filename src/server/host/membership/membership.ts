@@ -236,7 +236,7 @@ export class Membership {
 
   async #delete(group: GroupId, hosted: HostedReplica | undefined, last: ReplicaId): Promise<void> {
     const { store, node } = this;
-    if (hosted !== undefined) await node.roster.close(hosted, gone());
+    if (hosted !== undefined) await node.registry.close(hosted, gone());
     await store.removeGroup(group, Math.max(last + 1, store.leastReplica(group)));
     this.#damaged.delete(group);
     node.damaged.delete(group);

@@ -21,7 +21,7 @@ import { halvesOf } from '../replica/split-order.js';
 import type { Checkpoints } from '../state/checkpoints.js';
 
 export interface SplittingNode extends NodeView {
-  readonly roster: {
+  readonly registry: {
     tickets(group: GroupId): { readonly replica: TicketReplica } | undefined;
     open(group: GroupId): HostedReplica;
   };
@@ -46,8 +46,8 @@ export class Splits {
   ) {}
 
   ordered(replica: HostedReplica, order: pb.SplitOrder.$Properties, applied: GroupMeta['applied']): void {
-    const { env, roster } = this.node;
-    const parent = roster.tickets(replica.group)?.replica;
+    const { env, registry } = this.node;
+    const parent = registry.tickets(replica.group)?.replica;
     if (parent !== replica) return; // it was closed in this turn
     this.checkpoints
       .instead(replica, async () => {
@@ -94,7 +94,7 @@ export class Splits {
   }
 
   #startChild(parent: TicketReplica, child: GroupId, led: boolean): void {
-    const replica = this.node.roster.open(child);
+    const replica = this.node.registry.open(child);
     if (!led) return;
     this.#campaign(replica, CAMPAIGNS_MAX);
     if (parent.isLeader) this.node.deadlines.order(parent.group);

@@ -41,7 +41,7 @@ export interface NodeComponents {
   readonly gates: Gates;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
-  readonly handingOut: OutboxDispatcher;
+  readonly outbox: OutboxDispatcher;
   readonly checkpoints: Checkpoints;
   readonly installs: SnapshotInstalls;
   readonly digests: Digests;

@@ -66,8 +66,8 @@ export class NodeCore implements NodeComponents {
   /** The local replica of group 0, if this node has one. */
   placement: PlacementReplica | undefined;
 
-  readonly roster: ReplicaRegistry = new ReplicaRegistry(this);
-  readonly damaged: Map<GroupId, string> = this.roster.damaged;
+  readonly registry: ReplicaRegistry = new ReplicaRegistry(this);
+  readonly damaged: Map<GroupId, string> = this.registry.damaged;
   readonly host: GroupHost;
 
   readonly versions: PeerVersions;
@@ -77,7 +77,7 @@ export class NodeCore implements NodeComponents {
   readonly gates: Gates;
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
-  readonly handingOut: OutboxDispatcher;
+  readonly outbox: OutboxDispatcher;
 
   readonly checkpoints: Checkpoints;
   readonly exports: SnapshotExports;
@@ -92,7 +92,7 @@ export class NodeCore implements NodeComponents {
   readonly leadershipLog: LeadershipLog;
 
   readonly agent: PlacementAgent;
-  readonly hearing: ReceivedReports;
+  readonly receivedReports: ReceivedReports;
   readonly orders: StepOrders;
   readonly reports: NodeReports;
   readonly driving: PlacementDriving;
@@ -116,7 +116,7 @@ export class NodeCore implements NodeComponents {
     this.gates = new Gates(this);
     this.deadlines = new HoldDeadlines(this);
     this.keyMigration = new KeyMigration(this);
-    this.handingOut = new OutboxDispatcher(this);
+    this.outbox = new OutboxDispatcher(this);
 
     this.checkpoints = new Checkpoints(this);
     this.exports = new SnapshotExports(this, this.checkpoints);
@@ -131,7 +131,7 @@ export class NodeCore implements NodeComponents {
     this.leadershipLog = new LeadershipLog(env);
 
     this.agent = new PlacementAgent(this, store, transport);
-    this.hearing = new ReceivedReports(this);
+    this.receivedReports = new ReceivedReports(this);
     this.orders = new StepOrders(this);
     this.reports = new NodeReports(this, this.versions);
     this.driving = new PlacementDriving(this);

@@ -36,7 +36,7 @@ export interface NodeStats {
   readonly followers: number;
 }
 
-type StatsNode = NodeComponents & { readonly roster: ReplicaRegistry };
+type StatsNode = NodeComponents & { readonly registry: ReplicaRegistry };
 
 export function nodeStats(core: StatsNode): NodeStats {
   let groupsLed = 0;
@@ -46,7 +46,7 @@ export function nodeStats(core: StatsNode): NodeStats {
   for (const replica of core.host.replicas()) {
     if (replica.isLeader) groupsLed += 1;
     if (replica.asleep) groupsAsleep += 1;
-    const proposals = core.roster.tickets(replica.group);
+    const proposals = core.registry.tickets(replica.group);
     queuedCommands += proposals?.size ?? 0;
     queuedBytes += proposals?.bytes ?? 0;
   }
@@ -74,13 +74,13 @@ export function nodeStats(core: StatsNode): NodeStats {
     stateDiskBytes: stateBytes,
     reclaimedBytes,
     ...outboxStats(core),
-    followers: core.handingOut.followers.all.size,
+    followers: core.outbox.followers.all.size,
   };
 }
 
 /** Sums the outbox statistics of the groups that this node leads. */
-export function outboxStats({ roster, env }: StatsNode): OwedFigures {
-  const total = sumOf([...roster.led()].map(({ machine }) => owedTally(machine)));
+export function outboxStats({ registry, env }: StatsNode): OwedFigures {
+  const total = sumOf([...registry.led()].map(({ machine }) => owedTally(machine)));
   const waitedMs = (kind: OwedKind): number => {
     const sinceMs = sinceMsOf(total, kind);
     return sinceMs === 0 ? 0 : Math.max(1, Math.round(env.clock.wallMs() - sinceMs));

@@ -100,9 +100,9 @@ export class NodeTicker {
   }
 
   #sweep(nowMs: number): void {
-    const { store, liveness, digests, membership, checkpoints, leadership, disk, handingOut } = this.core;
+    const { store, liveness, digests, membership, checkpoints, leadership, disk, outbox } = this.core;
     digests.sweep();
-    handingOut.sweep();
+    outbox.sweep();
     membership.queryMembership(nowMs);
     leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
     this.core.keyMigration.sweep();

@@ -105,7 +105,8 @@ function takeFrame(
   if (frame.digests && frame.digests.length > 0) digests.received(fromNode, frame.digests);
   if (amIMember && amIMember.length > 0) membership.onMembershipQuery(fromNode, amIMember);
   if (removed && removed.length > 0) membership.onRemovalNotices(removed);
-  if (frame.nodeReport || frame.figures?.length || frame.reports?.length) core.hearing.take(fromNode, frame);
+  if (frame.nodeReport || frame.figures?.length || frame.reports?.length)
+    core.receivedReports.take(fromNode, frame);
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
 }
 

@@ -17,7 +17,7 @@ const KIND_OF_WIRE: ReadonlyMap<number | null | undefined, Kind> = new Map([
 ]);
 
 export interface OutboxNode extends NodeView {
-  readonly roster: { tickets(group: GroupId): Pick<Proposals, 'replica'> | undefined };
+  readonly registry: { tickets(group: GroupId): Pick<Proposals, 'replica'> | undefined };
 }
 
 export class OutboxDispatcher {
@@ -47,7 +47,7 @@ export class OutboxDispatcher {
   /** Returns a group's dispatchers, and creates them on first use. Discards them if the replica was replaced or is not the leader. */
   #dispatchersOf(group: GroupId): readonly GroupDispatcher[] {
     const known = this.#groups.get(group);
-    const replica = this.node.roster.tickets(group)?.replica;
+    const replica = this.node.registry.tickets(group)?.replica;
     if (known !== undefined && replica?.isLeader === true && known[0]?.replica === replica) return known;
     for (const handOut of known ?? []) this.#forget(handOut);
     this.#groups.delete(group);
@@ -126,7 +126,7 @@ class ConsumerStream {
   #ended = false;
 
   constructor(
-    private readonly handingOut: OutboxDispatcher,
+    private readonly outbox: OutboxDispatcher,
     private readonly clock: { soon(callback: () => void): void },
     private readonly send: (batch: pb.OwedBatch.$Properties) => void,
   ) {}
@@ -139,13 +139,13 @@ class ConsumerStream {
       follower = new Consumer(name, address, new Set(known), (order) => this.#enqueue(order));
       this.#follower = follower;
       follower.grantCredit(room);
-      this.handingOut.joined(follower);
+      this.outbox.joined(follower);
       return;
     }
     follower.leaving ||= leaving;
     follower.done(done);
     follower.grantCredit(room);
-    if (room > 0) this.handingOut.creditGranted();
+    if (room > 0) this.outbox.creditGranted();
   }
 
   #enqueue(order: pb.OwedOrder.$Properties): void {
@@ -161,7 +161,7 @@ class ConsumerStream {
   end(): void {
     if (this.#ended) return;
     this.#ended = true;
-    if (this.#follower !== undefined) this.handingOut.left(this.#follower);
+    if (this.#follower !== undefined) this.outbox.left(this.#follower);
   }
 }
 

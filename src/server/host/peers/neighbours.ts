@@ -154,7 +154,7 @@ export class Neighbours {
     if (refusal !== undefined) return refusal;
     return (
       versions.check(hello, view) ??
-      this.#addresses.checkDuplicate(hello, liveness.isHeard(nodeId)) ??
+      this.#addresses.checkDuplicate(hello, liveness.isReachable(nodeId)) ??
       liveness.greet(nodeId, livesOf(hello)) ??
       this.#welcome(hello)
     );
@@ -183,7 +183,7 @@ export class Neighbours {
   /** True if this node has to pull the state of group 0, but can reach none of the nodes known to host it. */
   get #isLost(): boolean {
     const { agent, liveness } = this.node;
-    return agent.asks && !nodesHosting(this.node, PLACEMENT_GROUP).some((node) => liveness.isHeard(node));
+    return agent.asks && !nodesHosting(this.node, PLACEMENT_GROUP).some((node) => liveness.isReachable(node));
   }
 
   #noteStranger(nodeId: string, address: string): void {

@@ -36,13 +36,14 @@ export class PeerAddresses {
   /**
    * Rejects a Hello from a new address while the node is still reachable at the old one. The sender must be running on a copy of
    * the node's disk, and accepting it would lock the real node out of the cluster.
-   * @param isHeard whether the node is currently reachable
+   * @param isReachable whether the node is currently reachable
    */
-  checkDuplicate(hello: pb.Hello.$Properties, isHeard: boolean): HelloRefusal | undefined {
+  checkDuplicate(hello: pb.Hello.$Properties, isReachable: boolean): HelloRefusal | undefined {
     const nodeId = hello.nodeId ?? '';
     const before = this.#advertised.get(nodeId);
     const address = hello.peerAddress ?? '';
-    if (!isHeard || before === undefined || address === '' || address === before.address) return undefined;
+    if (!isReachable || before === undefined || address === '' || address === before.address)
+      return undefined;
     if ((hello.incarnation ?? 0) <= before.incarnation) return undefined; // the check of boot ids handles this case
     return {
       reason: 'HEARD_ELSEWHERE',

@@ -43,7 +43,7 @@ describe('peer liveness', () => {
     expect(peers(500).sweep()).toEqual([]);
     expect(peers(1_000).sweep()).toEqual(['n2']);
     expect(peers(2_000).sweep()).toEqual([]);
-    expect(peers(2_000).isHeard('n2')).toBe(false);
+    expect(peers(2_000).isReachable('n2')).toBe(false);
     expect(peers(2_500).heard('n2', 1, beat())).toBe('heardAgain');
     expect(peers(2_600).heard('n2', 1, beat())).toBeUndefined();
   });
@@ -64,7 +64,7 @@ describe('peer liveness', () => {
     peers(0).heard('n2', 1, beat());
     expect(peers(50).ended('n2')).toBe(true);
     expect(peers(60).ended('n2')).toBe(false);
-    expect(peers(60).isAway('n2', 7)).toBe(true);
+    expect(peers(60).isUnavailable('n2', 7)).toBe(true);
     expect(peers(1_100).sweep()).toEqual([]);
     expect(peers(1_200).heard('n2', 1, beat())).toBe('heardAgain');
   });
@@ -135,7 +135,7 @@ describe('peer liveness', () => {
     expect(refusal?.message).toContain('newest data directory');
     expect([4, 5, 6].map((incarnation) => peers().admits('n2', incarnation))).toEqual([false, true, false]);
     peers(5_000).heard('n2', 4, beat());
-    expect(peers(5_000).isHeard('n2')).toBe(false);
+    expect(peers(5_000).isReachable('n2')).toBe(false);
   });
 
   it('refuses another process with an incarnation that it has seen: a copy made while the node was stopped', () => {

@@ -271,7 +271,7 @@ export class PeerLiveness {
   }
 
   /** True if the node is reachable. This node always is. */
-  isHeard(nodeId: string): boolean {
+  isReachable(nodeId: string): boolean {
     if (nodeId === this.#nodeId) return true;
     const peer = this.#peers.get(nodeId);
     return peer !== undefined && this.#missedMs(peer, this.clock.monotonicMs()) < 0;
@@ -282,14 +282,14 @@ export class PeerLiveness {
    * corrupt.
    */
   responds(nodeId: string, group: GroupId): boolean {
-    return nodeId === this.#nodeId || (this.isHeard(nodeId) && !this.isAway(nodeId, group));
+    return nodeId === this.#nodeId || (this.isReachable(nodeId) && !this.isUnavailable(nodeId, group));
   }
 
   /**
    * True if the node has been marked unresponsive, or has reported its replica of the group as corrupt. Unlike `responds`, the
    * result does not change with time alone, but only with events that also wake quiesced groups.
    */
-  isAway(nodeId: string, group: GroupId): boolean {
+  isUnavailable(nodeId: string, group: GroupId): boolean {
     const peer = this.#peers.get(nodeId);
     return peer?.heardMs === undefined || peer.silent || peer.damagedGroups.includes(group);
   }
@@ -339,7 +339,7 @@ export class PeerLiveness {
   agrees(nodeId: string): boolean {
     if (nodeId === this.#nodeId) return true;
     const peer = this.#peers.get(nodeId);
-    if (peer === undefined || peer.samples.length === 0 || !this.isHeard(nodeId)) return false;
+    if (peer === undefined || peer.samples.length === 0 || !this.isReachable(nodeId)) return false;
     const offsetMs = offsetOf(peer, this.clock.monotonicMs(), this.clock.wallMs());
     return Math.abs(offsetMs) <= this.#clockOffsetMsMax;
   }
@@ -357,7 +357,7 @@ export class PeerLiveness {
     let heard = 1;
     let far = Math.abs(offsetMs) > this.#clockOffsetMsMax ? 1 : 0;
     for (const [other, { samples }] of this.#peers) {
-      if (other === nodeId || samples.length === 0 || !this.isHeard(other)) continue;
+      if (other === nodeId || samples.length === 0 || !this.isReachable(other)) continue;
       heard += 1;
       const between = offsetOf({ samples }, nowMs, wallMs) - offsetMs;
       if (Math.abs(between) > this.#clockOffsetMsMax) far += 1;

@@ -91,14 +91,14 @@ export class PeerVersions {
    */
   raise(
     view: PlacementView,
-    liveness: { isHeard(node: string): boolean },
+    liveness: { isReachable(node: string): boolean },
   ): pb.PlacementCommand.$Properties | undefined {
     const nodes: pb.NodeLevel.$Properties[] = [];
     let level = this.config.versions.level;
     for (const { node, state } of view.nodes()) {
       if (state === 'removed') continue;
       const said = this.#of(node);
-      if (said === undefined || !liveness.isHeard(node)) return undefined;
+      if (said === undefined || !liveness.isReachable(node)) return undefined;
       level = Math.min(level, said.level);
       nodes.push({ nodeId: node, level: said.level, version: said.version });
     }

@@ -26,11 +26,11 @@ import type { ReceivedReports, ReportFrame } from './received-reports.js';
 import type { StepAnswer } from './step-orders.js';
 
 export interface ReportingNode extends ReportedNode {
-  readonly roster: { tickets(group: GroupId): Proposals | undefined };
+  readonly registry: { tickets(group: GroupId): Proposals | undefined };
   readonly changes: GroupChanges;
   readonly orders: { answer(group: GroupId): StepAnswer | undefined };
   /** Receives the reports locally, in case this node hosts group 0 itself. */
-  readonly hearing: ReceivedReports;
+  readonly receivedReports: ReceivedReports;
 }
 
 const SAMPLE_MS = 1_000;
@@ -98,7 +98,7 @@ export class NodeReports {
   }
 
   #send(listeners: readonly string[], frame: ReportFrame): void {
-    this.node.hearing.take(this.node.config.nodeId, frame);
+    this.node.receivedReports.take(this.node.config.nodeId, frame);
     for (const node of listeners) this.peers.send(node, frame);
   }
 
@@ -167,7 +167,7 @@ export class NodeReports {
 
   #measure(replica: HostedReplica, known: Known | undefined, elapsedMs: number): Known {
     const { group, id, term, meta } = replica;
-    const proposals = this.node.roster.tickets(group);
+    const proposals = this.node.registry.tickets(group);
     const commands = rateOf(known?.commands, proposals?.commandsTaken ?? 0, elapsedMs);
     const keyReads = rateOf(known?.keyReads, proposals?.load.keyReads ?? 0, elapsedMs);
     const answer = this.node.orders.answer(group);

@@ -52,10 +52,10 @@ async function agentOf(
   const node = {
     env,
     config: { nodeId: 'n1', nodes: [{ nodeId: 'n2', placement: true }] },
-    liveness: { isHeard: () => true },
+    liveness: { isReachable: () => true },
     placement: undefined,
     view: new PlacementView(),
-    roster: {
+    registry: {
       has: (hosted: number) => opened.includes(hosted),
       open: (made: number) => {
         opened.push(made);

@@ -33,7 +33,7 @@ const CREATE_AGAIN_MS = 2_000;
 export interface AgentNode extends PlacementNode {
   /** The view of the local replica of group 0, or the pulled view if that is newer. */
   view: PlacementView;
-  readonly roster: { has(group: GroupId): boolean; open(group: GroupId): HostedReplica };
+  readonly registry: { has(group: GroupId): boolean; open(group: GroupId): HostedReplica };
   /** Connects to the nodes that the view lists. */
   readonly neighbours: { follow(view: PlacementView): void };
 }
@@ -177,7 +177,7 @@ export class PlacementAgent {
     if (this.#stopped) return;
     for (const placed of groups) {
       if (placed.group === PLACEMENT_GROUP || this.#creating.has(placed.group)) continue;
-      if (this.node.roster.has(placed.group) || !isNew(placed)) continue;
+      if (this.node.registry.has(placed.group) || !isNew(placed)) continue;
       const meta = firstMeta(placed, this.node.config.nodeId);
       if (meta === undefined || meta.replica < this.store.leastReplica(placed.group)) continue;
       const created = this.#create(placed, meta).finally(() => this.#creating.delete(placed.group));
@@ -186,7 +186,7 @@ export class PlacementAgent {
   }
 
   async #create(placed: PlacedGroup, meta: GroupSeed): Promise<void> {
-    const { env, config, roster } = this.node;
+    const { env, config, registry } = this.node;
     try {
       const made = await this.store.createGroup(meta);
       if (this.#stopped) return;
@@ -198,7 +198,7 @@ export class PlacementAgent {
       endProcess(env, `the replica of group ${placed.group} cannot be created`, error);
       return;
     }
-    const replica = roster.open(placed.group);
+    const replica = registry.open(placed.group);
     if (placed.replicas[0]?.node === config.nodeId) this.#campaign(replica, CAMPAIGNS_MAX);
   }
 

@@ -17,7 +17,7 @@ import type { PeerVersions } from '../peers/peer-versions.js';
 import { type PlacementNode, type PlacementReplica, proposePlacement } from './placement-proposals.js';
 
 export interface DrivingNode extends PlacementNode {
-  readonly hearing: LatestReports;
+  readonly receivedReports: LatestReports;
   readonly versions: PeerVersions;
   readonly store: Pick<NodeStore, 'recoveries'>;
   readonly orders: { take(orders: readonly pb.StepOrder.$Properties[]): void };
@@ -38,7 +38,7 @@ export class PlacementDriving {
 
   constructor(private readonly node: DrivingNode) {
     this.driver = new PlacementDriver({
-      hearing: node.hearing,
+      hearing: node.receivedReports,
       facts: () => {
         const machine = node.placement?.machine;
         if (machine === undefined) fail('the placement driver needs a local replica of group 0');
@@ -81,17 +81,22 @@ export class PlacementDriving {
     if (raise !== undefined) return { commands: [raise], orders: new Map() };
     if (machine.view.level < LEVEL_OF.operators) return { commands: [], orders: new Map() };
     const { commands, orders } = this.driver.turn(nowMs, this.node.env.clock.wallMs());
-    const { store, hearing } = this.node;
-    const { command } = reconcile(meta.recoveryEpoch, machine, recoveriesOf(store.recoveries), hearing);
+    const { store, receivedReports } = this.node;
+    const { command } = reconcile(
+      meta.recoveryEpoch,
+      machine,
+      recoveriesOf(store.recoveries),
+      receivedReports,
+    );
     return { commands: command === undefined ? commands : [command, ...commands], orders };
   }
 
   /** Describes the nodes that the creation of groups is waiting for after a recovery of group 0. Empty if there are none. */
   get waitsFor(): string {
-    const { placement, store, hearing } = this.node;
+    const { placement, store, receivedReports } = this.node;
     if (placement === undefined) return '';
     const recoveries = recoveriesOf(store.recoveries);
-    return reconcile(placement.meta.recoveryEpoch, placement.machine, recoveries, hearing).waitsFor;
+    return reconcile(placement.meta.recoveryEpoch, placement.machine, recoveries, receivedReports).waitsFor;
   }
 
   async #write(

@@ -70,10 +70,10 @@ export class Appender {
   /** Loads the entries for which the log returned 'unavailable', because they are needed for a follower or for applying. */
   fetchMissingEntries(): void {
     const { replica } = this;
-    const { wantedRange: wish } = replica.log;
-    if (wish === undefined || this.#fetching) return;
+    const { wantedRange } = replica.log;
+    if (wantedRange === undefined || this.#fetching) return;
     this.#fetching = true;
-    replica.log.fetch(wish.low, wish.high, FETCH_BYTES).then(
+    replica.log.fetch(wantedRange.low, wantedRange.high, FETCH_BYTES).then(
       () => {
         this.#fetching = false;
         if (replica.closed) return;

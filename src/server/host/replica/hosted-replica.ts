@@ -71,7 +71,7 @@ export interface HostedReplica {
   /** Passes all input to the Raft core, then executes the core's output until there is none left. */
   pump(): void;
   /** Does the work that no response waits for: see `StateMachine.doDeferredWork`. */
-  meanwhile(): void;
+  doDeferredWork(): void;
   /** Wakes the replica if it is quiesced, resets its idle time, and schedules a pump. */
   stir(): void;
   campaign(): void;

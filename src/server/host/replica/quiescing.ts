@@ -17,7 +17,7 @@ export function livenessOf(
   return {
     isUnresponsive: (id) => {
       const node = members.get(id)?.node;
-      return node === undefined || liveness.isAway(node, group);
+      return node === undefined || liveness.isUnavailable(node, group);
     },
     mayLeaveUnresponsiveBehind: idleTicks >= config.limits.quiesceDeadTicks,
   };
@@ -27,8 +27,8 @@ export function livenessOf(
  * True if a reachable member has a backlog. The leader must stay awake then, because it would otherwise not learn when the
  * backlog is applied, and so would not know which member can take over.
  */
-export function hasReachableBacklog({ backlogs }: HostedReplica, hearing: ReplicaLiveness): boolean {
+export function hasReachableBacklog({ backlogs }: HostedReplica, liveness: ReplicaLiveness): boolean {
   for (const [id, unapplied] of backlogs)
-    if (unapplied > CAUGHT_UP_ENTRIES && !hearing.isUnresponsive(id)) return true;
+    if (unapplied > CAUGHT_UP_ENTRIES && !liveness.isUnresponsive(id)) return true;
   return false;
 }

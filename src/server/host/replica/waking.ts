@@ -31,13 +31,13 @@ const TURN_TICKS = 3;
 export function replaceLeadersOn(
   replicas: Iterable<HostedReplica>,
   node: string,
-  liveness: { isAway(node: string, group: GroupId): boolean },
+  liveness: { isUnavailable(node: string, group: GroupId): boolean },
 ): void {
   for (const replica of replicas) {
     const { group, members, raft } = replica;
     if (replica.closed || replica.isLeader || replica.leaderNode !== node) continue;
     const successors = [...raft.configuration.voters]
-      .filter((id) => id === replica.id || !liveness.isAway(members.get(id)?.node ?? '', group))
+      .filter((id) => id === replica.id || !liveness.isUnavailable(members.get(id)?.node ?? '', group))
       .sort((a, b) => a - b);
     const at = successors.indexOf(replica.id);
     const place = ((at + group) % successors.length) + (hasBacklog(replica) ? successors.length : 0);

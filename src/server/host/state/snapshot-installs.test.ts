@@ -61,9 +61,14 @@ function snapshots(
     env: { ...env, clock: { ...env.clock, ...clock } },
     config: { nodeId: 'n1', nodes: [], limits: { lowDiskBytes: 100 } },
     host: { get: () => undefined },
-    liveness: { isHeard: () => true, isAway: () => false, incarnation: () => 1, sentAfterMs: () => 0 },
+    liveness: {
+      isReachable: () => true,
+      isUnavailable: () => false,
+      incarnation: () => 1,
+      sentAfterMs: () => 0,
+    },
     view: { group: () => ({ replicas: sources.map((source) => ({ node: source })) }) },
-    roster: {
+    registry: {
       close: async (replica: HostedReplica, why: RailkvError) => replica.close(why),
       open: () => {
         throw new Error('nothing is installed here');

@@ -33,7 +33,7 @@ const SPACE_CHECK_BYTES = 16 << 20;
 const NO_SPACE_MS = 10_000;
 
 export interface InstallingNode extends NodeView {
-  readonly roster: {
+  readonly registry: {
     close(replica: HostedReplica, why: RailkvError): Promise<void>;
     open(group: GroupId): HostedReplica;
   };
@@ -165,10 +165,10 @@ export class SnapshotInstalls {
     if (applied.index < minIndex) fail(`snapshot ${applied.index} of group ${group} is below ${minIndex}`);
     const groups = this.store.overlapping(group, range);
     if (groups.length > 0) throw new RangeOverlapError(groups, range);
-    const { roster } = this.node;
-    await roster.close(replica, new RailkvError('NO_LEADER', 'its state is being replaced by a snapshot'));
+    const { registry } = this.node;
+    await registry.close(replica, new RailkvError('NO_LEADER', 'its state is being replaced by a snapshot'));
     // Check again, because more entries may have become durable while the replica was closing.
-    const reopened = logContains(replica, applied) ? roster.open(group) : await this.#install(staged, true);
+    const reopened = logContains(replica, applied) ? registry.open(group) : await this.#install(staged, true);
     deliverOffer(reopened);
   }
 
@@ -183,7 +183,7 @@ export class SnapshotInstalls {
     const { liveness } = this.node;
     const incarnation = liveness.incarnation(fromNode);
     return (replica) => {
-      if (liveness.isAway(fromNode, group) || liveness.incarnation(fromNode) !== incarnation) return;
+      if (liveness.isUnavailable(fromNode, group) || liveness.incarnation(fromNode) !== incarnation) return;
       replica.receive(offer, liveness.sentAfterMs(fromNode));
     };
   }
@@ -267,7 +267,7 @@ export class SnapshotInstalls {
     const staged = await this.#stage(source, request, false);
     if (this.#stopped) return;
     if (staged !== undefined) await this.#install(staged, false);
-    else if (this.node.host.get(group) === undefined) this.node.roster.open(group);
+    else if (this.node.host.get(group) === undefined) this.node.registry.open(group);
   }
 
   /**
@@ -356,17 +356,18 @@ export class SnapshotInstalls {
 
   /** @param replaces true if existing state may be replaced. Its replica must be closed. */
   async #install(staged: Staged, replaces: boolean): Promise<HostedReplica> {
-    const { env, host, roster } = this.node;
+    const { env, host, registry } = this.node;
     const { group, range } = staged.meta;
     const result = await this.store.installStaged(staged, replaces);
     if (result.kind === 'installed') {
       this.installed += 1;
       env.log.info({ group, index: result.meta.applied.index }, 'snapshot installed');
-      return roster.open(group);
+      return registry.open(group);
     }
     // The store kept the state that it already had.
-    if (result.kind === 'exists' && this.store.state.has(group)) return host.get(group) ?? roster.open(group);
-    if (result.kind === 'overlap' && replaces) roster.open(group); // nothing was changed, so reopen the old state
+    if (result.kind === 'exists' && this.store.state.has(group))
+      return host.get(group) ?? registry.open(group);
+    if (result.kind === 'overlap' && replaces) registry.open(group); // nothing was changed, so reopen the old state
     throw refusalOf(result, range);
   }
 

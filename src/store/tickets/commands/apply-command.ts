@@ -64,7 +64,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     return { requestId, position, ...refuseForgotten(at.state.forgottenMs) };
 
   const { caller } = decoded;
-  const { state, nowMs, group, index, events, keepsOutcomes, sharesRows, needsAnswers: tells } = at;
+  const { state, nowMs, group, index, events, keepsOutcomes, sharesRows, needsAnswers } = at;
   // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
     state,
@@ -74,7 +74,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     events,
     keepsOutcomes,
     sharesRows,
-    needsAnswers: tells,
+    needsAnswers,
     caller,
     requestId,
     notAfterMs,

@@ -123,9 +123,9 @@ function noteTold(
   record: OrderRecord,
   { revision, failure }: pb.Told.$Properties,
 ): Result | undefined {
-  const { history: news } = record.outcome.order;
-  if (news === undefined || (revision ?? 0) > news.changes.length) return refuse('CHANGE_NOT_FOUND');
-  if (recordDelivery(news, revision ?? 0, cut(failure ?? ''))) changed(at, run, record);
+  const { history } = record.outcome.order;
+  if (history === undefined || (revision ?? 0) > history.changes.length) return refuse('CHANGE_NOT_FOUND');
+  if (recordDelivery(history, revision ?? 0, cut(failure ?? ''))) changed(at, run, record);
   return undefined;
 }
 

@@ -87,9 +87,9 @@ function noteChange(
   amount: number,
   tickets: readonly number[],
 ): void {
-  const { history: news } = order;
+  const { history } = order;
   if (!state.notes) {
-    if (news !== undefined) news.told = news.changes.length;
-  } else if (news === undefined) order.history = startHistory(change, nowMs, amount, tickets);
-  else recordChange(news, change, nowMs, amount, tickets);
+    if (history !== undefined) history.told = history.changes.length;
+  } else if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets);
+  else recordChange(history, change, nowMs, amount, tickets);
 }

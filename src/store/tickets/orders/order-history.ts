@@ -14,7 +14,7 @@ export interface ChangeKind {
   readonly notifies: boolean;
 }
 
-const kind = (number: number, word: string, tells = false): ChangeKind => ({ number, word, notifies: tells });
+const kind = (number: number, word: string, notifies = false): ChangeKind => ({ number, word, notifies });
 
 export const CHANGES = {
   held: kind(1, 'held'),

@@ -106,18 +106,8 @@ function bytesOf(states: readonly number[]): Uint8Array {
 
 /** Encode the result immediately, because it shares its arrays with the order. */
 export function encodeOrder(order: Order): pb.OrderRow.$Properties {
-  const {
-    className,
-    fromStop,
-    toStop,
-    createdMs,
-    deadlineMs,
-    passengers,
-    seats,
-    states,
-    money,
-    history: news,
-  } = order;
+  const { className, fromStop, toStop, createdMs, deadlineMs, passengers, seats, states, money, history } =
+    order;
   const row: pb.OrderRow.$Properties = {
     class: className,
     fromStop,
@@ -129,15 +119,15 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     states: bytesOf(states),
   };
   if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
-  if (news === undefined) return row;
-  row.changes = news.changes.map(({ kind, atMs, amount, tickets }) => ({
+  if (history === undefined) return row;
+  row.changes = history.changes.map(({ kind, atMs, amount, tickets }) => ({
     kind: kind.number,
     atMs,
     amount,
     tickets: [...tickets],
   }));
-  row.told = news.told;
+  row.told = history.told;
   // The failure "nobody to tell" is omitted, because nearly every order has it where buyers give no address.
-  row.untold = news.untold.map((each) => (isGivenUp(each) ? each : { revision: each.revision }));
+  row.untold = history.untold.map((each) => (isGivenUp(each) ? each : { revision: each.revision }));
   return row;
 }

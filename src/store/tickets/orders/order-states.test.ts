@@ -40,7 +40,7 @@ const refusals = RULES.flatMap((rule) => {
   return [[happenings(rule), ticketWords(tickets), isAny ? 'any' : money.map(moneyWord).join(', '), link]];
 });
 
-const changes = Object.values(CHANGES).map(({ word, notifies: tells }) => [word, tells ? 'yes' : '']);
+const changes = Object.values(CHANGES).map(({ word, notifies }) => [word, notifies ? 'yes' : '']);
 
 it('the page about orders says what apply does', async () => {
   const tables: Readonly<Record<string, string>> = {

@@ -108,7 +108,7 @@ export function describeOrder(
   const from = plan.stops[order.fromStop] ?? fail('an order from a stop the run does not have');
   const to = plan.stops[order.toStop] ?? fail('an order to a stop the run does not have');
   const { line, train, date } = run;
-  const { money, history: news, passengers } = order;
+  const { money, history, passengers } = order;
   const { fromTimezone, toTimezone, boarding, alighting } = stopRulesOf(order, plan);
   const described: pb.Order.$Properties = {
     ref: { run: { line, train, date }, orderId },
@@ -143,7 +143,7 @@ export function describeOrder(
   return {
     ...described,
     ...(money !== undefined && { money: describeMoney(money) }),
-    ...(news !== undefined && describeHistory(news, passengers)),
+    ...(history !== undefined && describeHistory(history, passengers)),
   };
 }
 

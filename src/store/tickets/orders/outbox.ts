@@ -61,7 +61,7 @@ export function sumOf(tallies: Iterable<Tally>): Tally {
   return { counts, sinceMs };
 }
 
-export function pendingTasksOf({ money, history: news }: Order): number {
+export function pendingTasksOf({ money, history }: Order): number {
   let owes = 0;
   if (money !== undefined) {
     if (money.lateMs > 0) owes |= TASK_BITS.money;
@@ -70,27 +70,27 @@ export function pendingTasksOf({ money, history: news }: Order): number {
       if (state === FAILED) owes |= TASK_BITS.failedMoney;
     }
   }
-  if (news !== undefined) {
-    if (news.told < news.changes.length) owes |= TASK_BITS.messages;
-    if (news.untold.some(isGivenUp)) owes |= TASK_BITS.untold;
+  if (history !== undefined) {
+    if (history.told < history.changes.length) owes |= TASK_BITS.messages;
+    if (history.untold.some(isGivenUp)) owes |= TASK_BITS.untold;
   }
   return owes;
 }
 
 /** When the order's oldest pending task of this kind arose. */
-export function owedSinceMs({ money, history: news }: Order, kind: OwedKind): number {
-  const changeMs = (revision: number | undefined): number => news?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
+export function owedSinceMs({ money, history }: Order, kind: OwedKind): number {
+  const changeMs = (revision: number | undefined): number => history?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
   const debtMs = (state: number): number[] =>
     (money?.debts ?? []).filter((debt) => debt.state === state).map(({ atMs }) => atMs);
   switch (kind) {
     case 'money':
       return Math.min(...(money?.lateMs ? [money.lateMs] : []), ...debtMs(OWED));
     case 'messages':
-      return changeMs((news?.told ?? 0) + 1);
+      return changeMs((history?.told ?? 0) + 1);
     case 'failedMoney':
       return Math.min(...debtMs(FAILED));
     case 'untold':
-      return changeMs(news?.untold[0]?.revision);
+      return changeMs(history?.untold[0]?.revision);
   }
 }
 
