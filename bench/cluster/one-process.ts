@@ -1,6 +1,6 @@
 /** Three nodes and their buyers in one process, so that its CPU time is all that a sale costs: told by messages how many to
  *  sell, it answers with what that took. The build under test is named on the command line. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -37,10 +37,13 @@ interface Build {
   readonly RailNode: typeof import('../../src/server/node.js').RailNode;
 }
 
+/** A build of commit 1eea501, which can be measured for comparison, has these modules in the CLI. */
+const LOCAL_CLUSTER = existsSync(join(dist, 'src/local-cluster')) ? 'local-cluster' : 'cli/commands/start';
+
 const PLACES = [
   'client/index.js',
-  'cli/commands/start/cluster-file.js',
-  'cli/commands/start/create-nodes.js',
+  `${LOCAL_CLUSTER}/cluster-file.js`,
+  `${LOCAL_CLUSTER}/create-nodes.js`,
   'server/main/run-node.js',
   'server/node.js',
 ];
