@@ -67,19 +67,19 @@ export function startHistory(change: ChangeKind, atMs: number, amount = 0, ticke
 
 /** Appends a change. Changes beyond the limit are not recorded, but the order's tickets and payment still show its state. */
 export function recordChange(
-  news: OrderHistory,
+  history: OrderHistory,
   change: ChangeKind,
   atMs: number,
   amount = 0,
   tickets = ALL,
 ): void {
-  if (news.changes.length >= ORDER_CHANGES_MAX) return;
-  news.changes.push({ kind: change, atMs, amount, tickets });
-  skipSilent(news);
+  if (history.changes.length >= ORDER_CHANGES_MAX) return;
+  history.changes.push({ kind: change, atMs, amount, tickets });
+  skipSilent(history);
 }
 
-function skipSilent(news: OrderHistory): void {
-  while (news.changes[news.told]?.kind.notifies === false) news.told += 1;
+function skipSilent(history: OrderHistory): void {
+  while (history.changes[history.told]?.kind.notifies === false) history.told += 1;
 }
 
 /**
@@ -87,17 +87,17 @@ function skipSilent(news: OrderHistory): void {
  * changes nothing, except that a successful delivery clears an earlier failure of that revision.
  * @returns whether anything changed
  */
-export function recordDelivery(news: OrderHistory, revision: number, failure: string): boolean {
-  if (revision <= news.told) {
-    const givenUp = news.untold.findIndex((each) => each.revision === revision);
+export function recordDelivery(history: OrderHistory, revision: number, failure: string): boolean {
+  if (revision <= history.told) {
+    const givenUp = history.untold.findIndex((each) => each.revision === revision);
     if (failure !== '' || givenUp < 0) return false;
-    news.untold.splice(givenUp, 1);
+    history.untold.splice(givenUp, 1);
     return true;
   }
-  for (let each = news.told + 1; failure !== '' && each <= revision; each += 1)
-    if (news.changes[each - 1]?.kind.notifies === true) news.untold.push({ revision: each, failure });
-  news.told = revision;
-  skipSilent(news);
+  for (let each = history.told + 1; failure !== '' && each <= revision; each += 1)
+    if (history.changes[each - 1]?.kind.notifies === true) history.untold.push({ revision: each, failure });
+  history.told = revision;
+  skipSilent(history);
   return true;
 }
 
