@@ -38,6 +38,8 @@ export class RequestTable implements RequestLog {
   #filled: RecordRow[] = [];
   /** The newest row of orders. It is kept even when it is empty, because it gives the number of the next one. */
   #last: IndexedRow | undefined;
+  /** True if that row is known to be full, so that the next order does not have to read it again. */
+  #isLastFull = false;
   readonly #expiring: DeadlineQueue;
   readonly #holds: DeadlineQueue;
 
@@ -143,14 +145,17 @@ export class RequestTable implements RequestLog {
 
   /** Only the log decides when a row is full, not the moment of a flush, so that all replicas have the same rows. */
   #rowForNextOrder(): RecordRow {
-    let row = this.#last && this.#open(this.#last);
+    const last = this.#last;
+    let row = last === undefined || this.#isLastFull ? undefined : this.#open(last);
     if (row === undefined || row.given === ORDERS_PER_ROW) {
-      if (row?.records.length === 0) this.#dirty.add(row);
-      this.#last = this.index.addRow(ordersRow(row === undefined ? 0 : ordersRowNumber(row.key) + 1));
+      // A row without terms has no records. It was kept only because it was the last one.
+      if (last?.terms.length === 0) this.#dirty.add(this.#open(last));
+      this.#last = this.index.addRow(ordersRow(last === undefined ? 0 : ordersRowNumber(last.key) + 1));
       row = this.#keep(new RecordRow(this.#last));
     }
     row.given += 1;
-    if (row.given === ORDERS_PER_ROW) this.#filled.push(row);
+    this.#isLastFull = row.given === ORDERS_PER_ROW;
+    if (this.#isLastFull) this.#filled.push(row);
     return row;
   }
 

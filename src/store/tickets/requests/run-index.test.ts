@@ -32,6 +32,13 @@ describe('a run that is opened through its index', () => {
     expect([replica.store.reads.filter(isRecordRow), replica.store.loads]).toEqual([[ordersRow(125)], loads]);
   });
 
+  it('neither keeps nor reads again the rows that its sales have filled', () => {
+    const replica = sold(1);
+    for (let n = 1; n < 1_600; n += 1) replica.one(T0, buy(n));
+    expect(replica.store.reads.filter(isRecordRow)).toEqual([ordersRow(0)]);
+    expect(replica.run().requests.shrink() / 1_600).toBeLessThan(100);
+  });
+
   it('knows every request id and passenger, before and after it has built its hash table', () => {
     const replica = sold(2_000);
     for (let n = 1_999; n >= 0; n -= 13) {
