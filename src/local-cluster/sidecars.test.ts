@@ -42,16 +42,16 @@ it('does not charge or notify the buyers of a restored cluster until its id is c
     return lines.join();
   };
   markRestored(directory, 'main-1', 'another');
-  expect(await start({ bank: {} })).toContain('not served yet: services ended');
+  expect(await start({ bank: {} })).toContain('not served yet: services exited');
   rmSync(join(directory, 'services.log'));
   markRestored(directory, 'main-1', clusterId);
   expect(await start({ bank: {} })).toContain(
     `restored from a snapshot of main-1. If it replaces that cluster, add clusterId: ${clusterId}`,
   );
   expect(existsSync(join(directory, 'services.log'))).toBe(false);
-  expect(await start({ bank: {}, clusterId })).toContain('not served yet: services ended');
+  expect(await start({ bank: {}, clusterId })).toContain('not served yet: services exited');
   await start({ bank: {} }, true); // made anew in the same place
-  expect(await start({ bank: {} })).toContain('not served yet: services ended');
+  expect(await start({ bank: {} })).toContain('not served yet: services exited');
 });
 
 it('turns on notifications for a new cluster, but keeps the sales mode of one that requires payment', async () => {

@@ -63,7 +63,7 @@ describe('an outbox stream', () => {
     const { node, server, errors } = await following();
     await server.stop();
     await until(() => errors.length > 0 && node.ended > 0);
-    expect(errors[0]).toContain('this node stops');
+    expect(errors[0]).toContain('this server is shutting down');
     expect(node.ended).toBe(1);
   });
 });

@@ -88,7 +88,7 @@ describe('repair', () => {
   it('goes on with a learner that an ended operator left, or takes it away', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: false };
-    const left = { ...group, members: [...group.members, learner], begun: ['n4'] };
+    const left = { ...group, members: [...group.members, learner], placementLearners: ['n4'] };
     const sim = clusterOf(five, [left]);
     expect(sim.decide()).toMatchObject([{ steps: [{ kind: 'remove', node: 'n4' }] }]);
     const other = clusterOf(five, [left]);

@@ -66,10 +66,10 @@ describe('a directory in use', () => {
     ['the log of its database', /\.log$/, 'log'],
     ['a table of its database', /\.ldb$/, 'log'],
     ['the name of the manifest', /^CURRENT$/, 'log'],
-  ])('is lost when somebody deletes %s', async (_what, name, folder) => {
+  ])('is lost after the deletion of %s', async (_what, name, folder) => {
     const within = join(directory, folder);
     for (const each of readdirSync(within)) if (name.test(each)) rmSync(join(within, each));
-    expect(await disk.lost()).toMatch(/bring (it|them) back/);
+    expect(await disk.lost()).toMatch(/restore (it|them)/);
   });
 
   test('is not reported as lost once it is closed', async () => {

@@ -39,7 +39,7 @@ describe.each([true, false])('tables, compressed: %s', (compress) => {
         const flipped = Buffer.from(table);
         flipped[at] = flipped[at]! ^ 0x10;
         expect(tableProblem(flipped), `byte ${at} of ${table.length}`).toMatch(
-          /written|after the table|no end/,
+          /corrupt|beyond|outside|footer|after the table/,
         );
       }
       expect(tableProblem(table.subarray(0, -1))).toBe('its footer is corrupt');

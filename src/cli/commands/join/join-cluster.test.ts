@@ -67,7 +67,7 @@ describe('a machine that joins', () => {
     });
     const parts = partsOf(client);
     await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'ADDRESS_IN_USE' });
-    const other = { ...parts, wishes: { ...parts.settings, id: 'n7', peer: '127.0.0.1:3' } };
+    const other = { ...parts, settings: { ...parts.settings, id: 'n7', peer: '127.0.0.1:3' } };
     expect(await joinCluster(other)).toMatchObject({
       node: { phase: 'made', nodeId: 'n7', peer: '127.0.0.1:3' },
     });
@@ -120,7 +120,7 @@ describe('a machine that joins', () => {
     });
     const parts = partsOf(client);
     await expect(joinCluster(parts)).rejects.toMatchObject({ reason: 'UNKNOWN' });
-    const other = { ...parts, wishes: { ...parts.settings, peer: '127.0.0.1:3' } };
+    const other = { ...parts, settings: { ...parts.settings, peer: '127.0.0.1:3' } };
     await expect(joinCluster(other)).rejects.toThrow('has --peer 127.0.0.1:1, not 127.0.0.1:3');
   });
 });

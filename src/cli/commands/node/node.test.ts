@@ -88,7 +88,7 @@ describe('railkv node', () => {
     expect((await runWith(['node', 'decommission', 'n2'], fake, terminal)).code).toBe(EXIT.refused);
     expect(fake.asked).toEqual([true, true]);
     expect((await runWith(['node', 'decommission', 'n2', '--yes'], fake)).stdout).toContain(
-      'removed permanently',
+      'permanently removed',
     );
   });
 

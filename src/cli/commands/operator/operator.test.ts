@@ -16,10 +16,10 @@ const apis = {
 };
 
 describe.each(['list', 'history'])('railkv operator %s', (name) => {
-  it('says that nothing is there of a node that is', async () => {
+  it('reports that a known node has no operators', async () => {
     const ran = await runWith(['operator', name, '--node', 'n1'], apis);
     expect(ran.code).toBe(EXIT.ok);
-    expect(ran.stderr).toContain('nothing on n1');
+    expect(ran.stderr).toContain('no operator on n1');
   });
 
   it('refuses a node and a group that are not: a slip would look like an empty answer', async () => {

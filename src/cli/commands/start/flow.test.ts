@@ -246,7 +246,7 @@ describe('start', () => {
     machine.silent.add('n2');
     const refused = expect(machine.start()).rejects.toMatchObject({
       reason: 'NOT_READY',
-      message: expect.stringContaining('n2 ended') as string,
+      message: expect.stringContaining('n2 exited') as string,
     });
     await settle();
     await machine.nodes.die('n2', { code: 1, signal: null });

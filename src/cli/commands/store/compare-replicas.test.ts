@@ -30,7 +30,7 @@ describe('replicas of several directories', () => {
         group: 2,
         applied: 40,
         directories: ['n1', 'n2'],
-        message: 'group 2 at 40: the rows in n1 are aa, in n2 bb',
+        message: 'group 2 at index 40: the rows differ: aa in n1, bb in n2',
       },
     ]);
   });

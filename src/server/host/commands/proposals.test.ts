@@ -226,6 +226,7 @@ describe('an entry', () => {
       machine: { refusalWithoutLog: () => undefined, state: { notes: false } },
       stir: () => {},
       digestTurn,
+      joinRound: () => true,
       propose: (data: Uint8Array) => {
         if (log.answer === 'ok') entries.push(pb.CommandEntry.decode(data));
         return log.answer;

@@ -77,7 +77,7 @@ describe('an inventory', () => {
     const inventory = new Inventory(layout, 4);
     inventory.take(0, 1, 3, 'held');
     expect(() => inventory.take(0, 2, 4, 'sold')).toThrow(/second owner/);
-    expect(() => inventory.release(0, 0, 2, 'held')).toThrow(/not taken/);
+    expect(() => inventory.release(0, 0, 2, 'held')).toThrow(/free seat was released/);
   });
 
   it('counts like arrays do, over up to 255 segments, through its row and back', () => {
