@@ -170,7 +170,8 @@ async function placeOrder(
 ): Promise<Order | undefined> {
   if (!(await hasOrderService(client, call))) return undefined;
   const asked = {
-    ...(requestId !== undefined && { key: requestId }),
+    // An earlier run with this id may have ended with exit code 3, and this process cannot know that.
+    ...(requestId !== undefined && { key: requestId, retry: true }),
     ...(holdMs !== undefined && { holdMs }),
   };
   try {
