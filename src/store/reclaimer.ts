@@ -46,7 +46,7 @@ export class Reclaimer {
   /** The deleted bytes of each owner as last measured. They are kept because many small amounts together can justify a compaction. */
   readonly #deleted = new Map<string, { readonly ranges: readonly BoundedRange[]; readonly bytes: number }>();
   /**
-   * The size of each holding after its last compaction. It counts as live for `REDELIVERY_MS`, because it may belong to a damaged
+   * The size of each holding after its last compaction. It counts as live for `AGAIN_MS`, because it may belong to a damaged
    * replica or be pinned by a snapshot, and compacting it again would be futile.
    */
   readonly #left = new Map<string, { readonly bytes: number; readonly atMs: number }>();

@@ -37,7 +37,7 @@ const PRICED: readonly MoneyState[] = [DUE, OPEN, CLOSING];
 
 const { sold, expired, cancelled, refunded, paymentOpened, closing, paymentClosed } = CHANGES;
 
-/** The first matching rule applies. `PagePaymentResult` means a payment that matches the order. Any other payment is refunded, in every state. */
+/** The first matching rule applies. `Paid` means a payment that matches the order. Any other payment is refunded, in every state. */
 export const RULES: readonly Rule[] = [
   { on: ['Confirm'], tickets: [HELD], money: [NO_PRICE], next: { tickets: SOLD, change: sold } },
   { on: ['OpenPayment'], tickets: [HELD], money: [DUE], next: { money: OPEN, change: paymentOpened } },
