@@ -1,6 +1,6 @@
 /**
- * Measures entries in bytes, and counts the bytes that are outstanding until the log reaches an index. The core uses such a count
- * to limit a leader's uncommitted entries and the entries that are being applied.
+ * Tracks the total size of pending log entries. An entry stops counting when the commit index, or the applied index, passes it. The
+ * core uses one such total to limit a leader's uncommitted entries, and another to limit the entries that are being applied.
  */
 
 import { fail } from '../env/invariant.js';

@@ -53,7 +53,10 @@ export async function recoverReplicas(
 }
 
 const stale = (what: string): RailkvError =>
-  new RailkvError('PLAN_STALE', `${what}: it was not changed. Make a new plan (railkv recover plan)`);
+  new RailkvError(
+    'PLAN_STALE',
+    `the recovery plan is out of date, so this node changed nothing: ${what}. Make a new plan (railkv recover plan)`,
+  );
 
 function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): readonly Order[] {
   const { clusterId, nodeId } = core.config;

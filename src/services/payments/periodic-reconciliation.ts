@@ -16,7 +16,7 @@ export class PeriodicReconciliation implements Worker {
   #pass: Promise<void> | undefined;
   /** No pass begins before this time on the monotonic clock. */
   #notBeforeMs = 0;
-  /** After a failed pass this process claims no slices, because another one may be able to reach the provider. */
+  /** True if the last pass failed. This process then leaves its share to other processes, which may be able to reach the provider. */
   #hasFailed = false;
 
   constructor(

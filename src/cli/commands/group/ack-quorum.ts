@@ -54,7 +54,7 @@ export function setAckQuorum(
     if (second === undefined)
       throw new UsageError(
         'give a group and its ack quorum, or select groups with an option',
-        'for example: railkv group set-ack-quorum 2 3, or railkv group set-ack-quorum 2 --all',
+        'railkv group set-ack-quorum 7 3 sets the ack quorum of group 7 to 3, and railkv group set-ack-quorum 3 --all sets it for every group',
       );
     if (values.onlyRaise === true)
       throw new UsageError(
