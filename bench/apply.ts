@@ -1,9 +1,10 @@
-/** What one purchase costs a replica, in CPU time of this process, so that a busy machine does not matter: decoding and applying
- *  entries of many purchases, encoding rows included.
+/**
+ * Measures the CPU time that a replica spends on one purchase: decoding and applying large entries, and encoding rows. CPU time
+ * is used because other load on the machine hardly affects it.
  *
- *    npm run build, then node dist/bench/apply.js [commands per entry] [purchases] [told | priced]
- *
- *  `told`: orders note what happens to them; `priced`: they do, and are holds that wait for their price. */
+ * Run `npm run build`, then `node dist/bench/apply.js [commands per entry] [purchases] [told | priced]`. With `told`, orders
+ * record their changes for notifications. With `priced`, they are also holds that wait for a payment.
+ */
 import { pb } from '../src/proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../src/proto/versions.js';
 import { STORE_LIMITS } from '../src/store/limits.js';

@@ -1,6 +1,8 @@
-/** How long a checkpoint of many commands on plain keys holds up a node: the longest turn of the event loop, in CPU time.
+/**
+ * Measures how long a checkpoint of many plain-key commands blocks a node: the longest turn of the event loop, in CPU time.
  *
- *    npm run build, then UV_THREADPOOL_SIZE=16 node dist/bench/checkpoint.js [commands] */
+ * Run `npm run build`, then `UV_THREADPOOL_SIZE=16 node dist/bench/checkpoint.js [commands]`.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,7 @@
-/** CPU a sale of three nodes and their buyers in one process: what a busy machine hardly disturbs. Another build takes turns with
- *  this one in the same run. `npm run bench -- --cpu --help` tells how. */
+/**
+ * Measures the CPU time per sale of three nodes and their buyers in one process, which other load hardly affects. Another build
+ * can alternate with this one in the same run. `npm run bench -- --cpu --help` lists the options.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { count, developmentCommand } from '../test/command-line.js';

@@ -1,5 +1,7 @@
-/** How long a line sells nothing when the process of its leader is killed in a sale at full speed, with default settings.
- *  `npm run bench -- --failover --help` tells how. */
+/**
+ * Measures how long a line stops selling when its leader's process is killed under full load, with default settings. `npm run
+ * bench -- --failover --help` lists the options.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Option } from 'commander';
 import { type RailkvClient, RailkvError, type RunKey } from '../src/client/index.js';

@@ -1,5 +1,7 @@
-/** How long the inventory takes: `npm run build && node dist/bench/inventory.js`. Choosing and taking seats of a 1,200-seat
- *  class, then whole purchases through the state machine, encoded command to answer. */
+/**
+ * Measures the seat inventory: first choosing and taking seats in a class of 1,200, then whole purchases through the state
+ * machine, from encoded command to answer. Run `npm run build && node dist/bench/inventory.js`.
+ */
 import type { pb } from '../src/proto/index.js';
 import { Inventory } from '../src/store/tickets/seats/inventory.js';
 import { SeatLayout } from '../src/store/tickets/seats/seat-layout.js';

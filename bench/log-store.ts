@@ -1,6 +1,8 @@
-/** How many log entries a second become durable, by how many are gathered into one batch and from how many groups.
- *  npm run build, then
- *  UV_THREADPOOL_SIZE=16 node dist/bench/log-store.js [directory] */
+/**
+ * Measures how many log entries per second become durable, by batch size and number of groups.
+ *
+ * Run `npm run build`, then `UV_THREADPOOL_SIZE=16 node dist/bench/log-store.js [directory]`.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `npm run bench`: the door to the benchmarks. One flag names which; the others are for that one. */
+/** The entry point of `npm run bench`. One flag selects the benchmark, and the other flags are passed to it. */
 import { developmentCommand } from '../test/command-line.js';
 
 const BENCHMARKS: Readonly<Record<string, string>> = {

@@ -1,6 +1,7 @@
-/** What a cluster does when more is asked of it than it can: purchases offered at once, twice, five and ten times the rate of its
- *  peak, by a generator that does not slow down with it; then one caller who asks for fifty times as much as each of the others.
- *  `npm run bench -- --overload --help` tells how. */
+/**
+ * Measures a cluster under overload. An open-loop generator offers 1, 2, 5 and 10 times the cluster's peak rate. Then one caller
+ * sends fifty times as much as each of the others. `npm run bench -- --overload --help` lists the options.
+ */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

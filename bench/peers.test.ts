@@ -1,4 +1,4 @@
-/** The whole comparison in its shortest form, with whatever systems this machine has. Nothing is said about their speed. */
+/** Runs the whole comparison in its shortest form, with the systems that this machine has. Speed is not asserted. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ const directory = mkdtempSync(join(tmpdir(), 'railkv-peers-test-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 describe('railkv beside other systems', () => {
-  it('sells as much as it answers in each, and names those that are not there', async () => {
+  it('stores as many sales as it acknowledges in each system, and names the missing systems', async () => {
     const page = join(directory, 'page.html');
     const works = ['--works', 'stale,alone', '--seconds', '0.3', '--turns', '1', '--warm', '1'];
     const { stdout } = await promisify(execFile)(

@@ -1,5 +1,7 @@
-/** railkv beside other systems, each used as its own users would use it best, and each with a sale on the disks of a quorum before
- *  it is answered. `npm run bench -- --peers --help` tells how. */
+/**
+ * Compares railkv with other systems. Each is used as an expert would use it, and each has a sale on the disks of a quorum before
+ * it acknowledges the sale. `npm run bench -- --peers --help` lists the options.
+ */
 import { writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';

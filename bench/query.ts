@@ -1,5 +1,7 @@
-/** Queries a second of a real 3-node cluster at each read level: the plan and seats of one train, each query a unary call.
- *  `npm run bench:query -- --help` tells how. */
+/**
+ * Measures queries per second on a real 3-node cluster at each read level. Each query is a unary call for the plan and seats of
+ * one train. `npm run bench:query -- --help` lists the options.
+ */
 import type { ReadLevel } from '../src/client/index.js';
 import { count, counts, developmentCommand, positive } from '../test/command-line.js';
 import { BenchCluster, type Measured } from './cluster/bench-cluster.js';

@@ -1,5 +1,7 @@
-/** What purchases and queries cost between the caller and the store: CPU of the SDK and of a node's gRPC side, each a process of
- *  its own, with services that answer at once in place of a store. `npm run bench -- --rpc --help` tells how. */
+/**
+ * Measures the CPU that purchases and queries cost in the SDK and in a node's gRPC layer, each in its own process. Stub services
+ * that respond immediately replace the store. `npm run bench -- --rpc --help` lists the options.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

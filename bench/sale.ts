@@ -1,5 +1,7 @@
-/** Purchases a second of a real 3-node cluster, its nodes and its buyers each a process of their own.
- *  `npm run bench:sale -- --help` tells how. */
+/**
+ * Measures purchases per second on a real 3-node cluster, with nodes and buyers in separate processes. `npm run bench:sale --
+ * --help` lists the options.
+ */
 import { count, counts, developmentCommand, positive, whole } from '../test/command-line.js';
 import { BenchCluster, type Measured } from './cluster/bench-cluster.js';
 import { builtTree, ownDist } from './cluster/builds.js';

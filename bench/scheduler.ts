@@ -1,5 +1,7 @@
-/** What placement costs and how well it does, without nodes: `npm run bench:scheduler -- --help` tells how. For each scenario the
- *  moves until all is at rest beside the fewest there could be, and the time of its rounds of decisions. */
+/**
+ * Measures the placement scheduler without nodes. For each scenario it prints the moves until the cluster is stable, the fewest
+ * moves possible, and the time of the scheduling rounds. `npm run bench:scheduler -- --help` lists the options.
+ */
 import { loadavg } from 'node:os';
 import { InvalidArgumentError } from 'commander';
 import {

@@ -1,4 +1,4 @@
-/** Figures of several turns as one: their median, and how far apart they lay. */
+/** Summarises the results of several rounds as their median and spread. */
 
 export interface Spread {
   readonly median: number;

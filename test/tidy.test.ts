@@ -1,4 +1,4 @@
-/** The rules of the house that a program can check. */
+/** Checks the conventions of the source tree that can be verified automatically. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -70,7 +70,7 @@ describe('the imports of src', () => {
   });
 });
 
-describe('the house', () => {
+describe('the source tree', () => {
   it('has sources to check', () => {
     expect(sources.length).toBeGreaterThan(50);
   });
@@ -95,7 +95,7 @@ describe('the house', () => {
     expect(marked).toEqual([]);
   });
 
-  it('has no file named for nothing in particular', () => {
+  it('has no file with a vague name', () => {
     const vague = sources.filter((path) => /\/(utils?|helpers?|common|manager|misc)\.ts$/.test(path));
     expect(vague).toEqual([]);
   });

@@ -1,5 +1,7 @@
-/** A real cluster for a benchmark: processes of a build on free ports, trains with many seats, load from processes of its own,
- *  and what all that cost. */
+/**
+ * A real cluster for a benchmark. It starts node processes on free ports, publishes large trains, runs load from separate
+ * processes, and measures the resources used.
+ */
 import {
   connect,
   type RailkvClient,

@@ -1,4 +1,4 @@
-/** Which build of railkv a benchmark runs: this one, or another one beside it. */
+/** Selects the build of railkv that a benchmark runs: this one, or another one for comparison. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';

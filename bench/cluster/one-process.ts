@@ -1,5 +1,7 @@
-/** Three nodes and their buyers in one process, so that its CPU time is all that a sale costs: told by messages how many to
- *  sell, it answers with what that took. The build under test is named on the command line. */
+/**
+ * Runs three nodes and their buyers in one process, so that its CPU time is the whole cost of a sale. Each message asks for a
+ * number of sales, and the reply reports their cost. The command line names the build under test.
+ */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A benchmark's figures as lines of a table, and two builds against each other. */
+/** Formats a benchmark's results as table rows, and compares two builds. */
 import { median } from '../statistics.js';
 import type { Measured } from './bench-cluster.js';
 

@@ -1,4 +1,4 @@
-/** A directory for what a benchmark runs: gone when this process ends, also when it is interrupted. */
+/** A temporary directory for a benchmark. It is removed when this process exits, even after an interrupt. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,6 @@
-/** The trains that benchmarks sell, and what the nth buyer wants: the same for every build and every way to ask. */
+/**
+ * The trains that benchmarks sell, and the request of the nth buyer. Both are the same for every build and every kind of client.
+ */
 
 import type {
   BuyRequest,

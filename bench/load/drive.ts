@@ -1,4 +1,4 @@
-/** Load on a system from processes of its own, and what that cost the system and them. */
+/** Loads a system from separate processes, and measures the resources that the system and those processes use. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import type { Load, LoadResult } from './load-process.js';

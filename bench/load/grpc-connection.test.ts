@@ -43,20 +43,20 @@ const message = (times: number, n: number, bytes: number): Buffer => {
 };
 
 describe('plain unary calls', () => {
-  it('bring each its own answer, more than the windows hold at once', async () => {
+  it('each get their own response, even beyond the flow-control windows', async () => {
     const calls = await echo();
     const messages = Array.from({ length: 200 }, (_, n) => message(1, n, 2_000));
     const answers = await Promise.all(messages.map((each) => calls.call(each)));
     expect(Buffer.concat(answers).equals(Buffer.concat(messages))).toBe(true);
   });
 
-  it('put together an answer that comes in many frames', async () => {
+  it('reassemble a response that arrives in many frames', async () => {
     const calls = await echo();
     const answer = await calls.call(message(100, 7, 5_000));
     expect(answer.length).toBe(500_000);
   });
 
-  it('reject a call that fails, and go on with the others', async () => {
+  it('reject a call that fails, and continue with the others', async () => {
     const calls = await echo();
     const [failed, answered] = await Promise.allSettled([
       calls.call(message(0, 1, 10)),
@@ -65,7 +65,7 @@ describe('plain unary calls', () => {
     expect([failed?.status, answered?.status]).toEqual(['rejected', 'fulfilled']);
   });
 
-  it('reject what is under way when the connection is lost', async () => {
+  it('reject the calls in flight when the connection is lost', async () => {
     const calls = await echo();
     const lost = calls.call(message(1, 1, 10));
     calls.close();

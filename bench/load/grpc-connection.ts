@@ -1,5 +1,7 @@
-/** Calls of one gRPC method over one connection without TLS, for a tenth of the CPU that Node's HTTP/2 client takes. Knows as much of
- *  RFC 9113 as a load generator needs: answers are read at once, and nobody looks at their headers. */
+/**
+ * Calls one gRPC method over one connection without TLS, for a tenth of the CPU that Node's HTTP/2 client takes. It implements
+ * only the part of RFC 9113 that a load generator needs: responses are read immediately, and their headers are ignored.
+ */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 

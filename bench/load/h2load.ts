@@ -1,4 +1,4 @@
-/** The same gRPC call over and over by h2load, nghttp2's load generator, whose own cost is hardly felt. */
+/** Repeats one gRPC call with h2load, the load generator of nghttp2, which uses very little CPU itself. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -16,7 +16,7 @@ describe('counted latencies', () => {
     expect(percentile([fast, slow], 1)).toBe(30);
   });
 
-  it('say nothing of nothing, and keep what takes very long', () => {
+  it('handle an empty sample, and keep very long latencies', () => {
     expect(percentile([{}], 0.99)).toBeNaN();
     expect(percentile([latenciesOf(60_000)], 0.5)).toBe(10_000);
   });

@@ -1,4 +1,6 @@
-/** How long millions of requests took, in little room and from several processes: counts of tenths of a millisecond. */
+/**
+ * A latency histogram with buckets of 0.1 ms. It holds millions of samples in little memory, and can be merged across processes.
+ */
 
 const TENTHS_MAX = 100_000; // 10 s: what takes longer counts as that
 

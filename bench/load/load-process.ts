@@ -1,5 +1,7 @@
-/** One process of load on any system: closed loop (so many requests at a time) or open loop (so many a second, however slow the
- *  answers; latency counts from when a request was due). `drive.ts` starts it and tells it what to do. */
+/**
+ * One load generator process for any system, started and controlled by `drive.ts`. A closed loop keeps a fixed number of requests
+ * in flight. An open loop sends at a fixed rate however slow the responses are, and counts latency from when a request was due.
+ */
 import { pathToFileURL } from 'node:url';
 
 /** How a system is asked, by one process. Modules that can export a function `open` of type `Open`. */

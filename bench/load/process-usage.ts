@@ -1,4 +1,4 @@
-/** What processes have used, as the kernel counts it: a server may be a family of them. */
+/** Reads the resource usage of processes from the kernel. A server may consist of several processes. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 

@@ -6,7 +6,7 @@ const run = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
 const routed = { group: 7, epoch: { confVersion: 1, rangeVersion: 3 } };
 
 describe('purchases written as bytes', () => {
-  it('are what encoding each of them would give', () => {
+  it('equal the result of encoding each purchase', () => {
     const from = 123_456;
     const { commands } = pb.CommandBatch.decode(new PurchaseBytes('buyer', run, routed).batch(from, 40));
     expect(commands).toHaveLength(40);

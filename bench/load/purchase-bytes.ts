@@ -1,5 +1,7 @@
-/** Purchases as a stream of commands carries them, for a tenth of what encoding takes: one is encoded for each leg, and only its
- *  numbers are written anew. So a generator can offer many times what a cluster sells. */
+/**
+ * Builds purchases in the wire format of a command stream, at a tenth of the cost of encoding them. One purchase is encoded for
+ * each leg, and only its numbers are overwritten. A generator can thus offer many times the rate that a cluster can sell.
+ */
 import type { Epoch, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CLASS, LEGS, wanted } from '../cluster/trains.js';

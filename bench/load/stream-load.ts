@@ -1,5 +1,7 @@
-/** A process that offers purchases over streams of commands, one for each caller, at a rate that does not depend on the answers.
- *  It repeats nothing: what is refused is counted. Each message that it is sent is a load, and is answered with what came of it. */
+/**
+ * A process that offers purchases at a fixed rate over command streams, one for each caller. It counts refusals and never
+ * retries. Each message to the process describes a load, and the reply reports the results.
+ */
 
 import protobuf from 'protobufjs';
 import type { RunKey } from '../../src/client/index.js';

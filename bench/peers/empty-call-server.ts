@@ -1,4 +1,4 @@
-/** grpc-js answering an empty call: what a plain gRPC call costs a server in this language that does nothing else. */
+/** A grpc-js server that answers an empty call. It shows the minimum cost of a unary gRPC call in Node.js. */
 import { Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js';
 import { EMPTY_CALL } from './empty-call.js';
 

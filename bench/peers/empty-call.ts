@@ -1,5 +1,7 @@
-/** The bound of plain gRPC calls in this language: grpc-js answers an empty one. Asked by both load generators, which shows that
- *  neither is the limit. */
+/**
+ * The upper bound for unary gRPC calls in Node.js: grpc-js answers an empty call. Both load generators run against it, to show
+ * that neither is the bottleneck.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { GrpcConnection } from '../load/grpc-connection.js';

@@ -1,5 +1,7 @@
-/** A seat is a key, and an order its value: written if nobody wrote it before, by one transaction. Buyers here never try for the same
- *  seat, which spares etcd all repetitions. */
+/**
+ * A sale in etcd. A seat is a key and its order is the value, which one transaction writes if the key does not exist. Buyers
+ * never compete for a seat here, so etcd needs no retries.
+ */
 import { join } from 'node:path';
 import { wanted } from '../cluster/trains.js';
 import { GrpcConnection } from '../load/grpc-connection.js';

@@ -1,4 +1,6 @@
-/** etcd: bare puts as the most that it can do, a transaction a sale, and reads of as many bytes as railkv's answers have. */
+/**
+ * The etcd workloads: plain puts as its upper bound, one transaction per sale, and reads of the same size as railkv's responses.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../../test/cluster/node-processes.js';

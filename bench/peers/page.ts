@@ -1,4 +1,4 @@
-/** A run's figures as one HTML page with plots, which needs nothing from outside. */
+/** Renders a run's results as one self-contained HTML page with plots. */
 import { spreadOf } from '../statistics.js';
 import type { Figures, WorkFigures } from './run.js';
 import { ratioTo, shownSpread } from './table.js';

@@ -8,7 +8,7 @@ const directory = mkdtempSync(join(tmpdir(), 'railkv-programs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 describe('programs of other systems', () => {
-  it('are found in the first place that has them and lets them run', () => {
+  it('are found in the first directory where they are executable', () => {
     writeFileSync(join(directory, 'server'), '', { mode: 0o755 });
     writeFileSync(join(directory, 'notes'), '', { mode: 0o644 });
     expect(pathOf('server', ['/nowhere', directory])).toBe(join(directory, 'server'));

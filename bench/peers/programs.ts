@@ -1,4 +1,4 @@
-/** Where the programs of other systems lie. Debian keeps servers where no user's PATH leads. */
+/** Finds the programs of other systems. Debian installs servers in directories that are not on a user's PATH. */
 import { accessSync, constants, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Program } from './system.js';

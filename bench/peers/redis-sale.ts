@@ -1,5 +1,7 @@
-/** A sale in Redis: a script on the primary, answered once a replica has it on disk too. WAIT holds up its connection, so whoever
- *  comes meanwhile shares the next one: as many sales as there are buyers wait for the same disks. */
+/**
+ * A sale in Redis: a script on the primary, acknowledged once a replica has it on disk too. WAIT blocks its connection, so the
+ * sales that arrive meanwhile share the next WAIT. The sales of all buyers can thus wait for the same disk writes.
+ */
 import { join } from 'node:path';
 import { createClient, defineScript } from '@redis/client';
 import { wanted } from '../cluster/trains.js';

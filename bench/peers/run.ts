@@ -1,4 +1,7 @@
-/** The run: every system started once, then in each turn every work done by every system that can, one after the other. */
+/**
+ * Runs the comparison. Every system is started once. In each round, every workload runs on every system that supports it, one at
+ * a time.
+ */
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeScratch, scratchDirectory } from '../cluster/scratch.js';

@@ -1,4 +1,7 @@
-/** What a system has to offer to be measured beside the others. A new one is a file here and a line in `systems.ts`. */
+/**
+ * The interface that a system implements to take part in the comparison. A new system needs a file here and a line in
+ * `systems.ts`.
+ */
 import type { RepeatedCall } from '../load/h2load.js';
 import type { Work } from './works.js';
 

@@ -44,7 +44,7 @@ const cellsOf = (name: string): string[][] =>
     .map((line) => line.split('|').map((cell) => cell.trim()));
 
 describe('the table of a run', () => {
-  it('has medians with their spread, and ratios by what counts for the work', () => {
+  it('has medians with their spread, and ratios of the workload’s main metric', () => {
     const [hotRow, aloneRow] = cellsOf('other');
     expect(hotRow?.slice(3, 7)).toEqual([
       '10,000 (8,000 to 10,000)',
@@ -62,7 +62,7 @@ describe('the table of a run', () => {
     );
   });
 
-  it('marks what its load generator may have held back', () => {
+  it('marks results that the load generator may have limited', () => {
     const [hotRow, aloneRow] = cellsOf('other');
     expect([hotRow?.[2], aloneRow?.[2]]).toEqual(['other <1> *', 'other <1>']);
     expect(table(figures)).toContain('* its load generator took most');
@@ -75,14 +75,14 @@ describe('the table of a run', () => {
     expect(row).toMatch(/\| slow +\| 0 +\| - +\| 80 \+ 10 +\| +\|/);
   });
 
-  it('names what is left out, and figures that mean nothing', () => {
+  it('names skipped systems and meaningless results', () => {
     expect(table(figures)).toContain('left out: Redis: redis-server not found: apt-get install redis-server');
     expect(table(figures)).toContain('WRONG: one buyer alone: other <1>: 7 sales were answered, and 6 made');
   });
 });
 
 describe('the page of a run', () => {
-  it('has a plot for each work, and needs nothing from outside', () => {
+  it('has a plot for each workload, and loads no external resources', () => {
     const html = page(figures, { cpu: 'a <fast> one', cores: 2, load: 0.5 });
     expect(html.match(/<svg /g)).toHaveLength(2);
     expect(html).toContain('other &lt;1>');

@@ -50,7 +50,7 @@ it('does not charge or notify the buyers of a restored cluster until its id is c
   );
   expect(existsSync(join(directory, 'services.log'))).toBe(false);
   expect(await start({ bank: {}, clusterId })).toContain('not served yet: services exited');
-  await start({ bank: {} }, true); // made anew in the same place
+  await start({ bank: {} }, true); // recreated in the same directory
   expect(await start({ bank: {} })).toContain('not served yet: services exited');
 });
 

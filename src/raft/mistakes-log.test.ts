@@ -148,7 +148,7 @@ test('the limit on uncommitted bytes holds across elections', () => {
 describe('a write report is not trusted if a pending write may overwrite it (ABA)', () => {
   test('a report from an earlier term marks nothing as stable, but a later report does', () => {
     const solo = new Solo(configurationOf([1, 2, 3, 4, 5], 3));
-    // A, then C, then A again, all writes under way.
+    // A, then C, then A again, with all writes still in progress.
     solo.step('app', 2, { term: 2, index: 1, logTerm: 1, entries: [entryOf(2, 2, 'a')] });
     solo.step('app', 3, { term: 3, index: 1, logTerm: 1, entries: [entryOf(2, 3, 'c')] });
     solo.step('app', 2, { term: 4, index: 1, logTerm: 1, entries: [entryOf(2, 2, 'a'), entryOf(3, 4, 'd')] });

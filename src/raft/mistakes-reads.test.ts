@@ -148,7 +148,7 @@ describe('a leader that steps down serves no pending reads', () => {
 });
 
 describe('a follower', () => {
-  test('reads through its leader, several reads at once', () => {
+  test('reads through its leader, with several concurrent reads', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     const index = network.propose(1, 'a');

@@ -14,7 +14,7 @@ test('a transfer to a replica that does not know yet that it was promoted would 
   expect(network.node(1).configuration.voters).toContain(3);
   expect(network.node(3).configuration.voters).not.toContain(3);
   expect(network.node(3).lastIndex).toBe(network.node(1).lastIndex);
-  // Its own progress is up to date, so it is told at once, and refuses to campaign.
+  // Its own progress is up to date, so it gets TimeoutNow immediately, and refuses to campaign.
   network.passes = ({ type, to }) => to !== 3 || type === 'timeoutNow';
   expect(network.node(1).transferLeader(3)).toBe('ok');
   network.get(1).pump();

@@ -11,7 +11,7 @@ test('three replicas elect, replicate, commit and apply', () => {
   expect(network.node(1).answerable).toBe(index);
 });
 
-test('a group replaces a voter through a joint configuration and leaves it by itself', () => {
+test('a group replaces a voter through a joint configuration and leaves it automatically', () => {
   const network = new Network({ voters: 3 });
   network.elect(1);
   network.add(4);

@@ -13,7 +13,7 @@ function quiet(): Network {
   return network;
 }
 
-/** Of a host that has waited long enough to leave them behind, unless it says otherwise. */
+/** The liveness view of a host that, by default, has waited long enough to leave the unresponsive replicas behind. */
 const silent = (...ids: number[]): ReplicaLiveness => ({
   isUnresponsive: (id) => ids.includes(id),
   mayLeaveUnresponsiveBehind: true,
@@ -186,7 +186,7 @@ test('a late heartbeat response does not wake a leader', () => {
 });
 
 describe('a dead follower', () => {
-  /** Three replicas: 3 has not been heard for two checks of the quorum and lacks an entry. */
+  /** Three replicas. Replica 3 has been unresponsive for two quorum checks and lacks an entry. */
   function leaderWithout3(): Solo {
     const solo = new Solo();
     solo.lead([2, 3]);

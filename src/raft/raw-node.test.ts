@@ -179,7 +179,7 @@ test('priority shifts timeouts, and never below electionTick', () => {
   expect(timeout(-5, 0)).toBe(15);
 });
 
-test('a follower told to forget its leader votes at once', () => {
+test('a follower that has forgotten its leader votes immediately', () => {
   const solo = new Solo();
   solo.step('heartbeat', 2);
   solo.step('preVote', 3, { term: 2, index: 1, logTerm: 1 });

@@ -19,7 +19,7 @@ describe('the leader’s queue', () => {
     expect(queue.confirm(2)).toEqual([]);
   });
 
-  test('holds reads back until it is told a commit index', () => {
+  test('holds reads back until it is given a commit index', () => {
     const queue = new ReadQueue();
     queue.add({ from: 1, token: 10 }, undefined);
     expect([queue.position, queue.wantsRound, queue.isEmpty]).toEqual([0, false, false]);

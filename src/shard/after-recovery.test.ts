@@ -29,7 +29,7 @@ const LIVING: pb.GroupReport.$Properties = {
 const report = (...reports: pb.GroupReport.$Properties[]) => ({ reportGroups: { reports } });
 const register = (...lines: string[]) => ({ registerLines: { lines: lines.map((id) => line(id)) } });
 
-/** Every node was heard since. */
+/** Every node has reported since the recovery. */
 const reconciled = (recoveryEpoch = 1): PlacementMachine => {
   const machine = bootstrapped();
   recovered(machine, { noteRecoveries: { allHeard: true } }, recoveryEpoch);
@@ -216,7 +216,7 @@ describe('a line that is new to group 0 after a recovery', () => {
     expect(all).toMatchObject({ command: { noteRecoveries: { allHeard: true } }, waitsFor: '' });
   });
 
-  it('is made at once where group 0 was never recovered', () => {
+  it('is created immediately if group 0 was never recovered', () => {
     const machine = bootstrapped();
     const facts = { view: machine.view, reconciledEpoch: machine.reconciledEpoch };
     expect(reconcile(0, facts, [], hearing({}))).toEqual({ command: undefined, waitsFor: '' });

@@ -29,7 +29,7 @@ const setState = (machine: PlacementMachine, nodeId: string, state: number, from
   apply(machine, { setNodeState: { nodeId, state, from } });
 const [ACTIVE, DRAINING, DECOMMISSIONING, REMOVED] = [0, 1, 2, 3];
 
-/** Group 0 heard that a group's replicas are on these nodes now. */
+/** Reports to group 0 that a group's replicas are now on these nodes. */
 function moveTo(machine: PlacementMachine, group: number, nodes: string[]): void {
   const held = machine.view.group(group);
   const replicas = nodes.map((nodeId, at) => ({ replicaId: 100 + at, nodeId }));
@@ -171,7 +171,7 @@ describe('a node’s lifecycle', () => {
     expect(apply(machine, { removeNode: { nodeId: 'n5' } })).toMatchObject({ reason: 'NODE_NOT_EMPTY' });
   });
 
-  it('is not decommissioned where fewer nodes would stay than copies are wanted', () => {
+  it('is not decommissioned if fewer nodes would remain than replicas are wanted', () => {
     const machine = bootstrapped();
     setState(machine, 'n4', DECOMMISSIONING ?? 0);
     const refused = setState(machine, 'n3', DECOMMISSIONING ?? 0);
@@ -181,7 +181,7 @@ describe('a node’s lifecycle', () => {
     expect(setState(machine, 'n3', DECOMMISSIONING ?? 0)).toMatchObject({ changed: true });
   });
 
-  it('is decommissioned although group 0 is on all nodes: group 0 makes do with fewer copies', () => {
+  it('is decommissioned although group 0 is on all nodes, because group 0 may shrink', () => {
     const machine = machineOn(new MemoryBucket());
     const nodes = [1, 2, 3, 4, 5].map((n) => ({ ...joining(`n${n}`), placement: true }));
     apply(machine, { bootstrap: { ...BOOTSTRAP, nodes } });

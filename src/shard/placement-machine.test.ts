@@ -182,7 +182,7 @@ describe('routes', () => {
 });
 
 describe('deltas', () => {
-  it('bring a node without a replica of group 0 to the same picture, whatever revisions it saw', () => {
+  it('bring a node without a replica of group 0 to the same view, whatever revisions it saw', () => {
     const machine = bootstrapped();
     const follower = new PlacementView();
     const overTheWire = () =>
@@ -318,7 +318,7 @@ describe('what group 0 refuses to do', () => {
     expect(() => bootstrapped().findStations({ stations })).toThrow(RailkvError);
   });
 
-  it('has one bucket, and proposes nothing by itself', () => {
+  it('has one bucket, and proposes no commands of its own', () => {
     const machine = bootstrapped();
     expect(() => machine.adopt('x', new Map())).toThrow(/one bucket/);
     expect(machine.nextDeadlineMs()).toBeUndefined();

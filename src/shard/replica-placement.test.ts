@@ -34,7 +34,7 @@ describe('placing a group', () => {
     expect(placeReplicas(nodes, 3)).toEqual(['b', 'd', 'c']);
   });
 
-  it('keeps copies in different zones even when a node of a used zone carries less', () => {
+  it('keeps replicas in different zones even when a node of a used zone has less load', () => {
     const nodes = [
       node('a1', { zone: 'a' }),
       node('a2', { zone: 'a' }),
@@ -44,7 +44,7 @@ describe('placing a group', () => {
     expect([...(placeReplicas(nodes, 3) ?? [])].sort()).toEqual(['a1', 'b1', 'c1']);
   });
 
-  it('keeps copies on different hosts where zones do not decide', () => {
+  it('keeps replicas on different hosts when zones do not decide', () => {
     const nodes = [
       node('n1', { host: 'h1' }),
       node('n2', { host: 'h1' }),

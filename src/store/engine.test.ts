@@ -40,7 +40,7 @@ describe.each(kinds)('the $name engine', ({ make }) => {
   });
   const all = async () => (await engine.scan({}, 1e6, 1e9)).map(({ key, value }) => [text(key), text(value)]);
 
-  test('gives back what was written, and undefined for what was not', async () => {
+  test('returns the written value, and undefined for a missing key', async () => {
     await engine.write([put('a', '1'), put('b', ''), put('\xff\x00', '3')], sync);
     const found = await engine.getMany(['a', 'b', 'c', '\xff\x00'].map(bytes));
     expect(found.map(text)).toEqual(['1', '', undefined, '3']);
@@ -66,7 +66,7 @@ describe.each(kinds)('the $name engine', ({ make }) => {
     expect(await all()).toEqual([['b', '2']]);
   });
 
-  test('copies what it is given: the caller may use its buffers again at once', async () => {
+  test('copies its arguments, so the caller may reuse its buffers immediately', async () => {
     const key = bytes('a');
     const value = bytes('1');
     const written = engine.write([{ type: 'put', key, value }], sync);

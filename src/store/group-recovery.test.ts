@@ -16,7 +16,7 @@ const takeover = {
   change: value('begin anew'),
 };
 
-/** Applied up to 6, committed up to 7, and a tail up to 9 that nobody knows to be committed. */
+/** Applied up to 6, committed up to 7, and a tail up to 9 that is not known to be committed. */
 async function survivor(store: NodeStore): Promise<void> {
   const state = await newGroup(store, metaOf(2, 'jinghu'));
   await append(store, 2, entries(2, 9, 1), hard(5, 7, 7));

@@ -186,7 +186,7 @@ describe('the identity of a directory', () => {
     expect((await openNode(disk)).incarnation).toBe(1);
   });
 
-  test('a newer format is refused by an older binary, which can be told from the message', async () => {
+  test('an older binary refuses a newer format, and the message explains why', async () => {
     const disk = await newDisk();
     const file = await SlotFile.open(disk, 'identity');
     await file.write(Buffer.from(JSON.stringify({ ...IDENTITY, format: 99, incarnation: 1 })));
@@ -235,7 +235,7 @@ describe('the identity of a directory', () => {
 });
 
 describe('a removed replica', () => {
-  test('is gone with its rows and its log, and older ones are refused for good', async () => {
+  test('is deleted with its rows and its log, and older ones are refused permanently', async () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     const bare = disk.keys('state').length;

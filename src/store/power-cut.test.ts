@@ -1,4 +1,4 @@
-/** The power goes at each write in turn, with nothing or everything under way surviving; then the node starts. */
+/** Cuts the power at each write in turn, then restarts the node. Either all of the unsynced writes survive or none does. */
 import { describe, expect, test } from 'vitest';
 import { trainKey } from '../proto/keys.js';
 import { RECORD_KINDS } from './log/log-layout.js';

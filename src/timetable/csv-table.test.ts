@@ -61,7 +61,7 @@ describe('each file of a feed', () => {
 });
 
 describe('a table', () => {
-  it('counts its lines from the top of the file, whatever stands above the header', async () => {
+  it('counts lines from the top of the file, including those above the header', async () => {
     const stops = `Stations\n\n${GOOD_FEED['stops.txt']}K,Köln\n`;
     expect((await planOf({ 'stops.txt': stops })).findings).toMatchObject([
       { code: 'DUPLICATE_ID', line: 8 },

@@ -250,7 +250,7 @@ describe('a feed that cannot be used', () => {
     expect((failure as TimetableError).findings[0]?.severity).toBe('error');
   });
 
-  it('is not there, or is no archive', async () => {
+  it('is missing, or is not an archive', async () => {
     await expect(readTimetable('/nowhere/feed.zip', DEFAULTS)).rejects.toThrow(/no folder or zip file/);
     const file = `${writeFeed({})}/stops.txt`;
     await expect(readTimetable(file, DEFAULTS)).rejects.toThrow(/neither a folder nor a zip file/);

@@ -1,4 +1,4 @@
-/** What people get wrong, through the command and the SDK: each time a reason, the next step, and nothing changed. */
+/** Tests common user mistakes through the CLI and the SDK. Each must give a reason and the next step, and change nothing. */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -120,7 +120,7 @@ describe('the command', () => {
     expect(await cluster.books()).toBe(books);
   });
 
-  it('refuses orders that are none, and those of others', async () => {
+  it('refuses invalid order references, and the orders of other buyers', async () => {
     await refused(
       ['confirm', 'nonsense'],
       2,
@@ -146,7 +146,7 @@ describe('the command', () => {
   });
 });
 
-describe('a timetable that is wrong', () => {
+describe('an invalid timetable', () => {
   const feed = (name: string, spoil: (directory: string) => void): string => {
     const directory = join(cluster.directory, name);
     cpSync(join(projectRoot, 'examples/sample-feed'), directory, { recursive: true });
@@ -159,7 +159,7 @@ describe('a timetable that is wrong', () => {
     writeFileSync(join(directory, file), text.replace(was, is));
   };
 
-  it('is refused without one of its files, which is named', async () => {
+  it('is refused if a file is missing, and the error names the file', async () => {
     const directory = feed('incomplete', (path) => rmSync(join(path, 'stop_times.txt')));
     const said =
       /^error: stop_times\.txt: MISSING_FILE: the feed has no stop_times\.txt \(USAGE\)\n next: correct it and import again/;
@@ -208,7 +208,7 @@ describe('the SDK', () => {
       (error: unknown) => (error as { readonly reason: string }).reason,
     );
 
-  it('has a reason for each, too', async () => {
+  it('reports a reason for each bad input, too', async () => {
     const { tickets } = cluster.client;
     const [run] = cluster.runs;
     const offer = { run: run!, from, to };
@@ -229,7 +229,7 @@ describe('the SDK', () => {
     expect(await cluster.books()).toBe(books);
   });
 
-  it('is told of a message over the limit, and what else it sends goes through', async () => {
+  it('gets an error for a message over the limit, while its other requests succeed', async () => {
     const { kv } = cluster.client;
     const sale = { ...cluster.runs[0]!, train: 'x'.repeat(3 << 20) };
     const large = cluster.client.tickets.setSale(sale, false);

@@ -1,5 +1,7 @@
-/** What operators get wrong, through the command and against a running cluster: each time a reason and the next step, and
- *  nothing changed, neither in the books nor in who carries what. */
+/**
+ * Tests common administrator mistakes through the CLI, against a running cluster. Each must give a reason and the next step, and
+ * change neither the cluster's records nor the placement of replicas.
+ */
 import {
   copyFileSync,
   cpSync,
@@ -197,7 +199,7 @@ describe('railkv config diff', () => {
     });
   });
 
-  it('names what a file has otherwise, with the next step, and needs attention', async () => {
+  it('lists the settings that differ, with the next step, and signals that they need attention', async () => {
     const file = join(cluster.directory, 'other.yaml');
     const text = readFileSync(cluster.nodes.configPath, 'utf8');
     writeFileSync(file, text.replace('ackQuorum: 2', 'ackQuorum: 3').replace('zone: b', 'zone: x'));
@@ -216,13 +218,13 @@ describe('a node that wants to join', () => {
     return ['serve', '--join', seed, '--data', join(cluster.directory, data), ...addresses, ...more];
   };
 
-  it('under the id of a node that lives is refused, and keeps nothing', async () => {
+  it('is refused under the id of a live node, and leaves no files', async () => {
     const args = await join2(cluster.nodes.seeds[0] ?? '', 'join-n1', '--id', 'n1');
     await refused(args, 1, /n1.*\(NODE_EXISTS\)\n next: choose another --id/);
     expect(await picture()).toBe(before);
   });
 
-  it('where somebody listens already is refused before the cluster hears of it', async () => {
+  it('is refused if its address is in use, before it contacts the cluster', async () => {
     const [taken = ''] = cluster.nodes.seeds;
     const args = await join2(taken, 'join-taken', '--http', taken);
     await refused(args, 4, /port \d+, the http address .* is in use.*\(PORT_IN_USE\)\n next: .*with --http/);
@@ -230,7 +232,7 @@ describe('a node that wants to join', () => {
     expect(await picture()).toBe(before);
   });
 
-  it('a cluster that is not there is told so', async () => {
+  it('a cluster that does not exist gets an error', async () => {
     await refused(await join2('127.0.0.1:1', 'join-nobody'), 4, /\(UNREACHABLE\)\n next: /);
   });
 
@@ -297,7 +299,7 @@ describe('railkv snapshot', () => {
     expect(readdirSync(at('new')).filter((name) => /^n\d$/.test(name))).toEqual(['n1', 'n2', 'n3']);
   });
 
-  it('does not write into a folder with something in it, nor restore over a node', async () => {
+  it('refuses to save into a non-empty folder, or to restore over a node', async () => {
     await refused(
       ['snapshot', 'save', 'saved'],
       1,
@@ -366,7 +368,7 @@ describe('railkv snapshot', () => {
     expect(readdirSync(cluster.directory)).not.toContain(`new-${name}`);
   });
 
-  it('refuses a folder that is no snapshot', async () => {
+  it('refuses a folder that is not a snapshot', async () => {
     await refused(
       ['snapshot', 'verify', 'logs'],
       1,

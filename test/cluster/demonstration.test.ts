@@ -36,14 +36,14 @@ it('does so too with a cache that evicts all the time', async () => {
   expect(said.code).toBe(0);
 });
 
-it('loses nothing when the power fails everywhere at once', async () => {
+it('loses nothing when the power fails on all nodes simultaneously', async () => {
   const said = await demo('--scenario', 'power-cut', '--seconds', '6');
   expect(said.out).toMatch(/power cut on n1: /);
   expect(said.out).toMatch(/demo: passed\n$/);
   expect(said.code).toBe(0);
 });
 
-it('is found out when its nodes do not sync what they write', async () => {
+it('fails its audit when the nodes do not sync their writes', async () => {
   const said = await demo('--scenario', 'power-cut', '--unsynced', '--seconds', '6');
   expect(said.code).toBe(1);
   // The slot file, synced beside LevelDB, knows what LevelDB lost: the nodes refuse to go on.
@@ -55,7 +55,7 @@ it('is found out when its nodes do not sync what they write', async () => {
 const ORDERS_MS_MAX = 600_000;
 
 it(
-  'charges, tells and pays back to the cent while services, bank and nodes are killed in turn',
+  'charges, notifies and refunds to the cent while services, bank and nodes are killed in turn',
   async () => {
     const said = await play('orders', '--scene', 'sale', '--short', '--orders', '12', '--at-once', '4');
     expect(said.out).toMatch(/audit: nothing sold without money, nothing paid without a ticket or a refund/);

@@ -37,7 +37,7 @@ it('hold-and-pay holds, sells, and refunds one of two', async () => {
   );
 });
 
-it('count-down sells ten of ten to twenty', async () => {
+it('count-down sells exactly ten items to twenty buyers', async () => {
   expect(await run('count-down')).toMatchObject({ code: 0, err: '', out: 'sold 10, refused 10, left 0\n' });
 });
 
@@ -49,7 +49,7 @@ it('publish-a-run shows its train, and again when it is repeated', async () => {
   }
 });
 
-it('buy-a-ticket pays for its seat, and order-and-pay also gets the money back', async () => {
+it('buy-a-ticket pays for its seat, and order-and-pay also gets a refund', async () => {
   const { directory: cwd, client, nodes } = cluster;
   const bank = railkv(['payments', 'sandbox', '--directory', 'bank'], { cwd });
   const [, address = ''] = await bank.printed(/(http:\/\/\S+)/);

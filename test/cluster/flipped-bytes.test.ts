@@ -1,5 +1,7 @@
-/** One flipped byte in a stopped node's files: it is noticed and said, or nothing depended on it; what it stood for is never
- *  served. Many places are tried with the audit, some of each kind with a node that starts on them beside its peers. */
+/**
+ * Flips one byte in a stopped node's files. Either the corruption is reported or no data depended on the byte, and corrupt data
+ * is never served. The audit checks many positions, and a node is started beside its peers for a few of each kind.
+ */
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -88,7 +90,7 @@ function flipInARow(directory: string): Flip {
 }
 
 describe('one flipped byte', () => {
-  it('is named by store audit wherever something depends on it', async () => {
+  it('is reported by store audit whenever any data depends on it', async () => {
     const whole = join(cluster.directory, 'whole');
     cpSync(pristine, whole, { recursive: true });
     const [log, state] = [await contents(whole, 'log'), await contents(whole, 'state')];
@@ -116,7 +118,7 @@ describe('one flipped byte', () => {
   it.each([
     ['log ldb', /its footer is corrupt/],
     ['log log', /^log: the log of this node is damaged/],
-  ])('in a %s stops the node at its start with a line that says so', async (kind, problem) => {
+  ])('in a %s stops the node at startup with an error that explains why', async (kind, problem) => {
     const books = await cluster.books();
     damageNode(find(kind, problem));
     cluster.nodes.start(NODE);
@@ -131,7 +133,7 @@ describe('one flipped byte', () => {
     expect(audited.out).toMatch(/problem: log: .*corrupt|problem: log: .*Keep the directory/);
   });
 
-  it('in a row stops that replica alone, which says so and serves nothing until it is replaced', async () => {
+  it('in a row stops only that replica, which reports it and serves nothing until it is replaced', async () => {
     await cluster.client.operations.setMaintenance({ on: true, reason: 'to look at the damage' });
     rmSync(cluster.nodes.dataDirectory(NODE), { recursive: true, force: true });
     const rested = await restedDirectory();

@@ -42,7 +42,7 @@ function fill(directory: string, leaveBytes: number): void {
 }
 
 describe('a disk that fills up', () => {
-  it('takes the leaders from its node, then the node, and never a sale; with room it is back', async (context) => {
+  it('moves the leaders off its node, then stops the node without losing a sale, and the node recovers once there is space', async (context) => {
     let disk = '';
     let problem: string | undefined;
     const cluster = await TicketCluster.start({

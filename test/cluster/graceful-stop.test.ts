@@ -1,4 +1,7 @@
-/** A node that is told to stop: its leaders move first, and nobody waits for an election; a second signal ends it at once. */
+/**
+ * Tests a graceful stop: the node transfers its leaderships first, so that no election is needed. A second signal ends it
+ * immediately.
+ */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../until.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
@@ -22,7 +25,7 @@ async function leader(): Promise<string> {
   return found;
 }
 
-it('SIGTERM moves the leaders away, writes what is held, and ends with 0', async () => {
+it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', async () => {
   await cluster.buyEverywhere();
   const node = await leader();
   const led = new Set(
@@ -45,7 +48,7 @@ it('SIGTERM moves the leaders away, writes what is held, and ends with 0', async
   expect(audit.out).toContain('no corruption found');
 });
 
-it('a second signal ends it at once, which loses nothing', async () => {
+it('a second signal exits immediately and loses nothing', async () => {
   const orders = await cluster.buyEverywhere();
   const others = ['n2', 'n3'];
   // Alone it has nobody to hand its leaders to, and waits.

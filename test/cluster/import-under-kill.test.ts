@@ -1,4 +1,4 @@
-/** A timetable import whose node dies under it: it goes on by itself, and run again it finds everything there. */
+/** Kills a node during a timetable import. The import continues, and a second import finds nothing missing. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { until } from '../until.js';
@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.end());
 
-it('an import goes on through kill -9 of a leader, and an import cut short is taken up by the next', async () => {
+it('an import survives kill -9 of a leader, and the next import resumes an interrupted one', async () => {
   const feed = join(projectRoot, 'examples/sample-feed');
   const args = ['timetable', 'import', feed, '--from', DATE, '--days', '20', '-o', 'json'];
   const env = { RAILKV_CLUSTER: cluster.nodes.seeds.join(',') };

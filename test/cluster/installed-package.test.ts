@@ -1,4 +1,4 @@
-/** railkv as somebody installs it: from its repository's address, into an empty folder, where one command runs a cluster. */
+/** Installs railkv from its git address into an empty folder, as a user would, and starts a cluster with one command. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

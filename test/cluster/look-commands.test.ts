@@ -1,5 +1,7 @@
-/** What operators look at, through the command and against a running cluster: the lines and their groups, before and after a
- *  split, and what the placement driver has done. */
+/**
+ * Tests the inspection commands against a running cluster: lines and their groups before and after a split, and the history of
+ * the placement driver.
+ */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TicketCluster } from './faults/ticket-cluster.js';
 
@@ -41,7 +43,7 @@ async function untilSaid(pattern: RegExp, ...args: readonly string[]): Promise<s
 }
 
 describe('railkv line', () => {
-  it('lists every line with its group, its leader, its ack quorum and who carries it', async () => {
+  it('lists every line with its group, leader, ack quorum and replicas', async () => {
     const out = await untilSaid(/^line-1 .*\n(.*\n)*line-2 .* n\d +2 of 3/m, 'line', 'list');
     expect(out).toMatch(/^LINE +NAME +GROUPS +LEADER +ACK +ON *\n/);
     expect(out).toMatch(/^line-1 +line-1 +\d+ +n[123] +2 of 3 +n1 n2 n3 *$/m);
@@ -51,7 +53,7 @@ describe('railkv line', () => {
     expect(lines[0]?.groups).toMatchObject([{ voters: 3, ackQuorum: 2 }]);
   });
 
-  it('shows one with what its group survives, and both groups once it is split', async () => {
+  it('shows a line with the failures that its group survives, and both groups after a split', async () => {
     const before = await said('line', 'show', 'line-1');
     expect(before).toMatch(/^line line-1 \(line-1\), 1 group\n\ngroup (\d+)\n {2}leader {2}n[123]\n/);
     expect(before).toContain('votes   3 voters, ack quorum 2: sells with 1 down');
@@ -74,7 +76,7 @@ describe('railkv line', () => {
 });
 
 describe('railkv operator history', () => {
-  it('has what ended, newest first, with how and why; of one node or group, and no more than asked', async () => {
+  it('lists finished operators, newest first, with result and reason, filtered by node or group and up to a limit', async () => {
     await said('node', 'drain', 'n3', '--reason', 'a new disk');
     await said('node', 'undrain', 'n3');
     const { operators, more } = await json('operator', 'history');

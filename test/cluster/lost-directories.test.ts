@@ -1,5 +1,6 @@
-/** A node whose disk has forgotten what it promised, by one's own mistake or another's: it is refused, it is told what to do,
- *  and the others sell on. */
+/**
+ * Tests a node whose data directory is missing or outdated. It is refused with instructions, and the other nodes keep selling.
+ */
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -12,8 +13,8 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.end());
 
-describe('a directory that is not what it was', () => {
-  it('is refused when it is gone, and nothing is made in its place', async () => {
+describe('a missing or outdated data directory', () => {
+  it('is refused when it is missing, and is not recreated', async () => {
     const sold = await cluster.buy();
     await cluster.nodes.end('n2', 'SIGKILL');
     rmSync(cluster.nodes.dataDirectory('n2'), { recursive: true });
@@ -34,7 +35,7 @@ describe('a directory that is not what it was', () => {
     expect(out).toMatch(/next: start it: railkv serve --node n2/);
   });
 
-  it('is refused when it is a copy from before its last life, and serves again once the newest is back', async () => {
+  it('is refused when it is a copy from before the node’s last start, and serves again once the newest is restored', async () => {
     const directory = cluster.nodes.dataDirectory('n3');
     const [copy, newest] = [join(cluster.directory, 'copy'), join(cluster.directory, 'newest')];
     await cluster.buyEverywhere();

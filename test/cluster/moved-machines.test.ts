@@ -1,4 +1,4 @@
-/** Machines come back: elsewhere with their disks, or where they were with a new one. What the pages say is done as they say it. */
+/** Follows the manual's procedures for machines that return with new addresses, or at their old addresses with a new disk. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -62,7 +62,7 @@ async function restart(id: string): Promise<void> {
   await cluster.ready([id]);
 }
 
-describe('a cluster goes on', () => {
+describe('a cluster keeps working', () => {
   it('after all of its machines came up with other addresses', async () => {
     expect(await cli('kv', 'put', 'kept', 'yes')).toMatchObject({ code: 0 });
     await cluster.endAll('SIGTERM');
@@ -73,7 +73,7 @@ describe('a cluster goes on', () => {
     expect(await cli('kv', 'get', 'kept')).toMatchObject({ code: 0, out: 'yes\n' });
   });
 
-  it('after one machine did, and only its own file says so', async () => {
+  it('after one machine changed its address, and only its own cluster file has the new one', async () => {
     const before = readFileSync(cluster.configPath, 'utf8');
     await cluster.end('n2', 'SIGTERM');
     await readdress(['n2']);

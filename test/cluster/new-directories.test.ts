@@ -1,4 +1,4 @@
-/** Directories that a cluster makes for itself survive a power cut: a name is durable only once the directory it is in is. */
+/** Tests that newly created directories survive a power cut. A name is durable only once its parent directory has been synced. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-it('an init makes each directory durable that leads to what it wrote', () => {
+it('init syncs every directory on the path to the files that it wrote', () => {
   const config = join(directory, 'cluster.yaml');
   writeFileSync(
     config,
@@ -31,7 +31,7 @@ it('an init makes each directory durable that leads to what it wrote', () => {
   expect(statSync(join(directory, 'far/below/n1')).mode & 0o777, 'passengers are in it').toBe(0o700);
 });
 
-it('an audit log makes the directory durable that names it', () => {
+it('an audit log syncs the directory that contains it', () => {
   const record = join(directory, 'record');
   const built = (path: string): string => JSON.stringify(join(projectRoot, 'dist/src', path));
   const script = `

@@ -1,4 +1,4 @@
-/** What commit 08c56fd really wrote and printed, met by this build. The README beside those files says how they were made. */
+/** Tests this build against the files and output of commit 08c56fd. The README beside those files explains how they were made. */
 import { describe, expect, it } from 'vitest';
 import { OlderFixture, PASSING, type Step, scriptOf } from './older-fixture.js';
 
@@ -33,12 +33,12 @@ async function expectWhole(old: OlderFixture): Promise<void> {
 }
 
 describe('of commit 08c56fd', () => {
-  it('the directory of a node that was killed opens whole, and sells on', async () => {
+  it('the directory of a killed node opens with all its data, and sales continue', async () => {
     const old = await OlderFixture.unpack(COMMIT, 'data');
     await expectWhole(old);
   });
 
-  it('a snapshot is verified and restored whole, and sells on', async () => {
+  it('a snapshot is verified and restored with all its data, and sales continue', async () => {
     const old = await OlderFixture.unpack(COMMIT, 'snapshot');
     await old.restoreSnapshot();
     await expectWhole(old);

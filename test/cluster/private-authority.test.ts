@@ -1,5 +1,7 @@
-/** Messages to buyers over TLS, where the railway's own authority has signed for mail server and webhook: its certificates are made by
- *  `railkv cert`, and everything listens on this machine. */
+/**
+ * Tests notifications over TLS to a local mail server and webhook whose certificates a private CA has signed. `railkv cert`
+ * creates the certificates.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:https';
@@ -76,13 +78,13 @@ async function send(env: Readonly<Record<string, string>>): Promise<string[]> {
   return Object.values(JSON.parse(out) as Record<string, string>);
 }
 
-it('mail by STARTTLS and TLS, and webhooks, arrive encrypted where their authority is named', async () => {
+it('mail by STARTTLS and TLS, and webhooks, arrive encrypted if their CA is configured', async () => {
   const found = await send({ NODE_EXTRA_CA_CERTS: join(folder, 'client-ca.crt') });
   expect(found).toEqual(['arrived', 'arrived', 'arrived', 'arrived']);
   expect(secure).toEqual([true, true, true, true]);
 });
 
-it('nothing is sent to a server that an unknown authority has signed for, and the reason says so', async () => {
+it('nothing is sent to a server whose certificate an unknown CA signed, and the error explains why', async () => {
   secure.length = 0;
   const found = await send({ NODE_EXTRA_CA_CERTS: '' });
   for (const why of found) expect(why).toMatch(/certificate/);

@@ -1,4 +1,4 @@
-/** Where the project lies, from its sources and from dist/ alike. */
+/** The project's root directory, found from both the sources and dist/. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -27,7 +27,7 @@ async function start(): Promise<SandboxProvider> {
   return new SandboxProvider({ address, secret, notify: [] }, httpSend, nodeEnv().clock);
 }
 
-it('a bank that ends with kill -9 has all that it has answered, and lists it', async () => {
+it('a bank that is killed with kill -9 keeps and lists every payment that it acknowledged', async () => {
   const order = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' };
   const first = await start();
   const { id, url } = await first.create(order, 55_300, 'CNY', 'k');

@@ -1,4 +1,6 @@
-/** `railkv start --secure` as a new user meets it: certificates made, a ready line, who is let in, and whose order it is. */
+/**
+ * Tests `railkv start --secure` as a new user runs it: certificate creation, the ready line, authentication and order ownership.
+ */
 import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +44,7 @@ const as = (role: string): string[] => ['--config', 'secure.yaml', '--cert', `ce
 const TRIP = ['--from', '北京南', '--to', '上海虹桥', '--date', '+2d'];
 
 describe('railkv start --secure', () => {
-  it('makes certificates, lets in who shows one of its own, and sells in the name of a buyer', async () => {
+  it('creates certificates, admits clients that present one of them, and sells on behalf of a buyer', async () => {
     started = railkv(['start', '--secure'], { cwd: directory });
     await started.printed(/^ready: 3 nodes, \d+ groups with leaders in .+; Ctrl-C stops all\n$/m);
     for (const file of ['peer-ca.crt', 'client-ca.crt', 'n3.peer.crt', 'n1.client.crt', 'seller.crt'])

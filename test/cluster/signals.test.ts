@@ -1,4 +1,7 @@
-/** What a terminal, a shell and a service manager send to `railkv serve`, which runs itself again with a thread pool. */
+/**
+ * Tests the signals that a terminal, a shell and a service manager send to `railkv serve`, which re-executes itself with a thread
+ * pool.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,14 +34,14 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
-it('one Ctrl-C, which every process of the terminal gets, stops the node in order', async () => {
+it('one Ctrl-C, which every process of the terminal gets, stops the node gracefully', async () => {
   process.kill(-(node.child.pid ?? 0), 'SIGINT');
   const { code, out } = await node.ended;
   expect(out).toMatch(/the node has stopped/);
   expect(code).toBe(0);
 });
 
-it('the end of a terminal that it was detached from does not stop it; SIGTERM does', async () => {
+it('a detached node survives the closing of its terminal, and stops on SIGTERM', async () => {
   process.kill(-(node.child.pid ?? 0), 'SIGHUP');
   expect(await railkv(['kv', 'put', 'a', 'b'], { cwd: folder }).ended).toMatchObject({ code: 0 });
   node.child.kill('SIGTERM');

@@ -1,5 +1,7 @@
-/** A machine that takes no connection and refuses none, as one behind a firewall or a cut cable: what is asked of it ends when
- *  its time is over, and the command with it. */
+/**
+ * Tests a machine that neither accepts nor refuses connections, as if behind a firewall. A request to it must end at its
+ * deadline, and the command must then exit.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createConnection, type Socket } from 'node:net';
@@ -33,7 +35,7 @@ async function silentAddress(): Promise<string> {
 }
 
 // Without an end of its own the command waits for the system to give the connection up, which takes minutes.
-it('a command ends with its answer, not with the last connection that is being tried', {
+it('a command exits once it has its response, without waiting for pending connection attempts', {
   timeout: 60_000,
 }, async () => {
   const args = ['status', '--cluster', await silentAddress(), '--timeout', '1s', '-o', 'json'];

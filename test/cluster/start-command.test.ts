@@ -100,7 +100,7 @@ describe('railkv start', () => {
     expect(existsSync(join(directory, 'data/n2'))).toBe(false);
   });
 
-  it('refuses a port in use before it makes anything, and names the port and who has it', async () => {
+  it('refuses a port in use before it creates anything, and names the port and its owner', async () => {
     const blocker = createServer();
     await new Promise<void>((resolve) => blocker.listen(ports[4], '127.0.0.1', resolve));
     const said = await start().ended;

@@ -1,4 +1,7 @@
-/** A node that is given what is not its own: refused before it says a word to anybody. No node runs at the end of it. */
+/**
+ * Tests that a node refuses a directory or cluster file that is not its own, before it contacts any peer. No node is left
+ * running.
+ */
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -68,7 +71,7 @@ describe('a node refuses', () => {
     );
   });
 
-  it('a cluster file with keys that are unknown or missing, with all of them and their places', async () => {
+  it('a cluster file with unknown or missing keys, and lists each with its location', async () => {
     const text = readFileSync(cluster.configPath, 'utf8');
     const wrong = join(parent, 'wrong.yaml');
     writeFileSync(

@@ -1,4 +1,6 @@
-/** A line of which a test sells seats and then takes disks away: each answered sale is noted, to be looked for afterwards. */
+/**
+ * Sells seats on a line and records each acknowledged sale, so that a test can look for the sales after it has destroyed disks.
+ */
 import { expect } from 'vitest';
 import { verifyRecovery } from '../../src/server/recovery/carry-out.js';
 import type { RecoveryPlan } from '../../src/server/recovery/plan.js';

@@ -1,4 +1,6 @@
-/** A node that has much to apply, as after its start, is needed all the same when another one ends just then. */
+/**
+ * Tests that a node with a large apply backlog, as after a restart, is still available when another node fails at that moment.
+ */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { DEFERRED_MAX } from '../../src/server/host/replica/apply-turn.js';
 import { BACKLOG_MS_MIN } from '../../src/server/host/replica/backlog-time.js';
@@ -39,7 +41,7 @@ function slowToApply({ clock }: SimNode, replica: HostedReplica): readonly numbe
   return runs;
 }
 
-it('applies it in short turns, one behind the other', async () => {
+it('a node applies a backlog in short consecutive turns', async () => {
   const { cluster, group, leader, node, replica } = await afterItsStart();
   const runs = slowToApply(node, replica);
   vi.spyOn(replica, 'tick').mockImplementation(() => {});

@@ -1,8 +1,8 @@
-/** What no folder can check alone: the client's batches and the node's limit on them. */
+/** Checks the client's batches against the node's limit, which no unit test of one folder can do. */
 import { expect, it } from 'vitest';
 import { BATCH_REQUESTS_MAX } from '../../src/client/delivery/shared-stream.js';
 import { LIMITS } from '../../src/server/config/limits.js';
 
-it('a node takes a full message of our client, however it is configured', () => {
+it('a node accepts the SDK’s largest batch under any configuration', () => {
   expect(LIMITS.batchCommands.min).toBe(BATCH_REQUESTS_MAX);
 });

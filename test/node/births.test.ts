@@ -1,4 +1,4 @@
-/** Replicas that begin on a node where nothing of them was, because their group speaks to them. */
+/** Tests replicas that a node creates because it receives a message from their group. */
 
 import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
@@ -67,7 +67,7 @@ function deafen(node: SimNode, group: number): void {
 }
 
 describe('the child of a split', () => {
-  it('is led though every voter has to elect and one of them got the parent in a snapshot from behind the split', async () => {
+  it('elects a leader although every vote is needed and one voter received the parent in a snapshot from after the split', async () => {
     const { child, behind } = await splitWithoutOne({ ackQuorum: 1 });
     expect(cluster.leaderOf(child)).toBeUndefined();
     await cluster.finish(behind.start());
@@ -89,7 +89,7 @@ describe('the child of a split', () => {
     expect(new Set(digests).size).toBe(1);
   });
 
-  it('waits for a person where two of its copies differ before the third is born, which cannot decide', async () => {
+  it('waits for an administrator if two replicas differ before the third exists, because the third cannot break the tie', async () => {
     const { child, behind } = await splitWithoutOne({
       limits: { logKeepEntries: 1, checkpointAgeMs: 500, digestAgeMs: 1_000 },
     });
@@ -141,8 +141,8 @@ describe('the child of a split', () => {
   );
 });
 
-describe('a vote that is asked for', () => {
-  it('begins no copy that was removed here, nor one that is here and closed for now', async () => {
+describe('a vote request', () => {
+  it('does not create a replica that was removed from this node, or one that is temporarily closed', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const { core } = follower(made.group).running;
@@ -164,7 +164,7 @@ describe('a vote that is asked for', () => {
     expect(core.host.get(made.group)).toBeUndefined();
   });
 
-  it('under another id takes no copy away: only a leader says that one has followed it', async () => {
+  it('for another replica id removes no replica, because only a leader may announce a successor', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const { core } = follower(made.group).running;

@@ -1,5 +1,7 @@
-/** Clients that asked nothing while every node that they knew was replaced: by the SDK's refresh, and, where that was too slow,
- *  by the name that stands for whoever lives. */
+/**
+ * Tests clients that were idle while every node that they knew was replaced. They find the cluster through the SDK's refresh or,
+ * if that was too slow, through a DNS name that resolves to the live nodes.
+ */
 import { afterEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
 import { connectOver } from '../../src/client/connect.js';
@@ -70,7 +72,7 @@ const loseTheFirst = (): void => {
   for (const id of FIRST) cluster.node(id).kill();
 };
 
-it('is sold to after a refresh, by its first nodes’ addresses alone', async () => {
+it('reaches the cluster after a refresh, given only its original seed addresses', async () => {
   await start(1, []);
   await joinAll();
   await cluster.run(40_000); // more than the longest pause between two questions
@@ -80,7 +82,7 @@ it('is sold to after a refresh, by its first nodes’ addresses alone', async ()
   await cluster.finish(buy());
 });
 
-it('is sold to by the name, though all were gone before the client had heard of any other', async () => {
+it('reaches the cluster by its DNS name, although every node that it knew is gone', async () => {
   await start(2, [CLUSTER_NAME]);
   const begunMs = cluster.time.nowMs;
   await replaceAll();
@@ -89,7 +91,7 @@ it('is sold to by the name, though all were gone before the client had heard of 
   await cluster.finish(buy());
 });
 
-it('stays cut off where it has neither, and says so: that is what the name is for', async () => {
+it('stays disconnected and reports it if it has neither a refresh nor a DNS name', async () => {
   await start(2, []);
   await replaceAll();
   loseTheFirst();

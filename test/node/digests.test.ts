@@ -1,4 +1,7 @@
-/** Replicas compare what their rows came to: one that a majority contradicts stops, and the group goes on without it. */
+/**
+ * Tests that replicas compare digests of their rows. A replica that a majority contradicts stops, and the group continues without
+ * it.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { lineBucket } from '../../src/store/tickets/buckets.js';
@@ -52,13 +55,13 @@ describe('digests', () => {
     }
   });
 
-  it('of group 0 are compared too, though no command comes', async () => {
+  it('of group 0 are compared too, even without commands', async () => {
     await withTrain();
     await cluster.run(5_000);
     for (const node of cluster.live()) expect(node.running.core.digests.taken).toBeGreaterThan(0);
   });
 
-  it('stop a follower with a wrong row; the group sells on, and it stays stopped after a restart', async () => {
+  it('stop a follower with a wrong row, even across a restart, while the group keeps selling', async () => {
     const group = await withTrain();
     // Placement would replace it by a good copy.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
@@ -110,7 +113,7 @@ describe('digests', () => {
     await sell(group, 3, 1);
   });
 
-  it('that differ while the third copy has no rows yet wait for a person, who says which copy goes', async () => {
+  it('that differ while the third replica is still empty wait for an administrator to choose the replica to remove', async () => {
     const group = await withTrain({ limits: { ...LIMITS, logKeepEntries: 1, checkpointAgeMs: 500 } });
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
     const [wrong, late] = followers(group);

@@ -1,4 +1,7 @@
-/** What a node does when its disk fills, stalls, rots, or is an old copy: it says so and steps aside, and its groups go on. */
+/**
+ * Tests a disk that fills up, stalls, is corrupted or is an old copy. The node reports it and steps aside, and its groups
+ * continue.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
@@ -37,7 +40,7 @@ async function caughtUp(node: SimNode): Promise<void> {
 afterEach(() => cluster.shutDown());
 
 describe('a disk that fills', () => {
-  it('makes its node give all leaders away while there is still room, and says so', async () => {
+  it('makes its node transfer all leaderships while there is still free space, and report it', async () => {
     await withTrain({ limits: { lowDiskBytes: MIB } });
     const short = leader();
     short.disk.capacityBytes = short.disk.usedBytes + MIB / 2;
@@ -51,7 +54,7 @@ describe('a disk that fills', () => {
     await cluster.until(() => !short.running.core.disk.low, 'there is room again');
   });
 
-  it('ends its node at the first write that fails, with a last line; it is back when there is room', async () => {
+  it('ends its node with a final log line at the first failed write, and the node recovers once there is space', async () => {
     await withTrain();
     await buy();
     const full = leader();
@@ -74,7 +77,7 @@ describe('a disk that fills', () => {
 });
 
 describe('a disk that stalls', () => {
-  it('makes its node give its leaders away, and it follows when the disk is back', async () => {
+  it('makes its node transfer its leaderships, and the node follows again when the disk recovers', async () => {
     await withTrain();
     await buy();
     const slow = leader();
@@ -119,7 +122,7 @@ describe('an old copy of a disk', () => {
   );
 });
 
-describe('an old copy of a disk, after everybody else was started anew,', () => {
+describe('an old copy of a disk, after all other nodes have restarted,', () => {
   /** It goes on after the copy was made, and falls. */
   async function forget(): Promise<SimNode> {
     await withTrain();
@@ -139,7 +142,7 @@ describe('an old copy of a disk, after everybody else was started anew,', () => 
     for (const other of others) await cluster.finish(other.start());
   }
 
-  it('is refused by what they have on disk', async () => {
+  it('is refused because of the boot ids that they have stored', async () => {
     const node = await forget();
     await startAnew(cluster.live());
     await cluster.finish(node.start());
@@ -148,7 +151,7 @@ describe('an old copy of a disk, after everybody else was started anew,', () => 
     await buy();
   });
 
-  it('is refused though it was started more often than what it has forgotten', async () => {
+  it('is refused even if it was restarted more often than the number of starts that it has lost', async () => {
     const node = await forget();
     const others = cluster.live();
     for (const other of others) other.kill();
@@ -164,7 +167,7 @@ describe('an old copy of a disk, after everybody else was started anew,', () => 
   });
 });
 
-describe('a row that rots on the disk', () => {
+describe('a row that is corrupted on disk', () => {
   async function rot(node: SimNode): Promise<void> {
     await cluster.run(3_000); // checkpoints
     const line = Buffer.from(LINE);
@@ -197,7 +200,7 @@ describe('a row that rots on the disk', () => {
     },
   );
 
-  it('under a leader that sleeps wakes those who sleep under it', async () => {
+  it('of a quiesced leader wakes its quiesced followers', async () => {
     await withTrain({ limits: { checkpointAgeMs: 500 } });
     const asleep = (): boolean => cluster.live().every((node) => node.replica(group)?.asleep === true);
     await cluster.until(asleep, 'the group sleeps');
@@ -208,7 +211,7 @@ describe('a row that rots on the disk', () => {
     await buy();
   });
 
-  it('leaves a replica that stays damaged over restarts: it neither votes nor serves', async () => {
+  it('leaves a replica that stays corrupt across restarts, and neither votes nor serves', async () => {
     await withTrain({ limits: { checkpointAgeMs: 500 } });
     // Nobody makes it anew meanwhile.
     await ask(cluster, (operations, caller) =>

@@ -1,4 +1,7 @@
-/** In a sale a follower applies many entries in a row. Nobody who looks at it, or needs it, is to notice. */
+/**
+ * Tests that a follower, which applies entries in batches during a sale, hides that delay from reads and from anything else that
+ * needs it.
+ */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { DEFERRED_MAX, TURN_TICKS } from '../../src/server/host/replica/apply-turn.js';
@@ -38,8 +41,8 @@ async function inSale(options: Partial<ClusterOptions> = {}) {
   return { cluster, group, leader, node, follower, behind, sell, putOff };
 }
 
-describe('a follower that nobody asks', () => {
-  it('applies at its next turn, and at once what comes after a pause', async () => {
+describe('a follower that gets no reads', () => {
+  it('applies entries at its next turn, and immediately after an idle period', async () => {
     const { cluster, behind, sell } = await inSale();
     await sell();
     await cluster.run(HEARD_MS);
@@ -52,7 +55,7 @@ describe('a follower that nobody asks', () => {
     expect(behind()).toBe(0);
   });
 
-  it('puts off a bounded number of entries', async () => {
+  it('defers a bounded number of entries', async () => {
     const { follower, behind, sell } = await inSale();
     vi.spyOn(follower, 'tick').mockImplementation(() => {});
     let most = 0;
@@ -63,7 +66,7 @@ describe('a follower that nobody asks', () => {
     expect(most).toBe(DEFERRED_MAX.entries - 1);
   });
 
-  it('does not sleep on what it has put off', async () => {
+  it('does not quiesce while it has deferred entries', async () => {
     const { cluster, follower, behind } = await inSale({ limits: { quiesceAfterTicks: 1 } });
     await cluster.until(() => follower.asleep, 'it sleeps');
     expect(behind()).toBe(0);
@@ -86,7 +89,7 @@ describe('a follower that nobody asks', () => {
     expect(follower.meta.epoch.rangeVersion).toBeGreaterThan(rangeVersion);
   });
 
-  it('has all of it in its rows once its node was stopped', async () => {
+  it('has applied every deferred entry once its node has stopped', async () => {
     const { cluster, node, follower } = await inSale();
     const { commit } = follower.raft;
     await cluster.finish(node.running.stop());
@@ -94,7 +97,7 @@ describe('a follower that nobody asks', () => {
   });
 });
 
-describe('a follower that is asked', () => {
+describe('a follower that gets a read', () => {
   it.each(['STALE', 'SESSION', 'LINEARIZABLE'] as const)(
     'answers a %s read with all it has put off',
     async (name) => {
@@ -108,7 +111,7 @@ describe('a follower that is asked', () => {
     },
   );
 
-  it('knows a train that was published meanwhile, though it has to look at its disk first', async () => {
+  it('finds a train that was published meanwhile, although it must read its disk first', async () => {
     const { cluster, group, node, behind } = await inSale();
     const run = { ...RUN, train: 'G9' };
     await cluster.execute(group, publish(cluster.time.nowMs, run, 5));
@@ -119,7 +122,7 @@ describe('a follower that is asked', () => {
     expect(answers.map((bytes) => pb.GetRunResponse.decode(bytes).run?.train)).toEqual(['G9', 'G9']);
   });
 
-  it('waits a moment for rows that do not come, and then answers with what it has', async () => {
+  it('waits briefly for rows that do not load, then responds with its current state', async () => {
     const { cluster, group, node, follower } = await inSale();
     await cluster.execute(group, publish(cluster.time.nowMs, { ...RUN, train: 'G9' }, 5));
     await cluster.run(HEARD_MS);
@@ -132,7 +135,7 @@ describe('a follower that is asked', () => {
     expect(pb.GetRunResponse.decode(bytes).asOf?.position?.index).toBe(follower.raft.commit - 1);
   });
 
-  it('shows an audit all it has put off', async () => {
+  it('applies all deferred entries before an audit', async () => {
     const { cluster, group, node, follower } = await inSale();
     const { commit } = follower.raft;
     const chunks = node.services.admin.scanReplica({ group })[Symbol.asyncIterator]();
@@ -141,7 +144,7 @@ describe('a follower that is asked', () => {
     expect(first.value?.header?.metadata?.index).toBe(commit);
   });
 
-  it('answers with all it has put off also when its turn has come and is not taken yet', async () => {
+  it('applies all deferred entries first, even if its turn is due and has not run yet', async () => {
     const { cluster, group, node, follower } = await inSale();
     const { commit } = follower.raft;
     for (let tick = 0; tick < TURN_TICKS; tick += 1) follower.tick({ election: 0, heartbeat: 0 });
@@ -149,7 +152,7 @@ describe('a follower that is asked', () => {
     expect(asOf?.position?.index).toBe(commit);
   });
 
-  it('calls its answer as new as the last word of its leader, not the first that it put off', async () => {
+  it('dates its response by the latest message of its leader, not by the first deferred one', async () => {
     const { cluster, group, node, follower, sell } = await inSale();
     vi.spyOn(follower, 'tick').mockImplementation(() => {});
     for (let sales = 0; sales < 10; sales += 1) {
@@ -160,7 +163,7 @@ describe('a follower that is asked', () => {
     expect(asOf?.ageMs).toBeLessThan(1_000);
   });
 
-  it('puts nothing off while a read waits for what is still to come', async () => {
+  it('defers nothing while a read waits for a future entry', async () => {
     const { cluster, group, node, follower, sell } = await inSale();
     vi.spyOn(follower, 'tick').mockImplementation(() => {});
     const minPosition = { group, index: follower.raft.commit + 2 };
@@ -172,7 +175,7 @@ describe('a follower that is asked', () => {
     expect(asOf?.position?.index).toBe(minPosition.index);
   });
 
-  it('is not behind in the eyes of an operator', async () => {
+  it('is not reported as lagging', async () => {
     const { cluster, group, node, putOff } = await inSale();
     const { groups } = await cluster.finish(node.services.admin.nodeStatus({ groups: true }));
     const status = groups?.find((each) => each.group === group);

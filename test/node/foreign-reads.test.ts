@@ -1,4 +1,4 @@
-/** A read that names a key of another group: whoever asks, and however wrong the route, no replica takes it for damage. */
+/** Tests that a read of another group's key is never mistaken for corruption, however wrong its route is. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -43,7 +43,7 @@ describe('a read of a key that another group holds', () => {
     expect(cluster.leaderOf(child)).toBeDefined();
   });
 
-  it('is refused too when a split gave the key away while its rows were being waited for', async () => {
+  it('is refused too if a split moved the key while its rows were loading', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const { group } = made;

@@ -1,4 +1,4 @@
-/** What a stale read says of its age. */
+/** Tests the age that a stale read reports. */
 import { afterEach, expect, it } from 'vitest';
 import type { Message } from '../../src/raft/message.js';
 import { AGE_UNKNOWN_MS } from '../../src/server/api/reads.js';
@@ -9,7 +9,7 @@ let cluster: Cluster;
 
 afterEach(() => cluster.shutDown());
 
-it('a replica that hears its leader but misses entries says how old it is', async () => {
+it('a replica that gets heartbeats but misses entries reports its true age', async () => {
   cluster = await Cluster.start({ seed: 1 });
   const [group] = await cluster.registerLines([lineEntry()]);
   await cluster.execute(group!, publish(cluster.time.nowMs, RUN, 5));
@@ -29,7 +29,7 @@ it('a replica that hears its leader but misses entries says how old it is', asyn
   expect(run.asOf?.ageMs).toBeGreaterThan(3_000);
 });
 
-it('a replica that replays its log after a restart and hears nobody does not say that it is fresh', async () => {
+it('a replica that replays its log after a restart and reaches no peer does not claim to be fresh', async () => {
   cluster = await Cluster.start({ seed: 1 });
   const [group] = await cluster.registerLines([lineEntry()]);
   await cluster.execute(group!, publish(cluster.time.nowMs, RUN, 5));
@@ -52,7 +52,7 @@ it('a replica that replays its log after a restart and hears nobody does not say
 it.each([
   ['alone', false],
   ['beside the word of another', true],
-])('what was held up on the way is as old as it is, though it comes now, %s', async (_, isBeside) => {
+])('a delayed message does not make a replica look fresher than it is, %s', async (_, isBeside) => {
   cluster = await Cluster.start({ seed: 1 });
   const [group] = await cluster.registerLines([lineEntry()]);
   await cluster.execute(group!, publish(cluster.time.nowMs, RUN, 5));
@@ -92,7 +92,7 @@ it.each([
   expect(old).toBeGreaterThan(3);
 });
 
-it('a replica that slept through a change of its leader does not call itself new by the word of the last one', async () => {
+it('a replica that was quiesced during a leader change does not claim to be fresh because of the old leader', async () => {
   cluster = await Cluster.start({ seed: 1 });
   const [group] = await cluster.registerLines([lineEntry()]);
   await cluster.execute(group!, publish(cluster.time.nowMs, RUN, 5));

@@ -1,4 +1,7 @@
-/** Nothing is sold from the beginning of a transfer until the next leader has applied its log: so it begins once that is a moment's work. */
+/**
+ * Tests that a leadership transfer begins only when the target has little left to apply, because nothing is sold until it has
+ * caught up.
+ */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { askChange } from '../sim/change-group.js';
 import type { SimNode } from '../sim/cluster.js';
@@ -43,7 +46,7 @@ it.each(Object.entries(DELAYS))('a leader sells on while its successor has much 
   await cluster.until(() => cluster.leaderOf(group) === next, 'it takes over');
 });
 
-it('a leader sleeps only once no copy has much to apply: asleep it would not know who can take over', async () => {
+it('a leader quiesces only once no replica has a large apply backlog, because it could not pick a successor afterwards', async () => {
   const { cluster, group } = await trainOnSale({}, 200);
   onTestFinished(() => cluster.shutDown());
   const { time } = cluster;

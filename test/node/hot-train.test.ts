@@ -1,4 +1,4 @@
-/** A train that everybody wants, two notification services, and a leader that dies in the middle of the sale. */
+/** Tests notifications for a hot train, with two notification services and a leader that dies during the sale. */
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
 import { Contacts } from '../../src/services/contacts.js';
@@ -11,7 +11,7 @@ import { NodeClock } from '../sim/virtual-clock.js';
 const SALES = 30;
 const POISONOUS = 3;
 
-it('buyers are told once, or the repetition is counted, and an order of which no message can be made holds up no other', async () => {
+it('buyers are notified once or the duplicate is counted, and an order whose message cannot be rendered blocks no other', async () => {
   const { cluster, group } = await onSale({ sales: 'told' });
   /** Ids by order, as often as they came. */
   const heard = new Map<string, string[]>();

@@ -1,4 +1,4 @@
-/** Snapshots that are cut short, by their sender or by the receiver's power: what the receiver had stays. */
+/** Tests snapshot transfers that the sender or a power cut interrupts. The receiver must keep the data that it had. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
@@ -53,7 +53,7 @@ const wishes = (node: SimNode): boolean =>
     return record?.kind === 'intent' && record.group === group;
   });
 
-it('a copy that was stopped for a snapshot, and needs none after all, begins at its checkpoint with nothing in memory', async () => {
+it('a replica that was stopped for a snapshot that it does not need restarts from its checkpoint with empty memory', async () => {
   ({ cluster, group } = await onSale({}));
   await buy('order-1');
   await cluster.run(100);
@@ -70,8 +70,8 @@ it('a copy that was stopped for a snapshot, and needs none after all, begins at 
   expect(again.state.digest()).toEqual(hosted(leader)!.state.digest());
 });
 
-describe('a copy that takes a snapshot', () => {
-  it('needs no other disk once it began to replace its rows: its vote elects who holds the rest, though the sender is lost for good', async () => {
+describe('a replica that installs a snapshot', () => {
+  it('finishes without the sender once it has begun to replace its rows, and its vote elects the replica with the rest of the log', async () => {
     const { leader, behind, other } = await oneBehind((_, third) => hearsOfNoCommit(third));
     const sold = await buy('order-1');
     expect(sold.answer?.order?.tickets).toHaveLength(1);
@@ -172,7 +172,7 @@ it.each(['stays away', 'is back at once'])(
   },
 );
 
-it('a copy that was down for fewer entries than are kept needs no snapshot', async () => {
+it('a replica that missed fewer entries than the log retains needs no snapshot', async () => {
   ({ cluster, group } = await onSale({ limits: { logKeepEntries: 200, checkpointAgeMs: 500 } }));
   const leader = await cluster.waitForLeader(group);
   const behind = cluster.live().find((node) => node !== leader)!;

@@ -1,4 +1,7 @@
-/** A machine joins a running cluster, serves, and is known by everybody; a node that was removed never serves again. */
+/**
+ * Tests that a machine joins a running cluster, serves and becomes known to all nodes, and that a removed node never serves
+ * again.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Reason } from '../../src/proto/errors.js';
 import { VERSIONS } from '../../src/proto/versions.js';
@@ -27,7 +30,7 @@ const knows = (node: string): boolean =>
   cluster.live().every((each) => each.running.core.view.node(node)?.state === 'active');
 
 describe('a machine that joins', () => {
-  it('is known by every node, hears the others and is heard', async () => {
+  it('is known to every node, and exchanges heartbeats with them', async () => {
     await start(1);
     const n4 = await cluster.join('n4', { zone: 'd' });
     await cluster.until(() => knows('n4'), 'everybody knows it');
@@ -36,7 +39,7 @@ describe('a machine that joins', () => {
     expect(n4.running.notReady()).toBe(undefined);
   });
 
-  it('carries a copy that is moved there, and group 0 as well', async () => {
+  it('hosts a replica that is moved to it, including one of group 0', async () => {
     await start(2);
     const [group = 0] = await cluster.registerLines([lineEntry()]);
     await cluster.join('n4');
@@ -52,7 +55,7 @@ describe('a machine that joins', () => {
     expect(cluster.node('n4').running.core.placement?.closed).toBe(false);
   });
 
-  it('comes back after a crash by what it has, though it was crashed at once', async () => {
+  it('restarts from its own data, even if it crashed right after joining', async () => {
     await start(3);
     const n4 = await cluster.join('n4');
     n4.kill();
@@ -61,7 +64,7 @@ describe('a machine that joins', () => {
     await cluster.until(() => n4.running.core.view.node('n4') !== undefined, 'it knows the cluster');
   });
 
-  it('is asked who it is by a node that was cut off while it came, when nobody else is left who knows', async () => {
+  it('is asked for its identity by a node that was partitioned during the join, if no other node knows it', async () => {
     await start(9);
     const [line = 0] = await cluster.registerLines([lineEntry()]);
     const [n1, n2, n3] = ['n1', 'n2', 'n3'].map((id) => cluster.node(id));
@@ -81,7 +84,7 @@ describe('a machine that joins', () => {
     expect(n4.running.core.view.node('n2')?.state).toBe('active');
   });
 
-  it('ends no node by its word while it is not known there', async () => {
+  it('cannot make a node exit that does not know it yet', async () => {
     await start(10);
     const n1 = cluster.node('n1');
     const message = 'n1 was declared lost';
@@ -114,7 +117,7 @@ describe('a machine that joins', () => {
     expect(nodes?.map(({ nodeId }) => nodeId)).toEqual(['n1', 'n2', 'n3', 'n4']);
   });
 
-  it('is refused under an id or at an address that is taken, and by another cluster', async () => {
+  it('is refused if its id or address is taken, and by another cluster', async () => {
     await start(5);
     await cluster.join('n4', { joinId: 'a' });
     expect(await refusal(cluster.join('n4', { joinId: 'b' }))).toBe('NODE_EXISTS');
@@ -135,7 +138,7 @@ describe('a machine that joins', () => {
     expect(await refusal(ask('other', 'n5', 'n5:7100'))).toBe('WRONG_CLUSTER');
   });
 
-  it('is told by a node without group 0 whom to ask', async () => {
+  it('is redirected by a node that has no replica of group 0', async () => {
     cluster = await Cluster.start({ seed: 6, nodes: 4, withoutPlacement: 1 });
     const node = { nodeId: 'n5', peerAddress: 'n5:7100', clientAddress: 'n5:7200', joinId: 'c' };
     const asked = cluster
@@ -152,7 +155,7 @@ const isRemoved = (node: string): boolean =>
   cluster.leaderOf(0)?.running.core.view.node(node)?.state === 'removed';
 
 describe('a node that was removed', () => {
-  it('is told so, ends, and is refused whenever it comes back', async () => {
+  it('is notified, exits, and is refused whenever it returns', async () => {
     await start(7);
     const n4 = await cluster.join('n4');
     await cluster.until(() => knows('n4'), 'everybody knows it');
@@ -165,7 +168,7 @@ describe('a node that was removed', () => {
     expect(await refusal(cluster.join('n4', { joinId: 'again' }))).toBe('NODE_REMOVED');
   });
 
-  it('learns it when it was away meanwhile', async () => {
+  it('learns of its removal even if it was down at the time', async () => {
     await start(8);
     const n4 = await cluster.join('n4');
     await cluster.until(() => knows('n4'), 'everybody knows it');

@@ -97,7 +97,7 @@ describe('a split of plain keys', () => {
     expect(await textOf('x')).toBe('second');
   });
 
-  it('leaves groups that move by themselves, and that restart with their keys', async () => {
+  it('leaves groups that move independently, and that restart with their keys', async () => {
     await withKeys({ nodes: 4 });
     const child = await splitAt(PLAIN_GROUP, 'm');
     const from = cluster.nodes.find((node) => node.replica(child) !== undefined)?.id ?? '';

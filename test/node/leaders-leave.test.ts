@@ -89,7 +89,7 @@ describe('a leader', () => {
     },
   );
 
-  it('of the only copy can be moved', async () => {
+  it('that is the only replica can be moved', async () => {
     const sale = await selling({ nodes: 3, replicas: 1, ackQuorum: 1 });
     const { group } = sale;
     const leader: SimNode = await cluster.waitForLeader(group);

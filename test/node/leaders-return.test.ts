@@ -20,8 +20,8 @@ async function hand(from: string, to: string, group = GROUP): Promise<void> {
   await cluster.until(() => leads(to, group), `${to} leads`);
 }
 
-describe('a leader that was taken elsewhere', () => {
-  it('returns to the node that should lead, the second time as the first', async () => {
+describe('a leadership that an election has moved', () => {
+  it('returns to the preferred node every time', async () => {
     cluster = await Cluster.start({ seed: 41, nodes: 3 });
     await cluster.registerLines([lineEntry()]);
     const home = (await cluster.waitForLeader(GROUP)).id;
@@ -33,7 +33,7 @@ describe('a leader that was taken elsewhere', () => {
     expect(leads(home)).toBe(true);
   });
 
-  it('returns to it of group 0 too, since leaders are counted as even by who should lead', async () => {
+  it('returns for group 0 too, because leaders are balanced by their preferred nodes', async () => {
     cluster = await Cluster.start({ seed: 42, nodes: 3 });
     await cluster.registerLines(['a', 'b'].map((line) => ({ ...lineEntry(), line })));
     const home = (): string | undefined => cluster.leaderOf(0)?.running.core.view.group(0)?.replicas[0]?.node;

@@ -1,4 +1,4 @@
-/** A search that has to miss nothing begins with the catalogue, which is read as its trains are. */
+/** Tests that a linearizable search reads the catalogue at the same consistency level as the trains. */
 import { afterEach, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { PLACEMENT } from '../../src/proto/services.js';

@@ -1,4 +1,4 @@
-/** The work on a long entry is spread over turns. That changes when it is done, and nothing of what comes of it. */
+/** Tests that spreading the work on a long entry over several turns changes only its timing, and not its results. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
@@ -40,7 +40,7 @@ async function sale(longEntryBytes: number) {
   return { seats, digests };
 }
 
-it('sells the same seats as short ones, and leaves the same rows on every copy', async () => {
+it('a long entry sells the same seats as short ones, and leaves the same rows on every replica', async () => {
   const doDeferredWork = vi.spyOn(TicketMachine.prototype, 'doDeferredWork');
   const short = await sale(2 ** 30);
   expect(doDeferredWork).not.toHaveBeenCalled();
@@ -79,7 +79,7 @@ async function followerBehind() {
   return { cluster, follower, deliver };
 }
 
-it('is applied in the turn after that in which the next one was handed to the log', async () => {
+it('a long entry is applied one turn after the next entry was passed to the log', async () => {
   const { cluster, follower, deliver } = await followerBehind();
   const { index } = follower.applied;
   deliver();
@@ -89,7 +89,7 @@ it('is applied in the turn after that in which the next one was handed to the lo
   expect(follower.applied.index).toBe(index + 1);
 });
 
-it('halts a follower alone that cannot apply it in that turn, which writes nothing of what came meanwhile', async () => {
+it('a long entry halts only the follower that cannot apply it, which then writes no later entries', async () => {
   const { cluster, follower, deliver } = await followerBehind();
   vi.spyOn(follower.machine as TicketMachine, 'apply').mockImplementation(() => {
     throw new Error('a row is broken');
@@ -103,7 +103,7 @@ it('halts a follower alone that cannot apply it in that turn, which writes nothi
   expect(ready).not.toHaveBeenCalled();
 });
 
-it('halts the leader alone when its rows cannot be encoded behind the answers', async () => {
+it('a long entry halts only the leader if its rows cannot be encoded after the responses', async () => {
   const { cluster, group } = await trainOnSale({ limits: { longEntryBytes: 1 } });
   onTestFinished(() => cluster.shutDown());
   const replica = (await cluster.waitForLeader(group)).replica(group)!;

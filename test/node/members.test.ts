@@ -1,4 +1,7 @@
-/** Members and ack quorum of a group change while it sells: nothing is lost, nothing sold twice, and who leaves goes. */
+/**
+ * Changes the members and the ack quorum of a group during a sale. Nothing may be lost or sold twice, and removed replicas must
+ * go.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Reason } from '../../src/proto/errors.js';
 import { askChange, changeGroup, move, type WireChange } from '../sim/change-group.js';
@@ -54,7 +57,7 @@ describe('the ack quorum', () => {
     await sale.expectBooks();
   });
 
-  it('is asked for twice and changed once', async () => {
+  it('is changed once if the change is requested twice', async () => {
     const sale = await selling();
     const { group } = sale;
     await changeGroup(cluster, group, setAckQuorum(3));
@@ -64,7 +67,7 @@ describe('the ack quorum', () => {
     await sale.expectBooks();
   });
 
-  it('is changed to the end by the next leader when the first one dies', async () => {
+  it('change is completed by the next leader when the first one dies', async () => {
     const sale = await selling({ nodes: 5, replicas: 5, ackQuorum: 2 });
     const { group } = sale;
     await askChange(cluster, group, setAckQuorum(3));
@@ -74,8 +77,8 @@ describe('the ack quorum', () => {
   });
 });
 
-describe('a change whose node died for good before its copy was there', () => {
-  it('gives way to another one', async () => {
+describe('a change whose target node was permanently lost before it had its replica', () => {
+  it('can be replaced by another change', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     const [leaving = ''] = sale.carriers();
@@ -143,7 +146,7 @@ describe('members of a group', () => {
     await sale.expectBooks();
   });
 
-  it('move while the group sleeps', async () => {
+  it('move while the group is quiesced', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     await sale.end();
@@ -157,7 +160,7 @@ describe('members of a group', () => {
     await sale.expectBooks();
   });
 
-  it('replace a dead node, which gives its copy up when it comes back', async () => {
+  it('replace a dead node, which deletes its replica when it returns', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     const dead = cluster.nodes.find(
@@ -171,7 +174,7 @@ describe('members of a group', () => {
     await sale.expectBooks();
   });
 
-  it('who left while it was away is told so, whatever has changed since and though nothing is sold', async () => {
+  it('notify a member that was removed while it was down, even after further changes and without sales', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     await sale.end();
@@ -187,7 +190,7 @@ describe('members of a group', () => {
     await cluster.until(() => away.running.core.host.get(group) === undefined, 'its copy is given up');
   });
 
-  it('that are all new bring up to date who was away meanwhile', async () => {
+  it('that are all new catch up a replica that was down meanwhile', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
@@ -204,7 +207,7 @@ describe('members of a group', () => {
     expect(sale.carriers()).toEqual([away.id, first, second].sort());
   });
 
-  it('replace a damaged replica, whose bytes are kept until then', async () => {
+  it('replace a corrupt replica, whose data is kept until then', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     // Placement would be faster.
@@ -223,7 +226,7 @@ describe('members of a group', () => {
 });
 
 describe('a node', () => {
-  it('remembers that a replica it never had was removed: what it has yet to apply brings none to life', async () => {
+  it('remembers the removal of a replica that it never had, so that entries still to be applied do not create it', async () => {
     cluster = await Cluster.start({ seed: 1 });
     const [node] = cluster.live();
     const { membership, store } = node!.running.core;
@@ -240,7 +243,7 @@ describe('a node', () => {
     );
   });
 
-  it('ends when it cannot record that a replica is damaged', async () => {
+  it('exits when it cannot record that a replica is corrupt', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     const node = cluster.nodes.find((each) => sale.carriers().includes(each.id))!;
@@ -271,7 +274,7 @@ describe('a change', () => {
     expect(await refusal(group, { addReplica: { nodeId: out } })).toBe('NODE_AWAY');
   });
 
-  it('is refused where a damaged copy would have to hold it: both configurations would decide for ever', async () => {
+  it('is refused if it needs a corrupt replica, because the group could never leave the joint configuration', async () => {
     const sale = await selling();
     const { group } = sale;
     await sale.end();
@@ -285,7 +288,7 @@ describe('a change', () => {
     await changeGroup(cluster, group, { removeReplica: { nodeId: damaged.id } });
   });
 
-  it('never takes the last copy, nor more than the ack quorum allows', async () => {
+  it('never removes the last replica, or more replicas than the ack quorum allows', async () => {
     const sale = await selling({ nodes: 2, replicas: 2, ackQuorum: 2 });
     const { group } = sale;
     await sale.end();
@@ -295,7 +298,7 @@ describe('a change', () => {
     expect(await refusal(group, { removeReplica: { nodeId: b } })).toBe('LAST_COPY');
   });
 
-  it('waits for the one under way', async () => {
+  it('waits for the change in progress', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
     await sale.end();

@@ -1,5 +1,7 @@
-/** A node listens elsewhere since its last start: everybody hears so from itself, and group 0 writes it down once no node is
- *  left that could not read that. */
+/**
+ * Tests a node that restarts at a new address. It announces the address to its peers, and group 0 records it once every node can
+ * read that record.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { Cluster } from '../sim/cluster.js';
@@ -22,7 +24,7 @@ const knownAt = (id: string): Set<string | undefined> =>
   new Set(cluster.live().map((each) => each.running.core.view.node(id)?.clientAddress));
 
 describe('a node that moved', () => {
-  it('is known at its new address by everybody, also when the leader of group 0 is the one', async () => {
+  it('is known to all nodes at its new address, even if it leads group 0', async () => {
     cluster = await Cluster.start({ seed: 3, nodes: 3 });
     const leader = (await cluster.waitForLeader(0)).id;
     for (const id of [leader, 'n2']) await restart(id, `${id}.new`);
@@ -30,7 +32,7 @@ describe('a node that moved', () => {
       await cluster.until(() => [...knownAt(id)].join() === `${id}.new:7200`, `${id} is known where it is`);
   });
 
-  it('stays in the books where it was until the last node is upgraded', async () => {
+  it('keeps its old address in group 0 until the last node is upgraded', async () => {
     const versions = { ...VERSIONS, level: LEVEL_OF.moves - 1 };
     cluster = await Cluster.start({ seed: 4, nodes: 3, versions });
     cluster.node('n2').install(VERSIONS);

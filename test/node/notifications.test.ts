@@ -1,4 +1,6 @@
-/** Whoever buys from three whole nodes is told by the notification service, also when that ends between sending and saying so. */
+/**
+ * Tests that buyers on a 3-node cluster are notified, even if the service crashes between sending a message and recording that.
+ */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
@@ -56,12 +58,12 @@ async function buy(): Promise<string> {
   return (await cluster.finish(order)).reference;
 }
 
-it('each change that its buyer is to be told of has a message', () => {
+it('every order change that needs a notification has a message', () => {
   const told = Object.values(CHANGES).filter(({ notifies: tells }) => tells);
   expect(told.map(({ word }) => word)).toEqual([...MESSAGE_KINDS]);
 });
 
-it('a buyer is told that tickets are sold and given back; who has not said where is not, and nothing waits for him', async () => {
+it('a buyer is notified of sales and refunds, and a buyer without a contact leaves no pending task', async () => {
   const { contacts, notifications, byMs } = await service('t1');
   const toldOf = async (reference: string): Promise<unknown> => {
     const caller = { id: 'alice', role: 'buyer' } as const;
@@ -79,7 +81,7 @@ it('a buyer is told that tickets are sold and given back; who has not said where
   expect(await toldOf(second)).toEqual([[1, 'told']]);
 });
 
-it('a message goes out again under its id when a service ends before it could say that it was sent', async () => {
+it('a message is resent with the same id if a service crashes before it records the delivery', async () => {
   const dying = await service('t1', () => new Promise(() => {}));
   await cluster.finish(dying.contacts.set('alice', { webhook: 'https://alice.example/' }));
   const reference = await buy();

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
 
-it('a node by itself, which no message ever stirs, begins its cluster and makes the group of a line', async () => {
+it('a single node that receives no messages bootstraps its cluster and creates the group of a line', async () => {
   const cluster = await Cluster.start({ seed: 3, nodes: 1, ackQuorum: 1 });
   onTestFinished(() => cluster.shutDown());
   await cluster.registerLines([lineEntry('line-1')]);
@@ -15,7 +15,7 @@ it('a node by itself, which no message ever stirs, begins its cluster and makes 
   ).toEqual([true, true, true]);
 });
 
-it('a log that is cut twice, the second time less far, never takes its commit index back', async () => {
+it('a log that is truncated twice, the second time less far, never lowers its commit index', async () => {
   const cluster = await Cluster.start({ seed: 3, nodes: 1, ackQuorum: 1 });
   onTestFinished(() => cluster.shutDown());
   await cluster.registerLines([lineEntry('line-1')]);

@@ -1,4 +1,4 @@
-/** The order service on three whole nodes: what buyers are sold, for how much, and what comes back. */
+/** Tests the order service on three whole nodes: orders, prices, limits and refunds. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RunKey } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
@@ -46,7 +46,7 @@ async function bought(key: string, passengers = [key]): Promise<string> {
 }
 
 describe('an order', () => {
-  it('has a price and a time to pay, is listed, and is sold once it is paid', async () => {
+  it('has a price and a payment deadline, is listed, and is sold once it is paid', async () => {
     const placed = await done(shop.place('k1'));
     expect(placed).toMatchObject({
       price: 55_300,
@@ -58,7 +58,7 @@ describe('an order', () => {
     expect([orders?.map(stateOf), next]).toEqual([['sold paid'], 0]);
   });
 
-  it('keeps its seats no longer than its buyer asks for, nor than the rules say', async () => {
+  it('holds its seats no longer than its buyer requests or the rules allow', async () => {
     const waits = async (key: string, holdMs: number): Promise<number> => {
       const { payByMs = 0, order } = await done(
         shop.place(key, { holdMs, passengers: [{ passengerId: key }] }),
@@ -69,7 +69,7 @@ describe('an order', () => {
     expect([await waits('k1', 5_000), await waits('k2', HOUR)]).toEqual([5_000, 30 * MINUTE]);
   });
 
-  it('costs what it cost when it was placed, whatever the fares say by then', async () => {
+  it('keeps its original price when the fares change', async () => {
     const placed = await done(shop.place('k1'));
     shop.fares = flatFares(60_000);
     expect(await done(shop.pay(referenceOf(placed)))).toMatchObject({
@@ -78,7 +78,7 @@ describe('an order', () => {
     });
   });
 
-  it('is the same one for the same key, though fare and clock have moved on', async () => {
+  it('is the same order for the same key, although the fare and the time have changed', async () => {
     const first = await done(shop.place('k1', { price: 55_300 }));
     shop.clock.offsetMs += 7 * MINUTE;
     const other = await OrderServices.start(cluster, shop);
@@ -91,7 +91,7 @@ describe('an order', () => {
     ]);
   });
 
-  it('is one, when two instances with two fares get the same key at once', async () => {
+  it('is created once when two instances with different fares get the same key concurrently', async () => {
     const other = await OrderServices.start(cluster, shop);
     other.fares = flatFares(60_000);
     const [one, two] = await done(Promise.all([shop.place('k1'), other.place('k1')]));
@@ -100,7 +100,7 @@ describe('an order', () => {
     expect([one.price, two.price, stateOf(now)]).toEqual([now.price, now.price, 'held due']);
   });
 
-  it('is one, and in the list of its buyer, wherever the service that places it ends', async () => {
+  it('is created once and is in its buyer’s list, at whichever step the service crashes', async () => {
     for (let at = 1; ; at += 1) {
       const caller = { id: `buyer-${at}`, role: 'buyer' } as const;
       const wish = { caller, passengers: [{ passengerId: caller.id }] };
@@ -141,7 +141,7 @@ describe('an order', () => {
     expect((await done(shop.orders.list(ALICE, {}, shop.byMs))).orders).toEqual([]);
   });
 
-  it('is that of the buyer alone, who may be served by a seller', async () => {
+  it('is accessible only to its buyer, or to a seller who acts for the buyer', async () => {
     const seller = { id: 'kiosk', role: 'seller' } as const;
     const placed = await done(shop.place('k1', { caller: seller, buyer: 'alice' }));
     expect(await reasonOf(shop.get(referenceOf(placed)))).toBe('done');
@@ -170,7 +170,7 @@ describe('an order', () => {
 });
 
 describe('limits', () => {
-  it('allow one unpaid order, also when two are placed at once', async () => {
+  it('allow one unpaid order, even when two are placed concurrently', async () => {
     const both = await done(Promise.allSettled([shop.place('k1'), shop.place('k2')]));
     expect(both.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     await expect(done(shop.place('k3'))).rejects.toMatchObject({ reason: 'ORDER_LIMIT' });
@@ -180,7 +180,7 @@ describe('limits', () => {
     expect(await reasonOf(shop.place('k3'))).toBe('done');
   });
 
-  it('let nobody order on who dropped three today, by cancelling or by not paying', async () => {
+  it('refuse a buyer who has cancelled or not paid three orders today', async () => {
     for (const key of ['k1', 'k2']) {
       const placed = await done(shop.place(key));
       const cancelled = await done(shop.orders.cancel(ALICE, { reference: referenceOf(placed) }, shop.byMs));
@@ -196,7 +196,7 @@ describe('limits', () => {
 });
 
 describe('a refund', () => {
-  it('is free soon after paying, once a day, and costs a fee else', async () => {
+  it('is free soon after paying, once a day, and otherwise costs a fee', async () => {
     const [first, second] = [await bought('k1'), await bought('k2')];
     expect(await done(shop.quote(first))).toMatchObject({ paid: 55_300, fee: 0, back: 55_300 });
     await done(shop.refund(first, 55_300));
@@ -206,7 +206,7 @@ describe('a refund', () => {
     expect(refunded.order?.money?.debts).toMatchObject([{ amount: 49_770, state: 'owed' }]);
   });
 
-  it('is refused when the quote does not hold any more', async () => {
+  it('is refused when the quote is no longer valid', async () => {
     const reference = await bought('k1');
     const { back, goodUntilMs } = await done(shop.quote(reference));
     shop.clock.offsetMs += (goodUntilMs ?? 0) - shop.clock.wallMs() + 1;
@@ -214,7 +214,7 @@ describe('a refund', () => {
     expect(stateOf(await done(shop.get(reference)))).toBe('sold paid');
   });
 
-  it('happens once, when two are asked for at once', async () => {
+  it('happens once when two are requested concurrently', async () => {
     const reference = await bought('k1');
     const both = [shop.refund(reference, 55_300), shop.refund(reference, 55_300)].map((call) =>
       call.then(
@@ -245,7 +245,7 @@ describe('a refund', () => {
   });
 });
 
-it('fares are told for each class of a journey, and none for a run that is not there', async () => {
+it('fares are returned for each class of a journey, and none for an unknown run', async () => {
   const run = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
   const journeys = [
     { run, fromStop: 0, toStop: 3 },

@@ -1,4 +1,7 @@
-/** What orders owe reaches a service that follows, whatever becomes of nodes, groups and services between a change and its `Told`. */
+/**
+ * Tests that outbox tasks reach a consumer, whatever happens to nodes, groups and services between an order change and its
+ * `Told`.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Following, FollowOptions, OwedOrder, RailkvClient } from '../../src/client/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -84,8 +87,8 @@ const allTold = (withinMs?: number): Promise<void> =>
 
 const sorted = (...tellers: Teller[]): string[] => tellers.flatMap(({ told }) => told).sort();
 
-describe('what orders owe', () => {
-  it('goes to whoever follows, each order to one of them, and a hot train is shared by all', async () => {
+describe('a pending outbox task', () => {
+  it('goes to exactly one consumer, and all consumers share a hot train', async () => {
     await toldSales();
     const tellers = [await Teller.start('t1'), await Teller.start('t2')];
     const sold = await buy(24);
@@ -96,7 +99,7 @@ describe('what orders owe', () => {
     expect(order).toMatchObject({ told: 1, changes: [{ kind: 'sold' }] });
   });
 
-  it('goes to another when one dies with orders in hand', async () => {
+  it('goes to another consumer when one dies with tasks in progress', async () => {
     await toldSales();
     const [dying, other] = [await Teller.start('t1', {}, true), await Teller.start('t2')];
     const sold = await buy(12);
@@ -107,7 +110,7 @@ describe('what orders owe', () => {
     expect(sorted(other)).toEqual(sold.sort());
   });
 
-  it('may have been done before only where it was owed when somebody went without a word', async () => {
+  it('is marked as a possible redelivery only if it was pending when a consumer disappeared', async () => {
     await toldSales();
     const before = await buy(2);
     const dying = await Teller.start('t1', {}, true);
@@ -120,7 +123,7 @@ describe('what orders owe', () => {
     expect([teller.told.length, teller.again.sort()]).toEqual([4, before.sort()]);
   });
 
-  it('goes to another when one never answers, and once again to the first where there is no other', async () => {
+  it('goes to another consumer when one never responds, or to the same one again if there is no other', async () => {
     await toldSales();
     const silent = await Teller.start('t1', { atOnce: 100 }, true);
     const sold = await buy(6);
@@ -132,7 +135,7 @@ describe('what orders owe', () => {
     expect(silent.told).toEqual([]);
   });
 
-  it('waits for whoever follows later, also of a group that sleeps, and does not wake it', async () => {
+  it('waits for a later consumer, and does not wake a quiesced group', async () => {
     await toldSales();
     await buy(3);
     const asleep = (): boolean => cluster.live().every((node) => node.replica(group)?.asleep === true);
@@ -146,7 +149,7 @@ describe('what orders owe', () => {
     expect(teller.told).toHaveLength(3);
   });
 
-  it('is given out by the next leader when the first one dies, and by a node that comes back', async () => {
+  it('is dispatched by the next leader when the first one dies, and by a node that returns', async () => {
     await toldSales();
     const sold = await buy(5);
     const leader = await cluster.waitForLeader(group);
@@ -178,7 +181,7 @@ describe('what orders owe', () => {
     expect(sorted(teller)).toEqual(sold.sort());
   });
 
-  it('is still owed after a recovery from lost quorum', async () => {
+  it('is still pending after a recovery from lost quorum', async () => {
     await toldSales({ ackQuorum: 3 });
     const sold = await buy(4);
     const [survivor, ...others] = cluster.live();
@@ -192,7 +195,7 @@ describe('what orders owe', () => {
     expect(sorted(teller)).toEqual(sold.sort());
   });
 
-  it('is listed for people, the oldest first, and counted by nodes', async () => {
+  it('is listed for administrators, oldest first, and counted by nodes', async () => {
     await toldSales();
     const sold = await buy(2);
     await cluster.run(1_000);
@@ -207,8 +210,8 @@ describe('what orders owe', () => {
   });
 });
 
-describe('sales that are paid', () => {
-  it('close the way around the order service, with roles and without', async () => {
+describe('paid sales', () => {
+  it('cannot bypass the order service, with or without roles', async () => {
     await toldSales();
     await cluster.finish(buyer.operations.setSettings({ sales: salesToWire('paid') }));
     await cluster.until(
@@ -235,7 +238,7 @@ describe('sales that are paid', () => {
     expect((await send({ role: 'seller', buyer: 'bob' })).answer?.order?.state).toBe('sold');
   });
 
-  it('are refused while some node could not keep them', async () => {
+  it('are refused while some node does not support them', async () => {
     const { VERSIONS } = await import('../../src/proto/versions.js');
     ({ cluster, group } = await onSale({ versions: { ...VERSIONS, level: 11 } }));
     const asked = ask(cluster, (operations, caller) =>

@@ -1,5 +1,7 @@
-/** The crash table of payments on a whole cluster: a payment service dies at each call it makes, and in the end the bank has what the
- *  orders say, to the cent. All orders live at the same time, each with a service of its own. */
+/**
+ * Tests the crash table of payments on a whole cluster. A payment service dies at each call that it makes, and in the end the
+ * bank must agree with the orders to the cent. All orders run concurrently, each with its own service.
+ */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
 import type { Payments } from '../../src/services/payments/payments.js';
@@ -275,7 +277,7 @@ it(`money is where it belongs when ${MOVES_CLOCK}`, async () => {
   await cluster.finish(travelAll(MOVES_CLOCK), 60 * MINUTE_MS);
 });
 
-it('money that came in before a group stood still buys its tickets long after the time to pay', async () => {
+it('a payment made before a group stalled buys its tickets long after the payment deadline', async () => {
   const passage = new Passage('still', TRAINS[0]!, 0);
   await cluster.finish(passage.place().then(() => passage.pay()));
   const leader = await cluster.waitForLeader(group);

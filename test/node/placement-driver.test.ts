@@ -1,5 +1,7 @@
-/** The placement driver of a live cluster: copies spread over nodes that join, leave nodes that go, and are made anew for those
- *  that died; operators go on when whoever carries them out dies. */
+/**
+ * Tests the placement driver of a live cluster. Replicas spread to joining nodes, leave departing nodes, and are recreated for
+ * dead ones. Placement operators continue when the node that runs them dies.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
@@ -58,7 +60,7 @@ const decommission = (nodeId: string) =>
   ask(cluster, (operations, caller) => operations.decommissionNode(caller, { nodeId }, 1e15));
 
 describe('the placement driver', () => {
-  it('spreads copies over nodes that join, to within one', async () => {
+  it('spreads replicas over nodes that join, to within one', async () => {
     await start(1, 3, 8);
     await cluster.join('n4', { zone: 'd' });
     await cluster.join('n5', { zone: 'e' });
@@ -72,7 +74,7 @@ describe('the placement driver', () => {
     expect(one.leaving?.length).toBe(copies().get('n4'));
   });
 
-  it('spreads copies of groups that sleep', async () => {
+  it('spreads the replicas of quiesced groups', async () => {
     await start(5, 3, 2);
     await cluster.until(
       () => [...(cluster.leaderOf(2)?.replicas() ?? [])].every(({ group, asleep }) => group === 0 || asleep),
@@ -83,7 +85,7 @@ describe('the placement driver', () => {
     await balanced();
   });
 
-  it('comes back to a node that was silent when it was first to take copies', async () => {
+  it('retries a node that was unresponsive when it was first due to take replicas', async () => {
     await start(6, 3, 4);
     await maintenance(true);
     await cluster.join('n4', { zone: 'd' });
@@ -103,7 +105,7 @@ describe('the placement driver', () => {
     await balanced();
   });
 
-  it('gives nothing to a node that was let in and has not been heard yet', async () => {
+  it('places nothing on a node that was admitted and has not sent a heartbeat yet', async () => {
     await start(7, 3, 4);
     const own = { nodeId: 'n9', peerAddress: '10.0.0.9:7101', clientAddress: '10.0.0.9:7201' };
     const node = { ...own, labels: { zone: 'z' }, version: 'sim', level: VERSIONS.level, joinId: 'join-n9' };
@@ -115,7 +117,7 @@ describe('the placement driver', () => {
     expect(ofPlacement()?.operators.history()).toEqual([]);
   });
 
-  it('empties a node that is decommissioned, removes it, and the node ends', async () => {
+  it('empties and removes a decommissioned node, which then exits', async () => {
     await start(2, 4, 6);
     const gone = cluster.node('n2');
     await decommission('n2');
@@ -130,7 +132,7 @@ describe('the placement driver', () => {
     ).toBe(true);
   });
 
-  it('makes the copies of a dead node anew on the others, group 0 included', async () => {
+  it('recreates the replicas of a dead node on the others, including group 0', async () => {
     await start(3, 5, 6);
     await settings({ disconnectedAfterMs: 2_000, downAfterMs: 6_000 });
     cluster.node('n1').kill();
@@ -141,7 +143,7 @@ describe('the placement driver', () => {
     await balanced();
   });
 
-  it('takes an operator’s word that a disk is gone, not of a node that is heard, and repairs at once', async () => {
+  it('repairs immediately when an administrator declares a disk lost, and refuses that for a reachable node', async () => {
     await start(8, 5, 4);
     await balanced();
     const lost = (reason = 'its disk is gone') =>
@@ -158,7 +160,7 @@ describe('the placement driver', () => {
     await cluster.until(() => ofPlacement()?.view.node('n1')?.state === 'removed', 'it is removed', 60_000);
   });
 
-  it('takes a drained node its leaders and leaves it its copies', async () => {
+  it('moves the leaders off a drained node and leaves its replicas', async () => {
     await start(4, 3, 6);
     await cluster.run(5_000);
     const before = copies().get('n1');
@@ -174,7 +176,7 @@ describe('the placement driver', () => {
     await cluster.until(() => leads() > 0, 'it leads again', 120_000);
   });
 
-  it('says in a dry run what a node carries and why it may not go, and changes nothing', async () => {
+  it('shows in a dry run what a node hosts and why it cannot be removed, and changes nothing', async () => {
     await start(6, 3, 2);
     await cluster.run(5_000);
     const dry = { nodeId: 'n1', dryRun: true };

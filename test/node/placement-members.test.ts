@@ -1,4 +1,6 @@
-/** Who carries group 0 changes like the carriers of any group, and everybody learns it from group 0 itself. */
+/**
+ * Tests that the members of group 0 change like those of any group, and that every node learns the change from group 0 itself.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { changeGroup, move } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
@@ -51,7 +53,7 @@ describe('group 0', () => {
     expect((await cluster.waitForLeader(0)).id).not.toBe(leader.id);
   });
 
-  it('grows and shrinks, and a majority of whoever carries it decides', async () => {
+  it('grows and shrinks, and a majority of its current members decides', async () => {
     await start(3);
     await changeGroup(cluster, 0, { addReplica: { nodeId: 'n4' } });
     await changeGroup(cluster, 0, { addReplica: { nodeId: 'n5' } });
@@ -65,7 +67,7 @@ describe('group 0', () => {
     await expectWorking('one');
   });
 
-  it('is found by a node that slept through all of its moves', async () => {
+  it('is found by a node that missed all of its moves', async () => {
     await start(4);
     await cluster.waitForLeader(0);
     cluster.node('n1').kill();
@@ -82,7 +84,7 @@ describe('group 0', () => {
     await expectWorking('one');
   });
 
-  it('survives the death of a node that it was moved to, and of all its processes at once', async () => {
+  it('survives the death of a node that it was moved to, and of all its processes simultaneously', async () => {
     await start(5);
     await changeGroup(cluster, 0, move('n1', 'n4'));
     cluster.node('n4').kill();

@@ -1,4 +1,4 @@
-/** Queries of the SDK to a node's client listener: each a call of its own until the node says that it has a stream for them. */
+/** Tests the SDK's queries to a client listener. They are unary calls until the node announces that it has a query stream. */
 import { afterEach, expect, it } from 'vitest';
 import { connect, type RailkvClient, type RailkvError } from '../../src/client/index.js';
 import { callerMetadata } from '../../src/edge/grpc/testing.js';
@@ -68,7 +68,7 @@ async function open({ hasStream = true, limits, release = Promise.resolve() }: N
 
 const streams = ({ server }: { readonly server: TestServer }): number => server.server.figures().queryStreams;
 
-it('share a stream once the node has said that it has one, whatever they ask', async () => {
+it('queries of any kind share a stream once the node has announced support for it', async () => {
   const node = await open();
   await node.runs(1);
   expect(streams(node)).toBe(0);
@@ -81,14 +81,14 @@ it('share a stream once the node has said that it has one, whatever they ask', a
   expect(node.server.ended.filter((ended) => ended === 'GetRun OK')).toHaveLength(51);
 });
 
-it('are calls of their own at a node that has none', async () => {
+it('queries are unary calls to a node that has no query stream', async () => {
   const node = await open({ hasStream: false });
   await node.runs(10);
   await node.runs(10);
   expect(streams(node)).toBe(0);
 });
 
-it('are refused each for itself', async () => {
+it('queries are refused individually', async () => {
   const node = await open({ limits: { queriesPerSecond: 1, queriesBurst: 8 } });
   await node.runs(1);
   const asked = Array.from({ length: 10 }, () =>
@@ -101,7 +101,7 @@ it('are refused each for itself', async () => {
   expect(new Set(outcomes)).toEqual(new Set(['answered', 'RATE_LIMITED']));
 });
 
-it('that take long hold up no others, end with their own deadline, and are forgotten when given up', async () => {
+it('slow queries block no others, end at their own deadline, and are forgotten when cancelled', async () => {
   let release = (): void => {};
   const node = await open({
     release: new Promise((resolve) => {
@@ -125,7 +125,7 @@ it('that take long hold up no others, end with their own deadline, and are forgo
   await first;
 });
 
-it('name a method that may not come over a stream in vain', async () => {
+it('queries fail if they name a method that is not allowed on a stream', async () => {
   const { server } = await open();
   const method = TICKETS.queryStream;
   const stream = server
@@ -158,7 +158,7 @@ it('name a method that may not come over a stream in vain', async () => {
   ]);
 });
 
-it('that are answered at once are not refused, though a burst has more than a node takes on', async () => {
+it('queries that are answered immediately are not refused, even in a burst above the node’s limit', async () => {
   const node = await open({ limits: { inFlightMin: 2_048, inFlightMax: 2_048 } });
   await node.runs(1);
   await Promise.all(

@@ -1,5 +1,4 @@
-/** A plan for a recovery: refused once it is no longer true, carried out to the end whatever cuts it short, and nothing begins
- *  beside it. */
+/** Tests recovery plans. An outdated plan is refused, an interrupted one is completed, and no other change starts meanwhile. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { differences } from '../../src/server/recovery/plan.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -30,7 +29,7 @@ describe('a plan', () => {
     return { survivor: survivor!, others, lost: others.map(({ id }) => id) };
   }
 
-  it('is refused when nobody is declared lost, when a lost one answers, and when one is forgotten', async () => {
+  it('is refused if no node is declared lost, if a lost node responds, or if one is omitted', async () => {
     await withTrain();
     const [, second, third] = cluster.live();
     await expect(planned(cluster, [])).rejects.toThrow('no node is declared lost');
@@ -43,7 +42,7 @@ describe('a plan', () => {
     );
   });
 
-  it('is refused once the log of a survivor has moved', async () => {
+  it('is refused once the log of a survivor has changed', async () => {
     const { survivor, others, lost } = await dead();
     const plan = await planned(cluster, lost);
     for (const node of others) await cluster.finish(node.start());
@@ -61,7 +60,7 @@ describe('a plan', () => {
     await sale.expectKept();
   });
 
-  it('is refused while a node that it declares lost is heard', async () => {
+  it('is refused while a node that it declares lost is reachable', async () => {
     const { others, lost } = await dead();
     const plan = await planned(cluster, lost);
     await cluster.finish(others[0]!.start());
@@ -77,7 +76,7 @@ describe('a plan', () => {
     });
   });
 
-  it('ends a first copy that was still to come, and nothing of it is left', async () => {
+  it('cancels a pending initial replica, and leaves none of its data', async () => {
     await withTrain(FIVE);
     await sale.buy(3);
     const lost = lose(...sale.carriers().slice(1));
@@ -94,7 +93,7 @@ describe('a plan', () => {
     await sale.expectKept();
   });
 
-  it('lets no first copy begin while a group is being given up', async () => {
+  it('lets no initial replica start while a group is being abandoned', async () => {
     await withTrain(FIVE);
     await sale.buy(3);
     const [survivor, ...others] = sale.carriers();

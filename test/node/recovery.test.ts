@@ -1,4 +1,7 @@
-/** Quorum lost for good: groups go on from the survivor whose log goes furthest, and keep what an ack quorum promised. */
+/**
+ * Tests recovery from permanently lost quorum. Groups continue from the survivor with the most advanced log, and keep the
+ * guarantee of their ack quorum.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { replicaId } from '../../src/raft/ids.js';
 import { applyToStores, surveyStores } from '../../src/server/recovery/offline.js';
@@ -27,7 +30,7 @@ async function withTrain(options: Partial<ClusterOptions> = {}): Promise<void> {
 const FIVE = { nodes: 5, replicas: 3, ackQuorum: 3 };
 
 describe('a line that lost two of three disks', () => {
-  it('goes on from the third with every sale that three had, and grows back', async () => {
+  it('continues from the third with every sale that all three acknowledged, and grows back', async () => {
     await withTrain(FIVE);
     await sale.buy(7);
     const [survivor, ...others] = sale.carriers();
@@ -66,7 +69,7 @@ describe('a line that lost two of three disks', () => {
     );
   });
 
-  it('has its copies and its ack quorum back without anybody, and sells meanwhile', async () => {
+  it('regains its replicas and its ack quorum automatically, and sells meanwhile', async () => {
     await withTrain({ ...FIVE, seed: 3 });
     await sale.buy(2);
     const [survivor, ...others] = sale.carriers();
@@ -97,7 +100,7 @@ describe('a line that lost two of three disks', () => {
     await sale.expectKept();
   });
 
-  it('is left alone while its leader sells on without the others, until that one is gone too', async () => {
+  it('is left alone while its leader still sells without the others, until that leader is lost too', async () => {
     await withTrain({ ...FIVE, ackQuorum: 1 });
     await sale.buy(2);
     const leader = await cluster.waitForLeader(group);
@@ -118,7 +121,7 @@ describe('a line that lost two of three disks', () => {
     await sale.expectKept();
   });
 
-  it('does not promise what others may have changed while the survivor was away', async () => {
+  it('makes no promise about changes that others may have made while the survivor was down', async () => {
     await withTrain({ ackQuorum: 3 });
     await sale.buy(2);
     const leader = await cluster.waitForLeader(group);
@@ -139,7 +142,7 @@ describe('a line that lost two of three disks', () => {
     await expect(sale.expectKept()).rejects.toThrow(); // the three that two disks held
   });
 
-  it('says that answered sales may be lost when two copies were promised', async () => {
+  it('warns that acknowledged sales may be lost if the ack quorum was two', async () => {
     await withTrain({ ...FIVE, ackQuorum: 2 });
     await sale.buy(2);
     const [, ...others] = sale.carriers();
@@ -150,7 +153,7 @@ describe('a line that lost two of three disks', () => {
     );
   });
 
-  it('keeps the log that goes furthest, and the shorter one keeps its bytes until it is replaced', async () => {
+  it('keeps the most advanced log, and the other replica keeps its data until it is replaced', async () => {
     await withTrain({ nodes: 5, replicas: 5, ackQuorum: 3 });
     // Placement would replace the shorter one by itself.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
@@ -190,7 +193,7 @@ describe('a line that lost two of three disks', () => {
 });
 
 describe('a node that joined after a recovery', () => {
-  it('refuses lost nodes like everybody else, and whoever was recovered apart from it', async () => {
+  it('refuses lost nodes as the others do, and nodes that were recovered separately', async () => {
     await withTrain(FIVE);
     const [, ...others] = sale.carriers();
     const lost = lose(...others);
@@ -215,7 +218,7 @@ describe('a node that joined after a recovery', () => {
 });
 
 describe('placement that was recovered', () => {
-  it('makes no group of a new line before every node that is left has said which groups it carries', async () => {
+  it('creates no group for a new line until every surviving node has reported its groups', async () => {
     cluster = await Cluster.start({ seed: 1, nodes: 5, replicas: 3 });
     const [survivor, other, ...rest] = cluster.live();
     const lost = lose(...rest);
@@ -250,7 +253,7 @@ describe('placement that was recovered', () => {
 });
 
 describe('a cluster that lost two of three disks', () => {
-  it('goes on alone, placement included: it publishes and sells', async () => {
+  it('continues on one node, including placement, and can publish and sell', async () => {
     await withTrain({ ackQuorum: 3 });
     await sale.buy(5);
     const [survivor, ...others] = cluster.live();
@@ -276,7 +279,7 @@ describe('a cluster that lost two of three disks', () => {
 });
 
 describe('placement that lost two of three disks', () => {
-  it('goes on from the directory of a stopped node, and the lines follow online', async () => {
+  it('continues from the directory of a stopped node, and the lines are then recovered online', async () => {
     await withTrain({ ackQuorum: 3 });
     await sale.buy(3);
     const [survivor, ...others] = cluster.live();
@@ -311,7 +314,7 @@ describe('placement that lost two of three disks', () => {
 });
 
 describe('a lost node that comes back', () => {
-  it('is refused, told to be wiped, and ends; nobody counts its vote', async () => {
+  it('is refused, is told that it must be wiped, and exits, and its vote is never counted', async () => {
     await withTrain({ nodes: 5, replicas: 5, ackQuorum: 3 });
     await sale.buy(3);
     const [one, two, ...others] = cluster.live();

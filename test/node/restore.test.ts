@@ -1,4 +1,4 @@
-/** A snapshot of a cluster that sells, and a new cluster made of it: every sale answered before the save is there. */
+/** Saves a snapshot during a sale and restores it as a new cluster, which must have every sale acknowledged before the save. */
 import { afterEach, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
@@ -128,7 +128,7 @@ it('a new cluster has the plain keys of every group that they were split into', 
   expect(found.join('')).toBe('abcdwxyz');
 });
 
-it('a new cluster has every sale answered before the save, sells on, and gives no seat twice', async () => {
+it('a new cluster has every sale acknowledged before the save, keeps selling, and sells no seat twice', async () => {
   const line = await withTrain();
   const seats = new Map<string, string>();
   for (let at = 0; at < 9; at += 1) seats.set(`order-${at}`, await buy(cluster, line, `order-${at}`));
@@ -163,7 +163,7 @@ it('a new cluster has every sale answered before the save, sells on, and gives n
   await next.waitForLeader(other);
 });
 
-it('a file that is cut short, changed in any byte or longer than it was is refused with the place', async () => {
+it('a file that is truncated, changed in any byte or extended is refused with the location of the fault', async () => {
   const line = await withTrain();
   await buy(cluster, line, 'order-1');
   const bytes = await save(line);

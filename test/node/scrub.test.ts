@@ -1,4 +1,4 @@
-/** Reading everything that running nodes keep: it is all there and the same, or the replica that is not stops. */
+/** Tests scrubbing, which reads all data of running nodes. A replica whose data is missing or different stops. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { TABLE_ROWS } from '../../src/store/state/physical-key.js';
@@ -45,7 +45,7 @@ describe('scrubbing running nodes', () => {
     expect(new Set(ofGroup.map((each) => each?.digest)).size).toBe(1);
   });
 
-  it('stops a replica whose row has rotted, names it from then on, and the others sell on', async () => {
+  it('stops a replica with a corrupt row and keeps reporting it, while the others keep selling', async () => {
     const group = await sellSome();
     const follower = cluster.live().find((node) => node !== cluster.leaderOf(group))!;
     const line = Buffer.from(LINE);
@@ -62,7 +62,7 @@ describe('scrubbing running nodes', () => {
     expect(outcome.answer?.order?.state).toBe('sold');
   });
 
-  it('refuses a group that the node does not carry', async () => {
+  it('refuses a group that the node does not host', async () => {
     await sellSome();
     await expect(scrub(cluster.live()[0]!, [99])).rejects.toMatchObject({ reason: 'GROUP_NOT_FOUND' });
   });

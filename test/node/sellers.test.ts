@@ -1,4 +1,4 @@
-/** Sellers and their customers: whose an order is, who may touch it, and who sold it, on three whole nodes. */
+/** Tests sellers and their customers on three whole nodes: who owns an order, who may change it, and who sold it. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
@@ -51,7 +51,7 @@ async function look(orderId: string, { caller, role, buyer }: Who): Promise<stri
 }
 
 describe('a seller', () => {
-  it('buys for a buyer, whose order it is then: the buyer finds it, ends it, and nobody else does', async () => {
+  it('buys for a buyer, who then owns the order and is the only buyer who can find or end it', async () => {
     await onSale();
     expect(reasonOf(await hold('o-1', FOR_ALICE))).toBe('done');
     expect(await look('o-1', ALICE)).toBe('held');
@@ -63,7 +63,7 @@ describe('a seller', () => {
     expect(await look('o-1', FOR_ALICE)).toBe('cancelled');
   });
 
-  it('confirms, refunds and cancels for a buyer what the buyer bought itself', async () => {
+  it('confirms, refunds and cancels an order that the buyer placed directly', async () => {
     await onSale();
     await hold('o-1', ALICE);
     await hold('o-2', ALICE);
@@ -72,7 +72,7 @@ describe('a seller', () => {
     expect(reasonOf(await act('cancel', 'o-2', FOR_ALICE))).toBe('done');
   });
 
-  it('gets the same answer for the same request id, also from the other side of the counter', async () => {
+  it('gets the same answer for the same request id as the buyer does', async () => {
     await onSale();
     const command = purchase(cluster.time.nowMs, 'o-1');
     const first = await cluster.execute(group, command, FOR_ALICE);
@@ -83,7 +83,7 @@ describe('a seller', () => {
     }
   });
 
-  it('does nothing for a buyer but what is about orders', async () => {
+  it('can act for a buyer only in commands about orders', async () => {
     await onSale();
     const closing = {
       requestId: 'close',
@@ -95,7 +95,7 @@ describe('a seller', () => {
     expect(reasonOf(await hold('o-1', ALICE))).toBe('done');
   });
 
-  it('sends orders of several buyers in one message, each of which goes to its own', async () => {
+  it('sends orders of several buyers in one message, and each order goes to its own buyer', async () => {
     await onSale();
     const { services, clock } = await cluster.waitForLeader(group);
     const item = (sequence: number, buyer: string) => ({
@@ -121,7 +121,7 @@ describe('a seller', () => {
 });
 
 describe('a command', () => {
-  it('is refused when its first body is not the one that counts: the edge of a node audits and admits by it', async () => {
+  it('is refused if its first body is not the effective one, because admission and audit read the first', async () => {
     await onSale();
     const { services, clock } = await cluster.waitForLeader(group);
     const nowMs = cluster.time.nowMs;
@@ -148,7 +148,7 @@ describe('a command', () => {
 });
 
 describe('a buyer', () => {
-  it('who names another is refused, at the purchase, at what follows and at a look, and nothing is changed', async () => {
+  it('who names another buyer is refused for purchases, later commands and reads, and nothing changes', async () => {
     await onSale();
     await hold('o-1', ALICE);
     const posing = { ...BOB, buyer: 'alice' };
@@ -160,7 +160,7 @@ describe('a buyer', () => {
     expect(await look('o-2', ALICE)).toBe('ORDER_NOT_FOUND');
   });
 
-  it('neither confirms, cancels nor refunds the order of another: to it there is none', async () => {
+  it('cannot confirm, cancel or refund another buyer’s order, which appears not to exist', async () => {
     await onSale();
     await hold('o-1', ALICE);
     for (const kind of ['confirm', 'cancel', 'refund'] as const)

@@ -1,5 +1,7 @@
-/** Links that go silent without a word: the node behind them hears nobody, or is not heard, and nobody is told. Whoever led there
- *  must be followed by another, at whatever moment it happens, and clients that still reach it must find out. */
+/**
+ * Tests links that silently drop traffic in one or both directions. A leader behind such a link must be replaced whenever that
+ * happens, and clients that still reach it must find the new leader.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/api.js';
 import type { RailkvError } from '../../src/proto/errors.js';
@@ -34,7 +36,7 @@ async function leadAt(group: number, node: string): Promise<SimNode> {
   return cluster.node(node);
 }
 
-describe('a leader on its way into sleep', () => {
+describe('a leader that is about to quiesce', () => {
   /** How long before the links fall silent each line has sold last: a leader sleeps after three seconds, having checked its
    *  quorum every second since its first sale. */
   const QUIET_MS = [1_000, 1_200, 1_400, 1_600, 1_800, 2_000, 2_200, 2_600, 3_000, 3_400];
@@ -131,7 +133,7 @@ describe('a client that knows the old leader and still reaches it', () => {
     expect(await cluster.finish(change)).toMatchObject({ done: true });
   });
 
-  it('buys though that one, on a busy machine, takes long to give up', async () => {
+  it('buys although the old leader, on a busy machine, is slow to step down', async () => {
     await begin();
     // A late turn of the event loop counts as one tick, however late.
     const { gate } = old.clock;

@@ -1,4 +1,4 @@
-/** Groups sleep though a node is dead for long, and nothing is lost when it comes back. */
+/** Tests that groups quiesce although a node is down for a long time, and that nothing is lost when it returns. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, SimNode } from '../sim/cluster.js';
@@ -30,7 +30,7 @@ const applied = (node: SimNode): number => node.replica(group)?.applied.index ??
 afterEach(() => cluster.shutDown());
 
 describe('a group with a dead replica', () => {
-  it('stays awake for a while, then sleeps', async () => {
+  it('stays awake for a while, then quiesces', async () => {
     await withDeadFollower();
     await cluster.run(20_000);
     expect(allAsleep()).toBe(false);
@@ -39,7 +39,7 @@ describe('a group with a dead replica', () => {
     for (const node of cluster.live()) expect(node.running.core.host.awakeCount).toBe(1); // group 0
   });
 
-  it('wakes to sell, and sleeps again', async () => {
+  it('wakes to sell, and quiesces again', async () => {
     await withDeadFollower();
     await cluster.until(allAsleep, 'the group sleeps', 60_000);
     await buy('order-2');
@@ -47,7 +47,7 @@ describe('a group with a dead replica', () => {
     await cluster.until(allAsleep, 'it sleeps again', 60_000);
   });
 
-  it('catches it up when its node is back, and all sleep', async () => {
+  it('catches the replica up when its node returns, and then all quiesce', async () => {
     const dead = await withDeadFollower();
     await cluster.until(allAsleep, 'the group sleeps', 60_000);
     await cluster.finish(dead.start());
@@ -58,7 +58,7 @@ describe('a group with a dead replica', () => {
     await buy('order-2');
   });
 
-  it('catches it up when it was only cut off', async () => {
+  it('catches the replica up when it was only partitioned', async () => {
     ({ cluster, group } = await trainOnSale({ seed: 2 }));
     const leader = cluster.leaderOf(group)!;
     const cut = cluster.live().find((node) => node !== leader)!;
@@ -74,7 +74,7 @@ describe('a group with a dead replica', () => {
     await cluster.until(() => applied(cut) === applied(leader), 'it is caught up');
   });
 
-  it('elects another leader when the sleeping one dies, though the dead one is away', async () => {
+  it('elects another leader when the quiesced one dies, although the dead replica is still down', async () => {
     const dead = await withDeadFollower();
     await cluster.until(allAsleep, 'the group sleeps', 60_000);
     const leader = cluster.leaderOf(group)!;
@@ -87,13 +87,13 @@ describe('a group with a dead replica', () => {
   });
 });
 
-describe('a group with a silent replica on a node that lives', () => {
+describe('a group with an unresponsive replica on a live node', () => {
   async function withMaintenance(nodes: number): Promise<void> {
     ({ cluster, group } = await trainOnSale({ nodes }));
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
   }
 
-  it('speaks to one that could not begin for minutes until it begins', async () => {
+  it('keeps contacting a replica that could not start for minutes, until it starts', async () => {
     await withMaintenance(4);
     const free = cluster.live().find((node) => node.replica(group) === undefined)!;
     const { installs } = free.running.core;
@@ -107,7 +107,7 @@ describe('a group with a silent replica on a node that lives', () => {
     await cluster.until(allAsleep, 'all four sleep', 60_000);
   });
 
-  it('sleeps when that one is damaged: it never answers again', async () => {
+  it('quiesces if that replica is corrupt, because it will never respond again', async () => {
     await withMaintenance(3);
     const leader = cluster.leaderOf(group)!;
     const damaged = cluster.live().find((node) => node !== leader)!;

@@ -1,4 +1,4 @@
-/** Nodes that answer late are not nodes that are gone: elections would take the time that is missing already. */
+/** Tests that slow nodes are not treated as dead, because elections would only add to the delay. */
 import { afterEach, expect, it } from 'vitest';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { CALM } from '../sim/network.js';
@@ -69,7 +69,7 @@ it.each(Object.entries(SLOWNESS))(
   },
 );
 
-it('two that ask for votes at once, since disks have just become slow, do not split them', async () => {
+it('two concurrent candidates do not split the vote when disks have just become slow', async () => {
   const node = await start();
   const others = cluster.nodes.filter((other) => other !== node);
   const led = ledBy(node);
@@ -83,7 +83,7 @@ it('two that ask for votes at once, since disks have just become slow, do not sp
   expect(led.map((group) => heirOf(group)?.term)).toEqual(next);
 });
 
-it('a node that is slow alone hands its leaders to the others, and gets them back once it is quick', async () => {
+it('the only slow node transfers its leaderships to the others, and gets them back once it is fast', async () => {
   const node = await start();
   const led = ledBy(node);
   starve(node, 1_500, 1_800);
@@ -95,7 +95,7 @@ it('a node that is slow alone hands its leaders to the others, and gets them bac
   await cluster.until(() => ledBy(node).length >= led.length, 'it leads again', 120_000);
 });
 
-it('leaders that have to go are handed to a quick node, not to a slow one', async () => {
+it('leaderships that must move go to a fast node, not to a slow one', async () => {
   await start();
   const [slow, quick, leaving] = cluster.nodes;
   starve(slow!, 1_500, 1_800);
@@ -106,7 +106,7 @@ it('leaders that have to go are handed to a quick node, not to a slow one', asyn
   expect(ledBy(quick!)).toEqual(GROUPS);
 });
 
-it('a silent node is followed as soon as ever once the slowness is over', async () => {
+it('failover from an unresponsive node is as fast as before once the slowness is over', async () => {
   const node = await start();
   SLOWNESS.links();
   await cluster.run(10_000);

@@ -1,5 +1,7 @@
-/** The order service on three whole nodes: what an order and a sold-out answer cost, and that a retry never hears SOLD_OUT about an
- *  order that its buyer holds, whatever became of the first attempt. */
+/**
+ * Tests the order service on three whole nodes: the cost of an order and of a sold-out answer, and that a retry never gets
+ * SOLD_OUT for an order that its buyer holds, whatever happened to the first attempt.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
@@ -117,13 +119,13 @@ describe('a sold-out answer', () => {
     expect(calls).toEqual(['run', 'run']);
   });
 
-  it('costs an open key one read and one command', async () => {
+  it('costs one read and one command for a key that is still open', async () => {
     await sellOut();
     expect(await outcome(place(shop, 'alice', OPEN))).toBe('SOLD_OUT');
     expect(calls).toEqual(['get', 'hold']);
   });
 
-  it('is not given once a seat was freed, however short a time ago', async () => {
+  it('is not given once a seat was freed, however recently', async () => {
     await sellOut();
     await cancel('last');
     expect(await outcome(place(shop, 'alice', NEW))).toBe('held');
@@ -167,7 +169,7 @@ describe('a retry', () => {
     expect(await outcome(shop.place('k1', { keyUse: OPEN }))).toBe('sold');
   });
 
-  it('that hears SOLD_OUT keeps a first attempt in another process from taking a seat later', async () => {
+  it('that gets SOLD_OUT keeps a first attempt in another process from taking a seat later', async () => {
     const first = await stalledAttempt(NEW);
     await sellOut();
     expect(await outcome(place(shop, 'alice', OPEN))).toBe('SOLD_OUT');

@@ -1,5 +1,7 @@
-/** Request ids across a split: what an id came to before it is found at the half that holds its run, a question asked after
- *  it is answered there and nowhere else, and the other half of the group knows nothing of either. */
+/**
+ * Tests request ids across a split. Earlier answers and later outcome queries belong to the half that holds the run, and the
+ * other half knows nothing of either.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -45,7 +47,7 @@ async function cut(): Promise<{
 }
 
 describe('a request id', () => {
-  it('that was used before a split has its answer at the half that holds its run, and is no command of the other', async () => {
+  it('that was used before a split has its answer in the half that holds its run, and is unknown to the other', async () => {
     const { parent, child, early, seat } = await cut();
     const again = await cluster.execute(child, early, { maybeDone: true });
     expect(again.answer).toMatchObject({ repeated: true });
@@ -58,7 +60,7 @@ describe('a request id', () => {
       );
   });
 
-  it('that was given up at one half is refused there ever after, and free for a run of the other', async () => {
+  it('that was abandoned in one half is always refused there, and is free for a run of the other', async () => {
     const { parent, child } = await cut();
     const asked = await cluster.execute(child, question(RIGHT, 'late'));
     expect(asked.answer?.asked?.refusal?.reason).toBe('ABANDONED');
@@ -68,7 +70,7 @@ describe('a request id', () => {
     expect(seatOf(other.answer)).not.toBe('');
   });
 
-  it('whose command reached the log before the split and was answered by nobody is settled once, at the child', async () => {
+  it('whose command was logged before the split and never answered is resolved once, in the child', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const command = purchase(cluster.time.nowMs, 'lost', { run: RIGHT });

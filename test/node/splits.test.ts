@@ -1,4 +1,6 @@
-/** A group is cut in two while it sells: nobody's purchase fails for it, no key has two groups, and the halves' books add up. */
+/**
+ * Splits a group during a sale. No purchase may fail, no key may belong to two groups, and the seats of the halves must add up.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { RailkvError } from '../../src/proto/errors.js';
@@ -60,7 +62,7 @@ function deafen(node: SimNode, group: number): () => void {
 }
 
 describe('a split', () => {
-  it('goes unnoticed by those who buy, and its halves add up', async () => {
+  it('is not noticed by buyers, and its halves add up', async () => {
     const { group, crowd, client } = await selling();
     const done = await changeGroup(cluster, group, { splitGroup: { key: at('G5') } });
     const child = done.child?.group ?? 0;
@@ -78,7 +80,7 @@ describe('a split', () => {
     expect(holders).toEqual([group, group, child, child]);
   });
 
-  it('cuts a train by its dates, and a half again', async () => {
+  it('divides a train by date, and can divide a half again', async () => {
     const { group, crowd, client } = await selling();
     const dates = await split(group, runKey(LINE, 'G5', DATES[1]!));
     await cluster.run(300);
@@ -129,7 +131,7 @@ describe('a split', () => {
     expect(await cluster.finish(watching)).toEqual([[TRAINS.length], [TRAINS.length]]);
   });
 
-  it('is safe to repeat: where a group begins already, nothing is done', async () => {
+  it('is idempotent: it does nothing if a group already begins at the key', async () => {
     const { group, crowd, client } = await selling(1);
     const child = await split(group, at('G5'));
     expect(await split(group, at('G5'))).toBe(child);
@@ -138,7 +140,7 @@ describe('a split', () => {
     await expectBooks(crowd, client);
   });
 
-  it('is refused where a group cannot be cut, with nothing done', async () => {
+  it('is refused without any change where a group cannot be split', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const { group } = made;
@@ -158,7 +160,7 @@ describe('a split', () => {
     expect(cluster.leaderOf(group)?.running.core.view.size).toBe(3);
   });
 
-  it('waits for a change of members, and one of members waits for it', async () => {
+  it('waits for a membership change, and a membership change waits for it', async () => {
     const made = await onSale({ nodes: 4 });
     cluster = made.cluster;
     const { group } = made;
@@ -177,7 +179,7 @@ describe('a split', () => {
     expect(carried(child)).toContain(free.id);
   });
 
-  it('ends holds in both halves when they fall due, though nobody buys', async () => {
+  it('leaves holds in both halves to expire on time, even without purchases', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const client = await connect(cluster, 'holder');
@@ -194,7 +196,7 @@ describe('a split', () => {
     expect([await held('G1'), await held('G7')]).toEqual([0, 0]);
   });
 
-  it('has its child led in the next term, however far apart the nodes are', async () => {
+  it('gives its child a leader in the next term, whatever the latency between the nodes', async () => {
     const made = await onSale();
     cluster = made.cluster;
     cluster.network.weather = { delayMsMin: 40, delayMsMax: 45, lossChance: 0 };
@@ -236,7 +238,7 @@ describe('a split', () => {
     await expectSameRows(group, child);
   });
 
-  it('goes on when its leader dies at any moment of it', async () => {
+  it('completes if its leader dies at any step', async () => {
     for (const afterMs of [0, 5, 10, 20, 40, 80, 160]) {
       const { group, crowd, client } = await selling();
       await askChange(cluster, group, { splitGroup: { key: at('G5') } });
@@ -253,7 +255,7 @@ describe('a split', () => {
     }
   });
 
-  it('stops a replica whose rows turn out to be damaged, and not its node', async () => {
+  it('stops a replica whose rows turn out to be corrupt, and not its node', async () => {
     const { group, crowd, client } = await selling();
     await crowd.end();
     const node = cluster.live().find((each) => each !== cluster.leaderOf(group))!;
@@ -289,7 +291,7 @@ describe('a split', () => {
     await expectBooks(crowd, clients[0]!);
   });
 
-  it('lets a replica of the child wait until a removed one of the parent gives its keys up', async () => {
+  it('makes a replica of the child wait until a removed replica of the parent releases its keys', async () => {
     const made = await onSale({ nodes: 4 });
     cluster = made.cluster;
     // Placement would replace the stale copy by itself.

@@ -1,4 +1,4 @@
-/** A group that sells by itself while a test changes it, and its books afterwards: nothing lost, nothing sold twice. */
+/** Keeps a group selling in the background while a test changes it, and then checks that nothing was lost or sold twice. */
 import { expect } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';

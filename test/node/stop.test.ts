@@ -1,4 +1,4 @@
-/** A node that is told to stop while it does something else. */
+/** Tests a graceful stop of a node that has other work in progress. */
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import type { SimNode } from '../sim/sim-node.js';
@@ -31,7 +31,7 @@ async function startAndStop(
 }
 
 describe('a graceful stop', () => {
-  it('waits for replicas that are being made', async () => {
+  it('waits for replicas that are being created', async () => {
     // Group 1 is made when the cluster is bootstrapped, somewhere in these first seconds.
     for (let afterMs = 0; afterMs < 4_000; afterMs += 15) {
       expect(await startAndStop(afterMs), `stopped after ${afterMs} ms`).toEqual(['stop: asked to']);

@@ -1,4 +1,4 @@
-/** A joint configuration whose incoming voters cannot all hold it any more, since a node of theirs is lost for good. */
+/** Tests a joint configuration that is stuck because the node of an incoming voter is permanently lost. */
 import { afterEach, expect, it } from 'vitest';
 import { askChange } from '../sim/change-group.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -9,7 +9,7 @@ let cluster: Cluster;
 
 afterEach(() => cluster.shutDown());
 
-it('is left once that node counts as down, and the copy there is replaced', async () => {
+it('a stuck joint configuration is left once the lost node counts as down, and its replica is replaced', async () => {
   const sale = await AnsweredSales.start({ nodes: 4, replicas: 3, ackQuorum: 2 });
   ({ cluster } = sale);
   const { group } = sale;

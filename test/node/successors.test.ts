@@ -1,4 +1,4 @@
-/** How soon the lines of a node that is gone have other leaders, in the nodes' own time; and who is not taken for gone. */
+/** Tests how soon, in virtual time, the lines of a dead node get new leaders, and that live nodes are not taken for dead. */
 import { afterEach, expect, it } from 'vitest';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
@@ -63,7 +63,7 @@ it.each(REST)(
   },
 );
 
-it('one that is back before anybody asked leads nothing that its last process led', async () => {
+it('a node that restarts before its absence is noticed leads none of the groups of its previous process', async () => {
   const node = await spread();
   cluster.network.silentDeaths = 1;
   const lost = ledBy(node);
@@ -72,7 +72,7 @@ it('one that is back before anybody asked leads nothing that its last process le
   expect(await pauseOf(lost)).toBeLessThan(900);
 });
 
-it('a machine that is gone without a word is missed first', async () => {
+it('a machine that disappears silently is replaced only after a timeout', async () => {
   const node = await spread();
   cluster.network.silentDeaths = 1;
   const lost = ledBy(node);
@@ -80,7 +80,7 @@ it('a machine that is gone without a word is missed first', async () => {
   expect(await pauseOf(lost)).toBeGreaterThan(1_000);
 });
 
-it('a silent one is followed by the clock, however late the ticks come that an election timeout counts', async () => {
+it('a silent leader is replaced by elapsed time, however late the ticks of the election timeout come', async () => {
   const node = await spread();
   await cluster.run(20_000);
   cluster.network.silentDeaths = 1;
@@ -102,7 +102,7 @@ it('a silent one is followed by the clock, however late the ticks come that an e
   expect(pauseMs).toBeLessThan(5_000);
 });
 
-it('a process that stands still for a moment keeps all that it leads', async () => {
+it('a process that pauses briefly keeps all its leaderships', async () => {
   const node = await spread();
   const led = ledBy(node);
   const terms = led.map((group) => node.replica(group)?.term);

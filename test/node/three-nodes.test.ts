@@ -31,7 +31,7 @@ describe('three nodes', () => {
     expect(seatOf(second)).not.toBe(seatOf(first));
   });
 
-  it('elect the leader of a new group in its first term, however far apart they are', async () => {
+  it('elect the leader of a new group in its first term, whatever the latency between them', async () => {
     cluster = await Cluster.start({ seed: 1 });
     cluster.network.weather = { delayMsMin: 140, delayMsMax: 150, lossChance: 0 };
     const [group] = await cluster.registerLines([lineEntry()]);
@@ -65,7 +65,7 @@ describe('three nodes', () => {
     expect(response.inventory?.[0]?.sold).toEqual([2, 2, 2]);
   });
 
-  it('go on selling when the leader dies, and take it back with all it had acknowledged', async () => {
+  it('keep selling when the leader dies, and take it back with all it had acknowledged', async () => {
     const group = await withTrain();
     const first = await buy(group, 'order-1');
     const dead = cluster.leaderOf(group)!;
@@ -93,7 +93,7 @@ describe('three nodes', () => {
     expect(seatOf(again)).not.toBe(seatOf(first));
   });
 
-  it('refuse to propose while the ack quorum is away, and sell again when it is back', async () => {
+  it('refuse to propose while the ack quorum is unavailable, and sell again when it is back', async () => {
     const group = await withTrain({ ackQuorum: 3 });
     await buy(group, 'order-1');
     const follower = cluster.live().find((node) => node !== cluster.leaderOf(group))!;
@@ -106,7 +106,7 @@ describe('three nodes', () => {
     expect(seatOf(await buy(group, 'order-2'))).toBeTruthy();
   });
 
-  it('refuse to propose while a replica of the ack quorum is damaged, though its node lives', async () => {
+  it('refuse to propose while a replica of the ack quorum is corrupt, although its node is alive', async () => {
     const group = await withTrain({ ackQuorum: 3 });
     await buy(group, 'order-1');
     const damaged = cluster.live().find((node) => node !== cluster.leaderOf(group))!;
@@ -117,7 +117,7 @@ describe('three nodes', () => {
     expect(refused.failure?.message).toContain('2 of 3 replicas');
   });
 
-  it('answer UNKNOWN when the ack quorum goes away in the middle, and the request id settles it', async () => {
+  it('answer UNKNOWN when the ack quorum is lost during a command, and the request id resolves it', async () => {
     const group = await withTrain();
     const leader = cluster.leaderOf(group)!;
     cluster.network.isolate(
@@ -154,7 +154,7 @@ describe('three nodes', () => {
     expect(retry.answer?.unrecorded).toBeFalsy();
   });
 
-  it('sleep when nobody asks anything, and wake to sell', async () => {
+  it('quiesce when idle, and wake to sell', async () => {
     const group = await withTrain();
     await cluster.until(
       () => cluster.live().every((node) => node.running.core.host.get(group)?.asleep === true),
@@ -163,7 +163,7 @@ describe('three nodes', () => {
     expect(seatOf(await buy(group, 'order-1'))).toBeTruthy();
   });
 
-  it('elect a leader of a sleeping group when the node that led it dies', async () => {
+  it('elect a leader of a quiesced group when the node that led it dies', async () => {
     const group = await withTrain();
     await cluster.until(
       () => cluster.live().every((node) => node.running.core.host.get(group)?.asleep === true),
@@ -173,7 +173,7 @@ describe('three nodes', () => {
     expect(seatOf(await buy(group, 'order-1'))).toBeTruthy();
   });
 
-  it('expire a hold when nobody buys, though the group sleeps', async () => {
+  it('expire a hold without further purchases, although the group is quiesced', async () => {
     const group = await withTrain();
     const held = await cluster.execute(group, purchase(cluster.time.nowMs, 'order-1', { holdMs: 20_000 }));
     expect(held.answer?.order?.state).toBe('held');
@@ -184,7 +184,7 @@ describe('three nodes', () => {
     expect(run.inventory?.[0]?.free).toEqual([25, 25, 25]);
   });
 
-  it('send a snapshot to a node that was away for longer than the log is kept', async () => {
+  it('send a snapshot to a node that was down for longer than the log is kept', async () => {
     const group = await withTrain(
       {
         limits: { checkpointLogBytes: 4_096, checkpointAgeMs: 1_000, logKeepEntries: 10 },
@@ -208,7 +208,7 @@ describe('three nodes', () => {
     expect(seatOf(await buy(group, 'order-301'))).toBeTruthy();
   });
 
-  it('hand their leaders over when they stop in order', async () => {
+  it('transfer their leaderships when they stop gracefully', async () => {
     const group = await withTrain();
     const leader = cluster.leaderOf(group)!;
     await cluster.finish(leader.stop());
@@ -219,7 +219,7 @@ describe('three nodes', () => {
     expect(leader.running.core.host.get(group)).toBeDefined();
   });
 
-  it('tell a client on the wrong node who leads', async () => {
+  it('redirect a client from the wrong node to the leader', async () => {
     const group = await withTrain();
     const leader = cluster.leaderOf(group)!;
     const other = cluster.live().find((node) => node !== leader)!;

@@ -1,4 +1,7 @@
-/** Two people who change one group at once and know nothing of each other: each change is carried out, and each hears so. */
+/**
+ * Tests two administrators who change one group concurrently and independently. Each change is made, and each caller gets its
+ * result.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import type { GroupChange } from '../../src/client/routing/cluster-types.js';
@@ -23,8 +26,8 @@ const confVersion = (group: number): number | undefined =>
 const asks = (client: RailkvClient, group: number, change: GroupChange) =>
   client.cluster.changeGroup(group, change, { timeoutMs: 20_000 });
 
-describe('two people who change a group at once', () => {
-  it('are both done when each wants another ack quorum, after one change for each', async () => {
+describe('two administrators who change a group concurrently', () => {
+  it('both succeed when they request different ack quorums, with one change each', async () => {
     const { group, one, other } = await withPeople(3);
     const before = confVersion(group) ?? 0;
     const first = asks(one, group, { kind: 'setAckQuorum', ackQuorum: 3 });
@@ -38,7 +41,7 @@ describe('two people who change a group at once', () => {
     expect(confVersion(group)).toBe(before + 4); // into a joint configuration and out of it, twice
   });
 
-  it('are both done when one takes away the copy that the other brought', async () => {
+  it('both succeed when one removes the replica that the other added', async () => {
     const { group, one, other } = await withPeople(4);
     const spare = cluster.nodes.find((node) => node.replica(group) === undefined)?.id ?? '';
     const first = asks(one, group, { kind: 'addReplica', node: spare });
@@ -53,7 +56,7 @@ describe('two people who change a group at once', () => {
     expect(cluster.leaderOf(group)?.replica(group)?.meta.configuration.voters).toHaveLength(3);
   });
 
-  it('can have the same change twice, one after the other: to ask again is to want it again', async () => {
+  it('can make the same change twice in sequence, because each request counts as new', async () => {
     const { group, one, other } = await withPeople(3);
     for (const ackQuorum of [3, 1, 3]) {
       const progress = await cluster.finish(

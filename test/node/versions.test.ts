@@ -1,5 +1,7 @@
-/** A cluster whose nodes are upgraded one after the other: it sells on, uses nothing that one of them does not know, switches
- *  the new on once all of them do, and lets nobody go back. */
+/**
+ * Tests a rolling upgrade. The cluster keeps selling, enables a new feature only when every node supports it, and then refuses
+ * downgrades.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { formatsOf, SHARED_ROWS_ENTRY_FORMAT, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
@@ -43,7 +45,7 @@ async function ends(id: string): Promise<string> {
 }
 
 describe('a cluster of the first version', () => {
-  it('sells on while it is upgraded, splits only when the last node is, and takes nobody back', async () => {
+  it('keeps selling during an upgrade, splits only after the last node is upgraded, and then refuses downgrades', async () => {
     const made = await onSale({ versions: BEFORE });
     cluster = made.cluster;
     const { group } = made;
@@ -88,7 +90,7 @@ describe('a cluster of the first version', () => {
     }
   });
 
-  it('names who has to be upgraded before it splits', async () => {
+  it('names the nodes that must be upgraded before it can split', async () => {
     const made = await onSale({ versions: BEFORE });
     cluster = made.cluster;
     for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
@@ -102,7 +104,7 @@ describe('a cluster of the first version', () => {
     });
   });
 
-  it('lets no node join, and a cluster of today no node of the version before', async () => {
+  it('lets no node join, and a current cluster admits no node of the previous version', async () => {
     cluster = (await onSale({ versions: BEFORE })).cluster;
     await expect(cluster.join('n4')).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
     for (const id of ['n1', 'n2', 'n3']) await restart(id, VERSIONS);
@@ -114,7 +116,7 @@ describe('a cluster of the first version', () => {
     await cluster.join('n4');
   });
 
-  it('waits for a node that is away: it may come back with any program', async () => {
+  it('waits for a node that is down, because it may return with any version', async () => {
     cluster = (await onSale({ versions: BEFORE })).cluster;
     cluster.node('n3').kill();
     for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
@@ -127,7 +129,7 @@ describe('a cluster of the first version', () => {
 });
 
 describe('orders of a run', () => {
-  it('share rows from the level on at which every node reads them, and all copies have the same', async () => {
+  it('share rows from the cluster level at which every node can read them, and all replicas agree', async () => {
     let level = 1;
     while (formatsOf(level + 1).entry < SHARED_ROWS_ENTRY_FORMAT) level += 1;
     const made = await onSale({ versions: { ...VERSIONS, level } });
@@ -157,7 +159,7 @@ describe('orders of a run', () => {
   });
 });
 
-describe('what GetOutcome told', () => {
+describe('a result of GetOutcome', () => {
   const ahead = (ms: number): number => EPOCH_MS + cluster.time.nowMs + ms;
   const ask = (askedRequestId: string, askedNotAfterMs: number) => ({
     requestId: `what-of-${askedRequestId}`,
@@ -182,7 +184,7 @@ describe('what GetOutcome told', () => {
     return (await cluster.execute(group, copy, { maybeDone: true })).answer?.repeated === true;
   }
 
-  it('stays so from the level on at which every node keeps its row, and the version before is not taken back', async () => {
+  it('is final from the cluster level at which every node stores its row, and downgrades are then refused', async () => {
     const made = await onSale({ versions: LAST });
     cluster = made.cluster;
     for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
@@ -204,7 +206,7 @@ describe('what GetOutcome told', () => {
     for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
   });
 
-  it('is not asked with a notAfter that no command can have, which would keep a row for ever', async () => {
+  it('cannot be requested with an impossible notAfter, which would keep a row forever', async () => {
     const made = await onSale();
     cluster = made.cluster;
     const refused = await cluster.execute(made.group, ask('x', ahead(60 * 60_000)));
@@ -218,7 +220,7 @@ describe('what GetOutcome told', () => {
 });
 
 describe('a process that an upgrade has left behind', () => {
-  it('ends at an entry that it cannot read, and its replica is sound under the newer program', async () => {
+  it('exits at an entry that it cannot read, and its replica is intact under the newer version', async () => {
     const { cluster: made, group } = await onSale();
     cluster = made;
     await changeGroup(cluster, group, { splitGroup: { key: at('G5') } });
@@ -232,7 +234,7 @@ describe('a process that an upgrade has left behind', () => {
     expect([...n3.running.core.damaged]).toEqual([]);
   });
 
-  it('is refused where no common protocol is spoken, with both ranges and the remedy', async () => {
+  it('is refused if there is no common protocol version, with both ranges and the remedy', async () => {
     const { cluster: made } = await onSale();
     cluster = made;
     const { versions, view } = cluster.node('n1').running.core;

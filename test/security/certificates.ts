@@ -1,4 +1,4 @@
-/** Certificates of made-up clusters in a directory of the test's own, and what TLS takes of them. */
+/** Creates certificates for test clusters in a temporary directory, and the TLS options that use them. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Who may call a node's client listener, and as what, over real sockets and through the SDK's own transport. */
+/** Tests authentication and roles at a node's client listener, over real sockets and through the SDK's own transport. */
 import { describe, expect, it } from 'vitest';
 import { CommandStream } from '../../src/client/delivery/command-stream.js';
 import { GrpcTransport } from '../../src/client/grpc/grpc-transport.js';
@@ -34,13 +34,13 @@ const tlsOf = (name: string): TlsOptions => ({
 });
 
 describe('a caller is', () => {
-  it('who its certificate says, whatever its header claims', async () => {
+  it('identified by its certificate, whatever its header claims', async () => {
     const served = await serve();
     await getOrder(certificate('alice'), served);
     expect(served.callers[0]).toMatchObject({ id: 'alice', role: 'buyer' });
   });
 
-  it('who its token says, also where the certificate says another', async () => {
+  it('identified by its token, even if the certificate names another caller', async () => {
     const served = await serve();
     await getOrder(token(main.token('bob', 'seller')), served);
     await getOrder({ ...certificate('alice'), token: main.token('carol', 'operator') }, served);
@@ -50,7 +50,7 @@ describe('a caller is', () => {
     ]);
   });
 
-  it('who its certificate says now, where that was renewed, and calls under way go on', async () => {
+  it('identified by its renewed certificate, and calls in progress continue', async () => {
     const served = await serve();
     let name = 'alice';
     const known = new Map(['alice', 'olga'].map((each) => [each, tlsOf(each)]));
@@ -64,7 +64,7 @@ describe('a caller is', () => {
     expect(served.callers.map(({ id }) => id)).toEqual(['olga', 'alice']);
   });
 
-  it('refused what its role does not allow, and told who may', async () => {
+  it('refused a call that its role does not allow, and the error names the roles that may make it', async () => {
     const served = await serve();
     const alice = transport(certificate('alice'));
     const denied = await refusal(alice.unary(served.address, ADMIN.changeGroup, {}, attempt));
@@ -78,7 +78,7 @@ describe('a caller is', () => {
 });
 
 describe('the audit log', () => {
-  it('has who did what with which result, refusals too, and nothing of sales', async () => {
+  it('records caller, action and result, including refusals, and records no sales', async () => {
     const served = await serve();
     const command = pb.Command.encode({ requestId: 'r-1', setSale: { run: RUN, open: false } }).finish();
     const olga = transport(certificate('olga'));
@@ -112,7 +112,7 @@ describe('the audit log', () => {
     expect(served.audit[0]?.from).toMatch(/^127\.0\.0\.1:\d+$/);
   });
 
-  it('is not got around by two commands of one number in a message', async () => {
+  it('cannot be bypassed by two commands with the same number in one message', async () => {
     const served = await serve();
     const encode = (body: pb.Command.$Properties): Uint8Array =>
       pb.Command.encode({ requestId: 'r-1', ...body }).finish();
@@ -128,7 +128,7 @@ describe('the audit log', () => {
   });
 });
 
-describe('nobody is let in', () => {
+describe('authentication fails', () => {
   it.each([
     [
       'without certificate and token',
@@ -176,7 +176,7 @@ describe('nobody is let in', () => {
     expect(served.callers).toEqual([]);
   });
 
-  it('and a client turns away from a node that another authority signed', async () => {
+  it('and a client rejects a node whose certificate another CA signed', async () => {
     const served = await serve();
     served.tls.replace(other.tls('client-ca', 'n1.client'));
     expect(await refusal(getOrder(certificate('alice'), served))).toMatch(
@@ -193,7 +193,7 @@ describe('nobody is let in', () => {
   });
 });
 
-describe('a token that cannot be had', () => {
+describe('a token that cannot be obtained', () => {
   const sealed = (): string => {
     throw new Error('the vault is sealed');
   };
@@ -208,7 +208,7 @@ describe('a token that cannot be had', () => {
       () => 'a-secret\n',
       'INVALID_REQUEST: the token contains a space, a line break or a non-ASCII character; nothing was sent',
     ],
-  ])('%s, fails calls and streams, and is not told', async (_, bearer, says) => {
+  ])('%s, fails calls and streams with a clear error', async (_, bearer, says) => {
     const made = transport({ tls: { ca: ca() }, token: bearer });
     expect(await refusal(made.unary('127.0.0.1:1', PLACEMENT.getCluster, {}, attempt))).toBe(says);
     const told: RailkvError[] = [];

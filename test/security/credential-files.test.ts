@@ -1,4 +1,4 @@
-/** A node's certificates as files: wrong ones at the start, new ones later, wrong ones later. */
+/** Tests a node's certificate files: invalid files at startup, and valid or invalid replacements later. */
 import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
@@ -38,7 +38,7 @@ function open(of: TestAuthority, node = 'n1', says: string[] = []): CredentialFi
 }
 
 describe('the credentials of a node', () => {
-  it('are refused at the start when they are missing, of another node or cluster, or do not fit', () => {
+  it('are refused at startup if they are missing, mismatched, or belong to another node or cluster', () => {
     const main = authority();
     expect(() => open(main, 'n2')).toThrow(/n2\.peer\.crt/);
     writeFileSync(main.path('n2.peer.crt'), main.read('n1.peer.crt'));
@@ -53,7 +53,7 @@ describe('the credentials of a node', () => {
     expect(() => open(main)).toThrow(/n1\.client\.key is not the key of .*n1\.client\.crt/);
   });
 
-  it('are taken up when the files change and fit, and everybody who uses them is told', () => {
+  it('are reloaded when the files change and are valid, and every user of them is notified', () => {
     const main = authority();
     const says: string[] = [];
     const files = open(main, 'n1', says);
@@ -76,7 +76,7 @@ describe('the credentials of a node', () => {
     expect(says).toContain('credentials reloaded; new connections use them');
   });
 
-  it('stay as they are when the new files are wrong, which is said once, until they are right', () => {
+  it('stay unchanged while the new files are invalid, which is logged once', () => {
     const main = authority();
     const says: string[] = [];
     const files = open(main, 'n1', says);
@@ -91,7 +91,7 @@ describe('the credentials of a node', () => {
     expect(files.peer.current.cert).toBe(main.read('n1.peer.crt'));
   });
 
-  it('say when they end, and warn of it', () => {
+  it('report their expiry date, and warn before it', () => {
     const main = authority().node('n1', 10);
     const says: string[] = [];
     const files = open(main, 'n1', says);

@@ -59,7 +59,7 @@ it('audits a call that the node ends after the connections were closed', async (
   expect(lines).toMatchObject([{ caller: 'olga', act: 'Admin/ChangeGroup', result: 'UNKNOWN' }]);
 });
 
-it('goes on with the certificate and the keys of tokens that the node has taken up', async () => {
+it('uses the certificate and the token keys that the node has reloaded', async () => {
   const { thread, credentials, call } = await listening((each) => each.done());
   const next = new TestAuthority('main').node('n1');
   CLEANUP.push(async () => {
@@ -81,7 +81,7 @@ it('goes on with the certificate and the keys of tokens that the node has taken 
 it.each([
   ['throw new Error()', 'the client listener failed'],
   ['process.exit()', 'the client listener exited unexpectedly'],
-])('ends the node when its thread ends unasked: %s', async (code, why) => {
+])('ends the node when its thread exits unexpectedly: %s', async (code, why) => {
   const reason = new Promise((resolve) => {
     const fatal = resolve as (reason: string) => never;
     new ListenerThread({
@@ -93,7 +93,7 @@ it.each([
   expect(await reason).toBe(why);
 });
 
-it('ends the node when nothing has come from its thread at twenty looks', async () => {
+it('ends the node when its thread has been silent for twenty checks', async () => {
   const looks: (() => void)[] = [];
   const after = (_: number, look: () => void) => {
     looks.push(look);

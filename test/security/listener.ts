@@ -1,5 +1,7 @@
-/** A node's client listener over a real socket whose services say who called, and the authorities, certificates and tokens to
- *  call it with; for tests. What a test opened is closed after it. */
+/**
+ * A test fixture: a client listener on a real socket whose services report the caller, with the CAs, certificates and tokens to
+ * call it. Everything that a test opens is closed after it.
+ */
 import { type AddressInfo, connect as connectPlain, createServer } from 'node:net';
 import { afterAll, afterEach } from 'vitest';
 import type { CallMetadata, ClientTransport } from '../../src/client/client-transport.js';

@@ -1,5 +1,7 @@
-/** What becomes of connections and streams that are open at a client listener while certificates, authorities, token keys and
- *  time change under them, and of what no client would send. */
+/**
+ * Tests open connections and streams at a client listener while certificates, CAs, token keys and time change, and tests
+ * malformed input.
+ */
 import { connect as connectPlain } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { CommandStream } from '../../src/client/delivery/command-stream.js';
@@ -32,7 +34,7 @@ import {
 useListeners();
 
 describe('a listener with TLS', () => {
-  it('takes up new certificates for new connections, and a token key that was added', async () => {
+  it('uses reloaded certificates for new connections, and a token key that was added', async () => {
     const served = await serve();
     const before = transport(certificate('alice'));
     await before.unary(served.address, PLACEMENT.getCluster, {}, attempt);
@@ -67,7 +69,7 @@ describe('a listener with TLS', () => {
     expect(stream.outcomes).toBe(1);
   });
 
-  it('ends a stream on which nothing is said, once its token has expired', async () => {
+  it('ends an idle stream once its token has expired', async () => {
     const served = await serve();
     const stream = await opened(token(main.token('bob', 'buyer', 30_000)), served);
     served.nowMs = () => Date.now() + 31_000;
@@ -75,7 +77,7 @@ describe('a listener with TLS', () => {
     expect(stream.ended).toMatchObject({ reason: 'TOKEN_EXPIRED' });
   });
 
-  it('ends the streams of tokens whose key was taken out, and leaves those of the others', async () => {
+  it('ends the streams of tokens whose key was removed, and keeps the others', async () => {
     const served = await serve();
     const signedAnew = new TestAuthority('main');
     const added = tokenKeysOf(signedAnew.read('token.pub'));
@@ -94,7 +96,7 @@ describe('a listener with TLS', () => {
     expect(stays.ended).toBeUndefined();
   });
 
-  it('leaves it open whether what was sent on such a stream was done, and is certain where it let nobody in', async () => {
+  it('reports an unknown outcome for commands sent on such a stream, and a definite failure if the caller was never admitted', async () => {
     const served = await serve();
     served.answers = false;
     const told: string[] = [];
@@ -123,7 +125,7 @@ describe('a listener with TLS', () => {
     expect(served.callers).toHaveLength(1);
   });
 
-  it('takes no more commands on such a stream, also before anybody has looked', async () => {
+  it('accepts no more commands on such a stream, even before the periodic check', async () => {
     const served = await serve();
     const stream = await opened(token(main.token('bob', 'buyer')), served);
     served.tokenKeys = tokenKeysOf(other.read('token.pub'));
@@ -132,7 +134,7 @@ describe('a listener with TLS', () => {
     expect(served.callers).toHaveLength(1);
   });
 
-  it('ends streams and connections whose certificate was signed by a CA that has been removed, and says so', async () => {
+  it('ends streams and connections whose certificate was signed by a removed CA, and gives the reason', async () => {
     const served = await serve();
     const stream = await opened(certificate('alice'), served);
     const calls = transport(certificate('alice'));
@@ -150,7 +152,7 @@ describe('a listener with TLS', () => {
     expect(await refusal(getOrder(certificate('alice'), served))).toMatch(/not signed by a CA/);
   });
 
-  it('refuses a connection whose handshake began before its authority was taken out', async () => {
+  it('refuses a connection whose handshake began before its CA was removed', async () => {
     const served = await serve();
     const way = await slowWay(served.address);
     const call = refusal(
@@ -163,7 +165,7 @@ describe('a listener with TLS', () => {
     expect(served.callers).toEqual([]);
   });
 
-  it('ends a scan of rows whose token expires while it is under way', async () => {
+  it('ends a row scan whose token expires while it is in progress', async () => {
     const served = await serve();
     let goOn = (): void => {};
     served.scanned = new Promise((resolve) => {
@@ -183,7 +185,7 @@ describe('a listener with TLS', () => {
     expect(served.audit.at(-1)).toMatchObject({ result: 'TOKEN_EXPIRED' });
   });
 
-  it('refuses an oversized message and a malformed one, and goes on', async () => {
+  it('refuses an oversized message and a malformed one, and keeps serving', async () => {
     const served = await serve();
     const alice = transport(certificate('alice'));
     const command = new Uint8Array(DEFAULT_LIMITS.clientMessage + 1);

@@ -1,4 +1,4 @@
-/** Who may speak to a node's peer listener, over real sockets. */
+/** Tests authentication at a node's peer listener, over real sockets. */
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
@@ -98,7 +98,7 @@ async function start(...parts: ConstructorParameters<typeof PeerNode>): Promise<
   return node;
 }
 
-describe('nodes with certificates of one authority', () => {
+describe('nodes with certificates of one CA', () => {
   it('send frames to each other and pull from each other', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
@@ -109,7 +109,7 @@ describe('nodes with certificates of one authority', () => {
     expect(await a.transport.pullPlacement('n2', {})).toMatchObject({ revision: 7 });
   });
 
-  it('refuse one that says to be another than its certificate names, and tell it so', async () => {
+  it('refuse a peer whose claimed id differs from its certificate, and send it the reason', async () => {
     const [liar, b] = [await start('n1', main, 'n1.peer', 'n3'), await start('n2', main)];
     liar.dial(b);
     await until(() => liar.refusals.length > 0);
@@ -122,7 +122,7 @@ describe('nodes with certificates of one authority', () => {
     await expect(liar.transport.pullPlacement('n2', {})).rejects.toMatchObject({ reason: 'PEER_REFUSED' });
   });
 
-  it('dial nobody else than the node they mean: another one at its address is left alone', async () => {
+  it('connect only to the intended node, and not to another node at its address', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b, 'n9');
     await until(() =>
@@ -131,7 +131,7 @@ describe('nodes with certificates of one authority', () => {
     expect(b.frames).toEqual([]);
   });
 
-  it('take up new certificates for new connections, and leave the old ones alone while their authority is trusted', async () => {
+  it('use reloaded certificates for new connections, and keep old connections while their CA is trusted', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
     await until(() => a.connected);
@@ -145,7 +145,7 @@ describe('nodes with certificates of one authority', () => {
     renewed.remove();
   });
 
-  it('end connections of an authority that was taken out, and connect again with what they have now', async () => {
+  it('close connections of a removed CA, and reconnect with their current certificates', async () => {
     const [a, b, old] = [await start('n1', main), await start('n2', main), await start('n3', main)];
     const renewed = new TestAuthority('main').node('n1').node('n2');
     a.dial(b);
@@ -162,7 +162,7 @@ describe('nodes with certificates of one authority', () => {
     renewed.remove();
   });
 
-  it('end a snapshot that they are pulling when its source is of an authority that was taken out', async () => {
+  it('abort a snapshot pull when the CA of its source is removed', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
     await until(() => a.connected);
@@ -180,7 +180,7 @@ describe('nodes with certificates of one authority', () => {
     b.endSnapshot();
   });
 
-  it('leave a node by themselves whose authority they no longer trust, though it trusts them', async () => {
+  it('disconnect from a node whose CA they no longer trust, although it still trusts them', async () => {
     const [a, b] = [await start('n1', main), await start('n2', main)];
     a.dial(b);
     await until(() => a.connected);
@@ -207,7 +207,7 @@ describe('a peer listener', () => {
     expect(b.said(/refused a connection to the peer listener/)).toBe(true);
   });
 
-  it("refuses a client's certificate, an operator's too: it is of another authority", async () => {
+  it('refuses a client’s certificate, even an operator’s, because it is from another CA', async () => {
     const b = await start('n1', main);
     const client = new Client(b.address, insecureOf(main, 'mallory'), SNI);
     expect(await refusalOf(client)).toMatch(
@@ -216,7 +216,7 @@ describe('a peer listener', () => {
     expect(b.frames).toEqual([]);
   });
 
-  it("refuses a client's certificate even where one authority signs both", async () => {
+  it('refuses a client’s certificate even if one CA signs both kinds', async () => {
     const careless = new PeerNode('n1', main);
     careless.tls.current = {
       ...careless.tls.current,
@@ -229,7 +229,7 @@ describe('a peer listener', () => {
     );
   });
 
-  it('refuses whoever shows no certificate, an expired one, or speaks plain text', async () => {
+  it('refuses a peer that has no certificate, has an expired one, or uses plain text', async () => {
     const b = await start('n1', main);
     const bare = credentials.createSsl(Buffer.from(main.read('peer-ca.crt')), null, null, ANYBODY);
     expect(await refusalOf(new Client(b.address, bare, SNI))).toMatch(/no certificate was presented/);

@@ -1,5 +1,7 @@
-/** A change of a group's members, ack quorum or leader, as an operator makes it: the same request to whoever leads, until it
- *  is done. */
+/**
+ * Changes a group's members, ack quorum or leader as an administrator does: it repeats the request to the current leader until it
+ * is done.
+ */
 
 import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';

@@ -1,5 +1,7 @@
-/** Which replicas an event of the queue changed, as far as the checkers that look after each event can see: most change one or
- *  none, and a run has tens of thousands. Looks at every replica of every node: nobody has to say what it did. */
+/**
+ * Finds the replicas whose observable state an event changed, by comparing every replica of every node. Checkers then skip the
+ * rest, which matters because a run has tens of thousands of events and most change at most one replica.
+ */
 import type { LogIndex, Term } from '../../src/raft/ids.js';
 import type { Configuration } from '../../src/raft/message.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';

@@ -1,5 +1,7 @@
-/** The services of a simulated node as calls arrive: decoded, with a caller and a deadline, answers and failures as bytes.
- *  What src/server/grpc and relay do, but for flow control and admission. */
+/**
+ * Passes calls to the services of a simulated node: it decodes them, adds a caller and a deadline, and encodes responses and
+ * errors. It replaces src/server/grpc and the relay, without their flow control and admission.
+ */
 
 import type { CallMetadata } from '../../src/client/client-transport.js';
 import { RailkvError } from '../../src/proto/errors.js';

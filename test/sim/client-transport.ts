@@ -1,5 +1,7 @@
-/** How simulated clients reach simulated nodes: what the gRPC adapters do on both sides of a socket, with bytes on the
- *  simulated network. A lost message breaks its connection, so that an answer may be lost after its command was done. */
+/**
+ * The transport between simulated clients and nodes. It replaces the gRPC adapters on both sides, and sends bytes over the
+ * simulated network. A lost message breaks its connection, so a response can be lost after its command has run.
+ */
 import type {
   Attempt,
   CallMetadata,

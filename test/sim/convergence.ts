@@ -1,5 +1,7 @@
-/** Whether all replicas have come together: of each group, on every sound node that carries it, the same index, and at the same
- *  index the same rows, to the byte; and nothing of it on those that no longer do. */
+/**
+ * Checks that all replicas have converged. Every healthy member of a group must have the same index and byte-identical rows, and
+ * former members must have none of its data.
+ */
 import { compareKeys, inRange } from '../../src/proto/keys.js';
 import type { KeyRange } from '../../src/proto/range-map.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';

@@ -22,8 +22,8 @@ const heard = (outcome: string): SimEvent => ({
   detail: undefined,
 });
 
-describe('the dialogue of a failure', () => {
-  it('leaves out heartbeats, but for those that raise a commit index', () => {
+describe('the transcript of a failure', () => {
+  it('omits heartbeats, except those that raise a commit index', () => {
     const text = told(heartbeat(4), heartbeat(4), answered, heartbeat(5), answered, fault);
     expect(text.split('\n')).toEqual([
       expect.stringContaining('commit 4'),
@@ -32,7 +32,7 @@ describe('the dialogue of a failure', () => {
     ]);
   });
 
-  it('leaves out what was read back as it was bought, and shows what was not', () => {
+  it('omits orders that were read back unchanged, and shows the others', () => {
     expect(told(readBack, heard('ok'), fault)).not.toContain('readBack');
     expect(told(readBack, heard('ORDER_NOT_FOUND'), fault)).toMatch(/readBack.*\n.*ORDER_NOT_FOUND/);
   });

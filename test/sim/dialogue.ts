@@ -1,5 +1,7 @@
-/** The last things that happened, as lines that a person can read. What comes all the time and says nothing new is left out:
- *  heartbeats that raise no commit index, and orders read back as they were bought. */
+/**
+ * Formats the latest events as a readable transcript. It omits frequent events that add nothing: heartbeats that raise no commit
+ * index, and orders that were read back unchanged.
+ */
 import type { Message } from '../../src/raft/message.js';
 import type { SimEvent } from './world.js';
 

@@ -1,5 +1,6 @@
-/** A sale on a run of its own, its answers, and where each stands in the log; at the end every answer is compared with what the
- *  cluster has. */
+/**
+ * A sale on a separate run that records its answers and their log positions, and finally compares each answer with the cluster.
+ */
 import type { RailkvClient } from '../../src/client/api.js';
 import type { Order, RunPlan } from '../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../src/proto/errors.js';

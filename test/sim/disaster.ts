@@ -1,8 +1,11 @@
-/** Lost quorum, and its recovery by an operator: when all that a seed did before has been judged, so many machines are lost for good
- *  in the middle of a sale that a group, or several, can elect nobody. `recover plan`, `apply` and `verify` are the shipped
- *  ones, cut short by a power cut now and then. Judged by a ledger of its own: a sale that was answered is there with its
- *  seat, except where the plan said that it may be lost, and the survivor had not got it; no seat has two owners; the sale
- *  goes on. */
+/**
+ * Simulates lost quorum and its recovery. After the rest of a seed has been checked, so many machines are permanently lost during
+ * a sale that some groups cannot elect a leader. The real `recover plan`, `apply` and `verify` run, sometimes interrupted by a
+ * power cut.
+ *
+ * A separate ledger checks the result. Every acknowledged sale keeps its seat, unless the plan warned of its loss and the
+ * survivor never had it. No seat has two owners, and the sale continues.
+ */
 import { RailkvError } from '../../src/proto/errors.js';
 import { quorumSizes } from '../../src/raft/quorum-sizes.js';
 import { ordersOf, verifyRecovery } from '../../src/server/recovery/carry-out.js';

@@ -1,4 +1,4 @@
-/** One number for what an entry says: equal for the same entry in a message, in a log and at apply. */
+/** Hashes the contents of an entry. The hash is the same in a message, in a log and when the entry is applied. */
 import { crc32c } from '@node-rs/crc32';
 import type { Entry } from '../../src/raft/message.js';
 import { writeU53 } from '../../src/store/checksum.js';

@@ -1,4 +1,4 @@
-/** One number for everything that happened, in order: two runs of a seed must come to the same. */
+/** Hashes all events in order. Two runs of a seed must give the same hash. */
 import type { SimEvent } from './world.js';
 
 export class EventHash {

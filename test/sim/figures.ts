@@ -1,4 +1,4 @@
-/** What a run, or many, amounted to. Plain numbers, so that worker processes can send them. */
+/** The statistics of one or more runs. They are plain numbers, so that worker processes can send them. */
 import type { SimNetwork } from './network.js';
 import type { FaultKind } from './plan.js';
 import type { SimEvent } from './world.js';

@@ -1,5 +1,7 @@
-/** FullStrength: after a machine was lost for good, placement by itself has made each group whole again: as many voters as are
- *  wanted, all of them live. (That all of them have caught up, Convergence says.) */
+/**
+ * FullStrength: after a machine is permanently lost, placement must restore each group to the wanted number of live voters
+ * without help. Convergence checks that they have caught up.
+ */
 import type { Cluster } from './cluster.js';
 
 /** The most that any group wants, as the node that knows most of placement has it. */

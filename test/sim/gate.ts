@@ -1,5 +1,7 @@
-/** The door through which everything reaches a process: timers, frames, completions of its disk. A paused process lets
- *  nothing in and finds it all, in order, when it goes on; a slow one takes its time for each; a dead one never opens. */
+/**
+ * The gate through which timers, frames and disk completions reach a process. A paused process gets them in order when it
+ * resumes, a slow one gets each with a delay, and a dead one gets none.
+ */
 import type { VirtualTime } from './virtual-clock.js';
 
 export class Gate {

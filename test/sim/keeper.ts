@@ -1,5 +1,7 @@
-/** Who starts nodes again: what an operator or systemd does. Knows which ends of processes are to be expected, which starts
- *  must be refused, and how many disks may still be damaged. */
+/**
+ * Restarts nodes, as an administrator or systemd does. It knows which exits are expected, which starts must be refused, and how
+ * many more disks may be corrupted.
+ */
 import type { Cluster } from './cluster.js';
 import { REMOVED } from './machines.js';
 import type { SeededRandom } from './seeded-random.js';

@@ -1,4 +1,4 @@
-/** Whether a group takes for late what was sent just now, by a clock that is right. */
+/** Checks whether a group rejects as expired a command that was just sent with a correct clock. */
 import type { RailkvClient } from '../../src/client/index.js';
 import type { RunKey } from '../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../src/proto/errors.js';

@@ -1,5 +1,7 @@
-/** What a person counts who reads `add a node` in an operator of placement's: whether there are fewer machines than copies. Where
- *  there are not, placement asks for a machine that nobody needs, and waits for it in vain. */
+/**
+ * Checks whether the advice `add a node` of a placement operator is justified, which it is if there are fewer machines than
+ * replicas. Otherwise placement waits forever for a machine that is not needed.
+ */
 import type { Cluster } from './cluster.js';
 
 /** @param brought nodes to which a person had a copy brought: one that does not vote takes a place of its own there

@@ -1,5 +1,7 @@
-/** What has to be true of machines that came and went, once all is calm: who joined serves and carries its share, who was
- *  removed has ended and is refused. */
+/**
+ * Checks membership after the faults have ended. A node that joined serves and hosts its share of replicas, and a removed node
+ * has exited and is refused.
+ */
 import { PLACEMENT_GROUP } from '../../src/proto/keys.js';
 import type { Cluster } from './cluster.js';
 import type { Keeper } from './keeper.js';

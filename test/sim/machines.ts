@@ -1,6 +1,7 @@
-/** What an operator does with whole machines while everything else goes on: a new one joins as `serve --join` lets it, one
- *  is decommissioned, one is lost for good and another takes its place. Through the SDK, over a network as faulty as
- *  everybody's; each asked again until it is done, as its own refusal says. */
+/**
+ * Adds and removes machines during a simulation: one joins as with `serve --join`, is decommissioned, or is permanently lost and
+ * replaced. Requests go through the SDK over the faulty network, and are retried as their errors advise until they succeed.
+ */
 import type { RailkvClient } from '../../src/client/api.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { VERSIONS } from '../../src/proto/versions.js';

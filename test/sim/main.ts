@@ -1,4 +1,4 @@
-/** `npm run sim`: runs seeds, shows how it goes, and says what came of it. Exit code 1 when a property does not hold. */
+/** `npm run sim`: runs seeds, shows progress, and reports the results. Exits with 1 if a property is violated. */
 import { InvalidArgumentError } from 'commander';
 import { count, developmentCommand, positive, whole, wholes } from '../command-line.js';
 import { runSeeds } from './cli/pool.js';

@@ -1,4 +1,6 @@
-/** Who carries a group, as the newest of its sound replicas has it; and what an operator may make of that. */
+/**
+ * The members of a group according to its most recent healthy replica, and the changes that an administrator may make to them.
+ */
 import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { quorumSizes } from '../../src/raft/quorum-sizes.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';

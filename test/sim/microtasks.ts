@@ -1,6 +1,7 @@
-/** How all that follows from one callback, promises included, is run before the next: a simulation has no other event loop.
- *  Node can run its microtasks at once when it is asked from a macrotask; where it cannot, each callback costs a turn of
- *  the real loop. */
+/**
+ * Runs everything that follows from one callback, including promises, before the next callback. Node can drain its microtasks
+ * synchronously when asked from a macrotask. Where it cannot, each callback costs a turn of the real event loop.
+ */
 
 interface WithTickCallback {
   readonly _tickCallback?: () => void;

@@ -1,5 +1,7 @@
-/** The wires of a simulation: who reaches whom, how late, and what is lost, doubled or held up on the way. Nodes and clients
- *  are places on it. Traffic is bytes in order per direction, as on a connection, unless the weather says worse. */
+/**
+ * The simulated network between nodes and clients: reachability, latency, and lost, duplicated or delayed messages. Each
+ * direction delivers bytes in order, like a connection, unless a network fault overrides that.
+ */
 import type { Message } from '../../src/raft/message.js';
 import type { Gate } from './gate.js';
 import { SimTransport } from './peer-transport.js';
@@ -207,8 +209,10 @@ export class SimNetwork {
     this.time.at(atMs, arrive);
   }
 
-  /** Resolves when a call has reached `to` and its process looks at it; never when that one is dead or unreachable: the
-   *  caller's connection finds out, see `Lifeline`. */
+  /**
+   * Resolves when a call has reached `to` and its process handles it. Never resolves if that process is dead or unreachable,
+   * which the caller's connection detects.
+   */
   async travel(from: string, to: string, gate: Gate): Promise<void> {
     await new Promise<void>((resolve) => {
       if (!this.isCut(from, to)) this.carry(from, to, () => gate.pass(resolve), false);

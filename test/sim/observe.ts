@@ -1,4 +1,6 @@
-/** Looks into a running node without changing it: each replica that it opens tells what it applies and which role it takes. */
+/**
+ * Observes a running node without affecting it. Each replica that the node opens reports its applied entries and role changes.
+ */
 import type { pb } from '../../src/proto/index.js';
 import type { NodeCore } from '../../src/server/host/node/node-core.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';

@@ -1,5 +1,7 @@
-/** Who changes members, ack quorums and leaders of groups while everything else goes on: through the SDK, over a network as
- *  faulty as everybody's, asking again until each change is done or refused for a reason. */
+/**
+ * A simulated administrator who changes the members, ack quorums and leaders of groups. Requests go through the SDK over the
+ * faulty network, and are retried until each change is done or refused with a reason.
+ */
 
 import type { RailkvClient } from '../../src/client/api.js';
 import type { GroupChange } from '../../src/client/routing/cluster-types.js';

@@ -1,4 +1,4 @@
-/** What an operator asks of the placement driver: of whoever leads group 0, again while nobody does. */
+/** Sends an administrator's requests to the placement driver on the leader of group 0, and retries while there is no leader. */
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Caller } from '../../src/proto/principal.js';
 import type { OperationsService } from '../../src/server/node-api.js';

@@ -1,5 +1,7 @@
-/** Order and payment services beside a simulated cluster, with a sandbox bank in memory: several instances as in real life, each with
- *  fares of its own, for files are read when somebody reads them. */
+/**
+ * Order and payment services for a simulated cluster, with an in-memory sandbox bank. There are several instances, each with its
+ * own fares, because real instances read the fare files at different times.
+ */
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { pb } from '../../src/proto/index.js';

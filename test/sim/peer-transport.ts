@@ -1,5 +1,7 @@
-/** The peer transport of simulated nodes. Frames and pulls cross the network as bytes; a handshake is made at once, since what
- *  it costs a real stream is latency that the frames' delay stands for. */
+/**
+ * The peer transport of simulated nodes. Frames and pulls cross the network as bytes. A handshake is instantaneous, because the
+ * delay of frames already models its latency.
+ */
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';

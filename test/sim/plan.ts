@@ -1,6 +1,8 @@
-/** What one seed makes of a simulation: the shape of the cluster, its limits, and a list of faults with their times. Drawn whole
- *  before anything runs, so that a part of it can be run again with the same dice. Swarm: each seed first draws which kinds
- *  of fault exist at all, and how often. */
+/**
+ * The plan that a seed determines: the shape of the cluster, its limits, and a schedule of faults. It is drawn completely before
+ * the run, so that a part of it can be replayed with the same random choices. As in swarm testing, each seed first draws which
+ * kinds of fault occur, and how often.
+ */
 import type { HostLimits } from '../../src/server/host/node-config.js';
 import type { StoreLimits } from '../../src/store/limits.js';
 import { SeededRandom } from './seeded-random.js';

@@ -1,4 +1,7 @@
-/** A recovery from lost quorum, as an operator makes it: a survey of those who answer, a plan, and its orders one by one. */
+/**
+ * Recovers from lost quorum as an administrator does: it surveys the reachable nodes, makes a plan, and applies its steps in
+ * order.
+ */
 import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
 import { pb } from '../../src/proto/index.js';
 import { ordersOf } from '../../src/server/recovery/carry-out.js';

@@ -1,5 +1,7 @@
-/** Seeds that once found a bug of the product, or of what judges it, each with what it was. They run on every change. A plan may
- *  since be drawn otherwise, so each bug also has a unit test beside the code that was mended. */
+/**
+ * Seeds that once found a bug in the product or in a checker, each with a description. They run on every change. Each bug also
+ * has a unit test beside the fixed code, because a seed's plan changes when the simulator does.
+ */
 import type { FaultKind } from './plan.js';
 
 export interface RegressionSeed {

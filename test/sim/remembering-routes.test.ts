@@ -15,7 +15,7 @@ function route(group: number, start: number, end: number, rangeVersion: number):
   };
 }
 
-it('gives back the ranges of before a split, and takes the later ones again', () => {
+it('restores the ranges from before a split, and accepts the later ones again', () => {
   const routes = new RememberingRoutes();
   for (const each of [route(2, 1, 9, 1), route(2, 1, 5, 2), route(3, 5, 9, 2)]) routes.insert(each, 100);
   expect(routes.lookup(key(7), 0)?.group).toBe(3);

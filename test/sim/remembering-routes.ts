@@ -1,5 +1,7 @@
-/** The ranges that a simulated client knows, which can be taken from it, or be put back as it first heard of them: what a client has
- *  after a long pause, or from a node that is far behind. */
+/**
+ * A route cache for simulated clients that can be cleared or reset to its first routes. That models a client after a long pause,
+ * or one that got its routes from a lagging node.
+ */
 import type { Route } from '../../src/client/routing/cluster-types.js';
 import { type Insertion, RouteCache } from '../../src/client/routing/route-cache.js';
 

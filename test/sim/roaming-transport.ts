@@ -1,5 +1,7 @@
-/** A client that takes its linearizable reads to any replica. The SDK asks the leader first; the API lets everybody ask whomever
- *  they like, and only a follower can show a state that is behind what its leader has answered. */
+/**
+ * A transport that sends linearizable reads to any replica. The SDK tries the leader first, but the API allows any replica, and
+ * only a follower can return a state that is behind what its leader has acknowledged.
+ */
 import type { Attempt } from '../../src/client/client-transport.js';
 import { pb } from '../../src/proto/index.js';
 import type { Method } from '../../src/proto/services.js';

@@ -1,5 +1,7 @@
-/** A sale while nodes die, links fail and clocks go wrong; afterwards everything is healed and the books are checked: every
- *  answered order stands with the seat that was told, no seat has two owners, replicas are the same to the byte. */
+/**
+ * Runs a sale while nodes die, links fail and clocks go wrong, then heals all faults. Every acknowledged order must have the seat
+ * that was reported, no seat may have two owners, and replicas must be byte-identical.
+ */
 import { pb } from '../../src/proto/index.js';
 import { Cluster, type ClusterOptions, type SimNode } from './cluster.js';
 import { lineEntry, publish, purchase, RUN } from './sample-commands.js';

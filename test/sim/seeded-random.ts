@@ -1,5 +1,7 @@
-/** All chance of a simulation from one number: sfc32, seeded by splitmix32. `fork` gives a part its own stream, so that a
- *  draw more in one part does not shift the others. */
+/**
+ * The source of all randomness in a simulation: sfc32, seeded by splitmix32. `fork` gives a component its own stream, so that an
+ * extra draw in one component does not affect the others.
+ */
 import type { Random } from '../../src/env/env.js';
 
 export class SeededRandom implements Random {

@@ -1,6 +1,8 @@
-/** SameState, down to the rows: what a node would serve of a bucket is what every other one would, its own checks of it
- *  included. The sum that a replica keeps follows what it changes: a row that rotted on the disk does not show there. Reads
- *  what is not in memory from a copy of the disk, so that the replica itself never hears of it. */
+/**
+ * Checks SameState on the rows themselves: every node must serve the same rows for a bucket, after its own integrity checks. A
+ * replica's running digest tracks only its changes, so it misses a row that was corrupted on disk. Rows that are not in memory
+ * are read from a copy of the disk, so that the replica is not affected.
+ */
 
 import { STORE_LIMITS } from '../../src/store/limits.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';

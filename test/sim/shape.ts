@@ -1,4 +1,6 @@
-/** The cluster of a seed: how many nodes, how many of them carry a group, how many must hold a sale; and what that can lose. */
+/**
+ * The shape of a seed's cluster: the number of nodes, the replicas per group, the ack quorum, and the losses that it tolerates.
+ */
 import type { SeededRandom } from './seeded-random.js';
 
 export interface Shape {

@@ -1,5 +1,7 @@
-/** A node's disk in a simulation: the memory disk with latency, torn ends, errors and lies, and a reader of what each synced
- *  batch of the log made durable. What it does is set from outside; its chance is its own. */
+/**
+ * A simulated disk: the memory disk with latency, torn writes, errors and wrong data, and a reader of the log batches that each
+ * sync made durable. Its faults are configured from outside, and it has its own random stream.
+ */
 
 import { readU53, verifyChecksum } from '../../src/store/checksum.js';
 import type { Disk, Engine, Op } from '../../src/store/engine.js';

@@ -1,5 +1,7 @@
-/** One place where a node lives: a disk that stays, and one process after the other on it, each with a clock, a gate and a
- *  transport of its own. Ends a process as a power cut, by its own decision, or gracefully. */
+/**
+ * A simulated machine: a persistent disk and a succession of processes, each with its own clock, gate and transport. A process
+ * ends by a power cut, by its own decision, or gracefully.
+ */
 
 import { endProcess } from '../../src/env/end-process.js';
 import type { Env } from '../../src/env/env.js';

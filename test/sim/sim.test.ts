@@ -80,18 +80,18 @@ describe('the plan of a seed', () => {
     for (const plan of plans) expect(kindsOf(plan).size).toBeLessThan(FAULT_KINDS.length);
   });
 
-  it('is told in FAULTS.md, kind by kind, as often as it is drawn (npm run sim -- --menu)', () => {
+  it('is described in FAULTS.md, with the frequency of each kind of fault (npm run sim -- --menu)', () => {
     expect(unlisted()).toEqual([]);
     expect(readFileSync(new URL('FAULTS.md', import.meta.url), 'utf8')).toBe(printMenu());
   });
 
-  it('keeps the same dice for a fault when others are left out', () => {
+  it('keeps the random draws of a fault when other faults are left out', () => {
     const whole = drawPlan(7);
     const [, second] = whole.faults;
     expect(drawPlan(7, { keep: [1] }).faults).toEqual(second === undefined ? [] : [second]);
   });
 
-  it('never damages so many disks that an answered sale could be on damaged ones only', () => {
+  it('never corrupts so many disks that an acknowledged sale could be on corrupt ones only', () => {
     for (const { shape } of plans) {
       const { replicas, ackQuorum } = shape;
       expect(lossBudget(shape)).toBeLessThan(Math.max(1, ackQuorum));

@@ -1,5 +1,7 @@
-/** One seed from its first event to its verdict: a cluster is made, clients work, faults come and go, then all is calm, and
- *  everything must be answered and every replica the same. */
+/**
+ * Runs one seed from its first event to its verdict. Clients use a new cluster while faults come and go. After the faults end,
+ * every request must be answered and all replicas must be equal.
+ */
 
 import type { RailkvClient } from '../../src/client/api.js';
 import { connectOver } from '../../src/client/connect.js';

@@ -1,4 +1,6 @@
-/** What tests of splits share: a line of several trains on sale, buyers that use the SDK and never stop, and the books. */
+/**
+ * The fixture of the split tests: a line with several trains on sale, buyers that keep buying through the SDK, and a final audit.
+ */
 
 import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';

@@ -1,5 +1,8 @@
-/** Time that passes only when the simulator says so: one queue of callbacks in the order (time, when set). Each node has a
- *  clock of its own on it, which may be wrong, and whose callbacks wait while the process stands still and die with it. */
+/**
+ * Virtual time, which advances only when the simulator runs its queue of callbacks, ordered by time and then by insertion. Each
+ * node has its own clock on the queue, which may be wrong. Its callbacks wait while the process is paused, and are dropped when
+ * it dies.
+ */
 import type { Clock, Timer } from '../../src/env/env.js';
 import { Gate } from './gate.js';
 import { drainMicrotasks } from './microtasks.js';

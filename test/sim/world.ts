@@ -1,5 +1,7 @@
-/** What a simulation shows to those who watch it: everything that happens, in order, and the parts that live. Workloads call
- *  through it, checkers judge by it; neither may change what the simulated nodes do, except as a client can. */
+/**
+ * The view of a simulation that workloads and checkers get: all events in order, and the live components. Neither may affect the
+ * simulated nodes, except as a client can.
+ */
 import type { RailkvClient } from '../../src/client/api.js';
 import type { KeyRange } from '../../src/proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../src/raft/ids.js';

@@ -1,5 +1,7 @@
-/** Runs dialogues of the consensus core and shows where what they print differs from what their files say.
- *  `npm run transcript -- --help` tells how. */
+/**
+ * Runs transcripts of the consensus core, and shows where their output differs from their files. `npm run transcript -- --help`
+ * lists the options.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { developmentCommand } from '../command-line.js';

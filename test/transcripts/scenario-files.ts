@@ -1,4 +1,4 @@
-/** Where the dialogues of this project are. Compiled or not, they are read from the source folder. */
+/** Locates this project's transcripts. They are read from the source folder, even by compiled code. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

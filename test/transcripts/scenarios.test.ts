@@ -1,5 +1,7 @@
-/** Every dialogue of scenarios/ says what it said before, word for word. `npm run transcript -- --rewrite` records anew;
- *  the difference is then to be read like a change of code. */
+/**
+ * Checks that every transcript in scenarios/ prints exactly its recorded output. `npm run transcript -- --rewrite` records it
+ * again, and the diff should then be reviewed like a code change.
+ */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -9,8 +11,8 @@ import { runTranscript } from './transcript.js';
 
 const files = scenarioFiles();
 
-describe('the dialogues of the consensus core', () => {
-  it('are there', () => {
+describe('the transcripts of the consensus core', () => {
+  it('exist', () => {
     expect(files.length).toBeGreaterThanOrEqual(20);
   });
 

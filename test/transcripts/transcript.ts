@@ -1,4 +1,4 @@
-/** Runs a dialogue and compares what it prints with what its file says. */
+/** Runs a transcript and compares its output with its file. */
 import type { Dialect } from './interpreter/dialect.js';
 import { Interpreter } from './interpreter/interpreter.js';
 import { type Directive, parseScript, renderScript } from './interpreter/script.js';

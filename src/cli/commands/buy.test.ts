@@ -19,7 +19,7 @@ const G1 = [
 ];
 
 describe('buy', () => {
-  it('finds the run by itself and prints coach, seat and the order reference', async () => {
+  it('looks up the run and prints coach, seat and the order reference', async () => {
     const asked: unknown[] = [];
     const ran = await runWith(['buy', ...G1, '--passenger', 'P1:window'], {
       tickets: {
@@ -79,7 +79,7 @@ describe('buy', () => {
     );
   });
 
-  it('holds with --hold, for ten minutes unless told otherwise', async () => {
+  it('holds with --hold, for ten minutes by default', async () => {
     const holds: number[] = [];
     const apis = {
       tickets: {
@@ -117,7 +117,7 @@ describe('buy', () => {
     expect(asked).toEqual(['alice', 'alice']);
   });
 
-  it('tells how to settle a purchase whose outcome is unknown', async () => {
+  it('explains how to resolve a purchase whose outcome is unknown', async () => {
     const metadata = { requestId: 'r7', reference: 'jinghu/G1/2026-12-01/r7' };
     const ran = await runWith(['buy', ...G1, '--passenger', 'P1'], {
       tickets: {

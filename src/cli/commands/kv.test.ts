@@ -123,7 +123,7 @@ describe('kv', () => {
     expect((await runWith(['kv', 'decr', 'seats', '--by', '0'])).code).toBe(EXIT.usage);
   });
 
-  it('tells how to settle a write whose outcome is unknown', async () => {
+  it('explains how to resolve a write whose outcome is unknown', async () => {
     const metadata = { key: "it's", requestId: 'r1' };
     const put = () => Promise.reject(new RailkvError('UNKNOWN', 'no answer', { metadata }));
     const ran = await runWith(['kv', 'put', "it's", 'x'], { kv: { put } });

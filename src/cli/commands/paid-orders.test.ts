@@ -107,7 +107,7 @@ describe('with an order service', () => {
     );
   });
 
-  it('buy pays at once, and the same request id is the same order', async () => {
+  it('buy pays immediately, and the same request id gives the same order', async () => {
     const keys: unknown[] = [];
     const place = ({ key }: { readonly key?: string }) => {
       keys.push(key);
@@ -187,7 +187,7 @@ describe('pay', () => {
     expect(ran.stderr).toContain(`railkv order ${REF}\n`);
   });
 
-  it('charges nobody twice', async () => {
+  it('never charges a buyer twice', async () => {
     const pay = () => Promise.resolve({ payment: 'p1', url, amount: 55_300, currency: 'CNY', state: 'paid' });
     const ran = await runWith(['pay', REF], payable({ pay }));
     expect([ran.code, cards]).toEqual([EXIT.ok, []]);
@@ -347,7 +347,7 @@ it('order shows each change, its time, and whether the buyer was notified', asyn
   );
 });
 
-it('orders lists what somebody ordered, and what cannot be read now', async () => {
+it('orders lists a buyer’s orders, including those that cannot be read now', async () => {
   const list = () =>
     Promise.resolve({ orders: [SOLD, placed()], unanswered: ['huning/G7001/2026-12-01/x'], next: 7 });
   const ran = await runWith(['orders'], { orders: { list } });

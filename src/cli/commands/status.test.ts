@@ -213,7 +213,7 @@ describe('railkv status with rejected credentials', () => {
 });
 
 describe('railkv status', () => {
-  it('says that maintenance is on and how many operators are under way', async () => {
+  it('shows that maintenance is on and how many operators are in progress', async () => {
     const maintenance = { on: true, reason: 'rack 7', caller: 'olga' };
     const ran = await runWith(
       ['status'],

@@ -17,7 +17,7 @@ describe('a printed error', () => {
     );
   });
 
-  it('tells how long to wait when the node said so', () => {
+  it('shows the retry delay if the node sent one', () => {
     const error = new RailkvError('SERVER_BUSY', 'the queue is full', { retryAfterMs: 250 });
     expect(renderError(errorReportOf(error, true), plain)).toContain('retry in 250 ms');
   });

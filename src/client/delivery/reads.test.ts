@@ -115,7 +115,7 @@ describe('a session read', () => {
       epoch: cut,
     };
     await run(Promise.all([railkv.kv.put('a', 'v'), railkv.kv.put('m', 'w')]));
-    // Both moved away from where they are asked, and whoever is asked for them has not heard of the split.
+    // Both ranges have moved off the node that the client asks, and the node that it asks for routes does not know of the split.
     cluster.groups.delete(9);
     cluster.group(1).route = whole;
     cluster.answer(KV.get, ({ routed }) => {

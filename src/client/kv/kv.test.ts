@@ -47,7 +47,7 @@ test('a scan keeps to its bounds and its limit', async () => {
   expect(await run(collect(railkv.kv.scan({ from: 'c', to: 'h' })))).toEqual(['c']);
 });
 
-test('values are copies: they do not keep the message they came in', async () => {
+test('values are copied, so they do not keep their message in memory', async () => {
   const { railkv, run } = await withPairs(['a']);
   const first = railkv.kv.scan()[Symbol.asyncIterator]();
   const { value } = await run(first.next());

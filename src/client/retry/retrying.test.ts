@@ -21,7 +21,7 @@ interface Outcome {
 interface Wishes {
   readonly timeoutMs?: number;
   readonly addresses?: readonly string[];
-  /** Of an attempt. */
+  /** The duration of one attempt. */
   readonly takesMs?: number;
   readonly budgetSpent?: boolean;
   /** Until a destination is found. */

@@ -5,7 +5,7 @@ import { addressOf, type FakeCluster, NODES } from '../testing/fake-cluster.js';
 import { PURCHASE, type TestClient, testClient } from '../testing/test-client.js';
 
 const NEWCOMERS = ['n4', 'n5', 'n6'];
-/** A DNS name: whoever is behind it answers. */
+/** A DNS name. The node that it currently resolves to responds. */
 const NAME = 'railkv.test:7201';
 
 async function onLine(options: Parameters<typeof testClient>[0] = {}): Promise<TestClient> {
@@ -33,7 +33,7 @@ const allDown = (cluster: FakeCluster): void => {
 };
 
 describe('an idle client', () => {
-  test('still finds the cluster once every node that it was told of was replaced', async () => {
+  test('still finds the cluster after every seed node was replaced', async () => {
     const { clock, cluster, railkv, run } = await onLine();
     moveTo(cluster, NEWCOMERS, 7);
     await clock.advance(40_000);

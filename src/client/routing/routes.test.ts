@@ -66,7 +66,7 @@ describe('routes', () => {
     const { cluster, railkv, run } = await testClient();
     lines(cluster, 3_500);
     const seen: number[] = [];
-    // Whoever is behind has no more lines than the first page's, and says so; only who asked it first may believe it.
+    // A lagging node reports no lines beyond the first page. The client may trust that only if it asked that node first.
     answerInPages(cluster, {
       revision: (address) => (seen.length === 0 || address === addressOf('n1') ? 7 : 4),
       served: (page) => {

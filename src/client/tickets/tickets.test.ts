@@ -208,7 +208,7 @@ describe('buying', () => {
     expect(cluster.commands).toEqual([]);
   });
 
-  test('a train that does not run says so', async () => {
+  test('reports a train that does not run', async () => {
     const { cluster, railkv, run } = await onLines();
     cluster.answer(TICKETS.queryLine, () => ({ offers: [] }));
     const bought = railkv.tickets.buy({

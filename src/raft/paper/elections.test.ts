@@ -25,7 +25,7 @@ test('5.2: it stays one while it hears from a leader', () => {
   expect(solo.node.term).toBe(1);
 });
 
-test('5.2: a leader sends heartbeats to all, so that nobody campaigns', () => {
+test('5.2: a leader sends heartbeats to all, so that no follower campaigns', () => {
   const solo = plain([1, 2, 3, 4, 5], { heartbeatTick: 2 });
   solo.lead([2, 3]);
   solo.tick();
@@ -35,7 +35,7 @@ test('5.2: a leader sends heartbeats to all, so that nobody campaigns', () => {
 });
 
 describe('5.2: a server that hears nothing for an election timeout starts an election', () => {
-  test('a follower raises its term, votes for itself, and asks all others at once', () => {
+  test('a follower raises its term, votes for itself, and asks all others in parallel', () => {
     const solo = plain([1, 2, 3, 4, 5]);
     solo.tick(20);
     expect(solo.node.role).toBe('candidate');
@@ -155,7 +155,7 @@ describe('5.2: election timeouts are random, so that split votes are rare', () =
     const solo = plain([1, 2, 3], { random: () => seed.next() });
     const seen = new Set<number>();
     for (let i = 0; i < 400; i++) {
-      // A candidate draws anew for each election.
+      // A candidate draws a new timeout for each election.
       let ticks = 0;
       const { term } = solo.node;
       while (solo.node.term === term) {

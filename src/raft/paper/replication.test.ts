@@ -221,7 +221,7 @@ test('5.3: a leader never overwrites or deletes entries of its own log', () => {
   solo.propose('b');
   solo.settle();
   const before = termsOf(solo);
-  // A refusal, a stale ack, an append of its own term that somebody made up: whatever it hears.
+  // The message does not matter: a rejection, a stale ack, or a forged append of its own term.
   solo.step('appResp', 2, { index: 4, reject: true, rejectHint: 1, logTerm: 1 });
   solo.step('appResp', 3, { index: 1 });
   solo.step('app', 2, { index: 1, logTerm: 1, entries: [entryOf(2, 2, 'forged')] });

@@ -349,7 +349,7 @@ describe('the listener', () => {
     const stream = openStream(client);
     stream.send(1);
     await until(() => calls.length === 1);
-    for (const end of ends) end.unpipe().pause(); // nothing passes any more, and nobody says so
+    for (const end of ends) end.unpipe().pause(); // all traffic stops, and neither end is notified
     await until(() => server?.server.figures().connections === 0);
     expect(server.server.figures().streams).toBe(0);
     for (const end of ends) end.destroy();

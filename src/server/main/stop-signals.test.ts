@@ -50,7 +50,7 @@ describe('signals to stop', () => {
     signals = listenForStop(1_000, true);
     send('SIGINT');
     signals.release();
-    expect(send('SIGINT')).toBe(true); // somebody listens: the system does not end the process
+    expect(send('SIGINT')).toBe(true); // a listener is registered, so the signal does not end the process
   });
 
   it('exclude SIGUSR1 and SIGUSR2, which neither end the process nor open the debugger', () => {

@@ -62,7 +62,7 @@ function clusterOf(clusterId: string, closed: string[] = [], host = '127.0.0.1')
   } as unknown as RailkvClient;
 }
 
-/** Services that note what they are asked and told. */
+/** Fake services that record the calls that they receive. */
 function recording(notes: string[]): ServiceFactories {
   const part = <T>(name: string, more: object): T =>
     ({

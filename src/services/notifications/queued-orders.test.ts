@@ -111,7 +111,7 @@ describe('an order whose messages go through a queue', () => {
     webhook.answer = async () => (sent.length < 3 ? { why: 'it answered 503' } : undefined);
     startTeller();
     ledger.sell('alice', orderOf('o1', [change('sold')]));
-    await clock.advance(8 * MINUTE); // at once, after 5 seconds, after 5 minutes
+    await clock.advance(8 * MINUTE); // immediately, after 5 seconds, after 5 minutes
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
   });
 

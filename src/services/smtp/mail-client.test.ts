@@ -7,7 +7,7 @@ afterEach(() => {
   for (const each of open.splice(0)) each.close();
 });
 
-/** A mail server on this machine that knows nobody called `nobody`. */
+/** A local mail server that rejects the recipient `nobody`. */
 async function mailServer() {
   const mails: string[] = [];
   const server = new SMTPServer({

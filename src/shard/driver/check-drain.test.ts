@@ -100,7 +100,7 @@ describe('draining', () => {
     expect(voters(sim.picture.group(1)).sort()).toEqual(['n1', 'n2']);
   });
 
-  it('waits for a node that is full for now rather than put two copies into one zone', () => {
+  it('waits for a temporarily full node rather than put two replicas into one zone', () => {
     const nodes = ['a1', 'b1', 'c1', 'a2', 'c2'].map((name) => simNode(name, { zone: name[0] ?? '' }));
     const sim = clusterOf(nodes, crowd(1, ['a1', 'b1', 'c1']));
     sim.putNode(simNode('c1', { zone: 'c', state: 'decommissioning' }));

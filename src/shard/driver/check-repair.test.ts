@@ -14,7 +14,7 @@ describe('repair', () => {
     expect(counts(sim, 'copies')[2]).toBe(0);
   });
 
-  it('replaces at once what was on a node that a recovery declared lost, and brings nothing there', () => {
+  it('immediately replaces the replicas of a node that a recovery declared lost, and places none there', () => {
     const sim = clusterOf(five, crowd(2, ['n1', 'n2', 'n3']));
     sim.putNode(simNode('n3', { health: 'disconnected', lost: true }));
     sim.putNode(simNode('n4', { lost: true }));
@@ -31,16 +31,19 @@ describe('repair', () => {
   it.each([
     ['replaces', ['n1', 'n2', 'n3']],
     ['is one more than', ['n1', 'n2']],
-  ])('takes away its own new copy that was damaged before it voted, where that %s what there is', (_, on) => {
-    const sim = clusterOf(five.slice(0, 4), []);
-    sim.putNode(simNode('n3', { health: 'down' }));
-    const { members, ...group } = simGroup(1, on, { wanted: 3, placementLearners: ['n4'] });
-    const broken = { node: 'n4', replica: 4, learner: true, damaged: true, caughtUp: false };
-    sim.putGroup({ ...group, members: [...members, broken] });
-    expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
-    sim.settle(20);
-    expect(voters(sim.picture.group(1))).toEqual(['n1', 'n2', 'n4']);
-  });
+  ])(
+    'removes its own new replica that was corrupted before it voted, when it %s the existing ones',
+    (_, on) => {
+      const sim = clusterOf(five.slice(0, 4), []);
+      sim.putNode(simNode('n3', { health: 'down' }));
+      const { members, ...group } = simGroup(1, on, { wanted: 3, placementLearners: ['n4'] });
+      const broken = { node: 'n4', replica: 4, learner: true, damaged: true, caughtUp: false };
+      sim.putGroup({ ...group, members: [...members, broken] });
+      expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
+      sim.settle(20);
+      expect(voters(sim.picture.group(1))).toEqual(['n1', 'n2', 'n4']);
+    },
+  );
 
   it('does not advise starting a running node whose replica is corrupt', () => {
     const sim = clusterOf(five, []);
@@ -85,7 +88,7 @@ describe('repair', () => {
     expect(sim.picture.group(1)?.members.some(({ damaged }) => damaged)).toBe(false);
   });
 
-  it('goes on with a learner that an ended operator left, or takes it away', () => {
+  it('reuses or removes a learner that a finished operator left behind', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
     const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: false };
     const left = { ...group, members: [...group.members, learner], placementLearners: ['n4'] };
@@ -154,7 +157,7 @@ describe('repair', () => {
     expect(other.decide()).toEqual([]);
   });
 
-  it('gives a recovered group its ack quorum back as soon as so many copies are caught up, then the other copies', () => {
+  it('restores a recovered group’s ack quorum as soon as enough replicas have caught up, then adds the others', () => {
     const sim = clusterOf(five, [simGroup(1, ['n1'], { wanted: 3, ackQuorum: 1, keptAckQuorum: 2 })]);
     const kinds: string[] = [];
     for (let turn = 0; turn < 4; turn += 1) {
@@ -166,7 +169,7 @@ describe('repair', () => {
     expect(voters(sim.picture.group(1))).toHaveLength(3);
   });
 
-  it('waits with the ack quorum of a recovered group for copies that lag, and for a leader', () => {
+  it('does not raise the ack quorum of a recovered group while replicas lag or there is no leader', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1, keptAckQuorum: 3 });
     const lagging = group.members.map((member) => ({ ...member, caughtUp: member.node !== 'n3' }));
     expect(clusterOf(five, [{ ...group, members: lagging }]).decide()).toEqual([]);

@@ -14,7 +14,7 @@ function simOf(names: readonly string[], zones: (name: string) => string = () =>
 }
 
 describe('the quorum impact of removing a node', () => {
-  it('says that a drained node of three can be stopped and selling goes on', () => {
+  it('says that a drained node of three can be stopped without stopping sales', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
     sim.putGroup(simGroup(2, ['n2', 'n1', 'n3']));
@@ -36,7 +36,7 @@ describe('the quorum impact of removing a node', () => {
     expect(sums.text?.[1]).toContain('1 of the 2 groups that it hosts cannot sell');
   });
 
-  it('says when a sale can go on but nobody could be elected', () => {
+  it('says when sales can continue but no leader could be elected', () => {
     const sim = simOf(['n1', 'n2', 'n3', 'n4', 'n5']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3', 'n4', 'n5'], { ackQuorum: 2 }));
     const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n5', 'drained');
@@ -47,7 +47,7 @@ describe('the quorum impact of removing a node', () => {
     expect(worse.groups?.[0]?.text).toContain('no leader can be elected (that needs 4 voters)');
   });
 
-  it('counts fewer copies of group 0 where fewer nodes stay', () => {
+  it('expects fewer replicas of group 0 if fewer nodes remain', () => {
     const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const sim = simOf(names);
     sim.putGroup(simGroup(0, names));
@@ -64,7 +64,7 @@ describe('the quorum impact of removing a node', () => {
     expect(more.groups).toMatchObject([{ group: 1 }, { group: 0, targetNodeId: 'n6', wantedAfter: 0 }]);
   });
 
-  it('counts copies of a decommissioned node that have nowhere to go', () => {
+  it('counts the replicas of a decommissioned node that no other node can take', () => {
     const sim = simOf(['n1', 'n2', 'n3']);
     sim.putGroup(simGroup(1, ['n1', 'n2', 'n3']));
     const sums = quorumImpact(sim.picture, DEFAULT_SETTINGS, 'n1', 'decommissioned');
@@ -149,7 +149,7 @@ describe('explaining a group', () => {
     expect(texts.filter((text) => / 1 (leaders|replicas)\b/.test(text))).toEqual([]);
   });
 
-  it('gets the reason when a copy is lost and no other node can take one', () => {
+  it('gets the reason when a replica is lost and no other node can take one', () => {
     const cluster = driven();
     cluster.silent.add('n4');
     cluster.silent.add('n1');

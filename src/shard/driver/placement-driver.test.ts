@@ -102,7 +102,7 @@ describe('the driver', () => {
     expect(copies(driven, 'n2')).toBeGreaterThan(0);
   });
 
-  it('goes on counting a node’s silence where the last leader of group 0 stopped', () => {
+  it('continues a node’s downtime count from where the previous leader of group 0 stopped', () => {
     driven.silent.add('n2');
     driven.run(20 * 60);
     driven.driver.reset();
@@ -261,7 +261,7 @@ describe('the driver', () => {
     expect(after.find((replica) => replica.replica === group?.replicas[1]?.replica)).toBeUndefined();
   });
 
-  it('tells the leader of a cancelled operator, and takes away the learner that it left', () => {
+  it('notifies the leader of a cancelled operator, and removes the learner that it left', () => {
     driven.stuck.add('n5');
     join(driven, 'n5', 'b');
     driven.run(8);

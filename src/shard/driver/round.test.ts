@@ -66,7 +66,7 @@ describe('balance', () => {
     expect(voters(sim.picture.group(2))).toEqual(['n2']);
   });
 
-  it('goes on no faster than nodes may receive', () => {
+  it('proceeds no faster than nodes may receive replicas', () => {
     const sim = clusterOf(
       ['n1', 'n2', 'n3', 'n4'].map((name) => simNode(name)),
       crowd(40, ['n1', 'n2', 'n3']),

@@ -40,7 +40,7 @@ describe('the scheduler at test scale', () => {
     );
   });
 
-  it('brings 411 groups on three nodes to within one or 5 percent of even on five, copies and leaders alike', () => {
+  it('balances the replicas and leaders of 411 groups from three nodes over five, to within one or 5 percent', () => {
     const { sim } = bring(fewNodesJoin(3, 5, 411));
     const nodes = sim.picture.nodes();
     for (const { copies, leads } of nodes) {

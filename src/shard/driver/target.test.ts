@@ -4,7 +4,7 @@ import { SimCluster, simNode } from '../testing/sim-cluster.js';
 import type { ViewNode } from './scheduler-view.js';
 import { chooseTarget } from './target.js';
 
-/** Where a copy goes beside those on n1 and n2. */
+/** The node chosen for a new replica, given replicas on n1 and n2. */
 function target(...nodes: readonly ViewNode[]) {
   const sim = new SimCluster();
   for (const node of [simNode('n1', { zone: 'a' }), simNode('n2', { zone: 'b' }), ...nodes])
@@ -14,7 +14,7 @@ function target(...nodes: readonly ViewNode[]) {
 
 const inZoneA = simNode('n4', { zone: 'a' });
 
-describe('a new copy', () => {
+describe('a new replica', () => {
   it.each([
     ['is drained', { state: 'draining' }],
     ['is decommissioned', { state: 'decommissioning' }],

@@ -41,7 +41,7 @@ describe('a database is refused, with nothing changed, and opens whole afterward
     ['its manifest', /^MANIFEST/],
     ['the name of its manifest', /^CURRENT$/],
     ['its lock', /^LOCK$/],
-  ])('while a folder stands in the place of %s', async (_what, name) => {
+  ])('while a folder is in the place of %s', async (_what, name) => {
     const path = fileLike(name);
     const aside = join(directory, 'aside');
     renameSync(path, aside);

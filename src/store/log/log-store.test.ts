@@ -145,7 +145,7 @@ describe('the log', () => {
     held.splice(0).forEach(({ complete }) => void complete());
     await turn();
     expect(done).toBe(1);
-    expect(held.map(({ operation }) => operation.kind)).toEqual(['fileWrite']); // nothing waits: the slot learns of it at once
+    expect(held.map(({ operation }) => operation.kind)).toEqual(['fileWrite']); // no batch is waiting, so the slot is written immediately
     submit(3);
     await turn();
     const [slot, batch] = held.splice(0);
@@ -171,7 +171,7 @@ describe('the log', () => {
     expect(log.entries(499, 501, 1)).toHaveLength(1);
   });
 
-  test('an overwrite of an entry that is not in memory goes on with its chain', async () => {
+  test('overwriting an entry that is not in memory continues its hash chain', async () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     await newGroup(store, metaOf(2, 'jinghu'));
@@ -283,7 +283,7 @@ describe('the log', () => {
         for (let i = 0; i < 50; i += 1) await Promise.resolve();
       }
       expect(env.fatals).toHaveLength(1);
-      // The slot that follows a batch may fail after that batch was told of; nothing after it is.
+      // The slot write that follows a batch may fail after that batch was acknowledged. No later batch is acknowledged.
       expect(done).toBe(0);
     },
   );
@@ -342,7 +342,7 @@ describe('the head and the slots', () => {
     }
   });
 
-  test('one torn slot is no damage, two are', async () => {
+  test('one torn slot is tolerated, and two mean corruption', async () => {
     const disk = await filled();
     disk.flipFileBit('slots', 100);
     await (await openNode(disk)).close();

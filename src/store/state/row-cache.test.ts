@@ -72,7 +72,7 @@ describe('the cache of a node', () => {
     expect([evicted, cache.bytes]).toEqual([[], 0]);
   });
 
-  it('reports an eviction that fails to the owner of the item, and goes on', () => {
+  it('reports a failed eviction to the owner of the item, and continues', () => {
     const { cache, evicted, add, owner } = setUp(0);
     const faults: unknown[] = [];
     cache.owner((error) => faults.push(error)).add({ weigh: () => 1, evict: () => JSON.parse('') });

@@ -10,7 +10,7 @@ export interface ApplyContext {
   readonly group: GroupId;
   readonly index: LogIndex;
   readonly term: Term;
-  /** Whether somebody here waits for the answers, else only their number counts; absent: yes. It changes no row. */
+  /** Whether a caller on this node needs the answers, and not only their number (default: true). No row depends on it. */
   readonly needsAnswers?: boolean;
   /** True if `doDeferredWork` will be called soon, so that `apply` may defer work that the answers do not depend on. */
   readonly defersWork?: boolean;

@@ -19,7 +19,7 @@ export class PowerCut {
           operation.kind === 'write' || operation.kind === 'fileWrite' || operation.kind === 'clear';
         if (isWrite) this.writes += 1;
         if (isWrite && this.writes === at) {
-          this.cut = true; // the write is under way and never completes
+          this.cut = true; // the write is in progress and never completes
           return;
         }
         PROMPT_HOOKS.schedule(operation, complete);

@@ -247,7 +247,7 @@ describe('a request id', () => {
     expect(again).toEqual({ ...first, repeated: true });
   });
 
-  it('is kept for as long as its latest copy may come', () => {
+  it('is kept for as long as its latest duplicate may arrive', () => {
     const replica = onSale();
     replica.one(T0, setSale(false, { requestId: 'x', notAfterMs: T0 + MINUTE }));
     replica.one(T0, setSale(false, { requestId: 'x', notAfterMs: T0 + 9 * MINUTE }));
@@ -337,7 +337,7 @@ describe('GetOutcome', () => {
 });
 
 describe('an entry', () => {
-  it('answers malformed commands and goes on with the others', () => {
+  it('answers malformed commands and continues with the others', () => {
     const replica = onSale();
     const commands = [
       { caller: 'ann', epoch: { rangeVersion: 1 }, command: new Uint8Array([0xff, 0xff, 0xff]) },

@@ -1,5 +1,7 @@
-/** A group's time that is ahead of every clock comes back with the first command that it stands in the way of: no id runs twice
- *  for it, what has ended stays ended, and no hold lasts longer than it was given. */
+/**
+ * Tests that a group time that is ahead of every clock is set back by the first command that it would block. No request id runs
+ * twice as a result, ended orders stay ended, and no hold outlasts its duration.
+ */
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../proto/index.js';
 import { trainKey } from '../../proto/keys.js';
@@ -27,7 +29,7 @@ const one = (replica: Replica, timeMs: number, command: pb.Command.$Properties):
 /** An entry without commands, as a leader writes it when a hold falls due. */
 const due = (replica: Replica, timeMs: number): unknown => replica.apply(replica.machine.expireEntry(timeMs));
 
-/** Of a sender whose clock shows `timeMs`. */
+/** The request fields of a sender whose clock shows `timeMs`. */
 const sentAt = (timeMs: number, requestId?: string): { notAfterMs: number; requestId?: string } => ({
   notAfterMs: timeMs + MINUTE,
   ...(requestId !== undefined && { requestId }),
@@ -105,7 +107,7 @@ describe('no id runs twice because the time was set back', () => {
     return replica;
   }
 
-  it('a late copy is refused, and what was refused so can be sent again with a later notAfter', () => {
+  it('a late duplicate is refused, and a request refused that way can be resent with a later notAfter', () => {
     const replica = forgotten();
     const [late] = agreed(replica, RIGHT, { command: count(RIGHT, 'x') });
     expect(late).toMatchObject({ unrecorded: true, refusal: { reason: 'REQUEST_EXPIRED' } });
@@ -133,7 +135,7 @@ describe('no id runs twice because the time was set back', () => {
       const command = follow(kind, 'held', sentAt(timeMs, kind));
       return reasonOf(agreed(replica, RIGHT, { command, maybeDone: true })[0]);
     };
-    expect(send('confirm', RIGHT)).toBe('REQUEST_EXPIRED'); // a copy
+    expect(send('confirm', RIGHT)).toBe('REQUEST_EXPIRED'); // a duplicate
     expect(send('confirm', later)).toBe('done');
     expect(send('refund', later)).toBe('done');
   });
@@ -163,7 +165,7 @@ describe('no id runs twice because the time was set back', () => {
     expect(left(replica)).toBe('9');
   });
 
-  it('an order that had ended is not bought again by a copy that came long after its purchase', () => {
+  it('an order that had ended is not bought again by a duplicate that arrived long after its purchase', () => {
     const replica = onSale();
     const later = T0 + 60 * MINUTE;
     one(replica, T0, buy('p', T0));
@@ -215,7 +217,7 @@ describe('holds of a group whose time was set back', () => {
     expect(replica.machine.nextDeadlineMs()).toBeUndefined();
   });
 
-  it('can be confirmed at once', () => {
+  it('can be confirmed immediately', () => {
     const replica = onSale();
     one(replica, WRONG, buy('ahead', WRONG, 10 * MINUTE));
     expect(one(replica, RIGHT, follow('confirm', 'ahead', sentAt(RIGHT)))).toBe('done');

@@ -1,4 +1,4 @@
-/** The railkv command as a person runs it: a process, what it printed, and how it ended. */
+/** Runs the railkv command as a process, and returns its output and exit status. */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { projectRoot } from '../project-root.js';

@@ -1,4 +1,4 @@
-/** Copies of a stopped node's directory, each with one byte flipped, and what an audit makes of them. */
+/** Makes copies of a stopped node's directory, each with one byte flipped, and audits them. */
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { audit } from '../../../src/store/audit.js';

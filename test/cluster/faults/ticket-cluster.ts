@@ -1,4 +1,4 @@
-/** Three nodes with a few trains on sale, in a directory that is gone afterwards: what most of these tests start from. */
+/** The fixture of most of these tests: three nodes with a few trains on sale, in a temporary directory. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,11 @@
-/** Operations of a cluster's life, with real processes, under a steady sale, and an audit at the end: `npm run operations -- --help`
- *  tells how. First the closed-loop peak of the sale is measured, then at least half of that (or --rate) is sent at times fixed
- *  in advance. Exits 0 only when the audit finds nothing and every claim of the scenario holds. `all` plays one scenario after
- *  the other, each as a process of its own, and ends with a table; what each printed is in a directory. */
+/**
+ * Runs operational scenarios on real processes under a steady sale, with an audit at the end. `npm run operations -- --help`
+ * lists the options.
+ *
+ * It first measures the closed-loop peak rate, and then sends at least half of that (or --rate) on a fixed schedule. It exits
+ * with 0 only if the audit finds nothing and every claim of the scenario holds. `all` runs each scenario in its own process,
+ * saves the output in a directory, and prints a summary table.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,8 @@
-/** A network of its own for each node: namespaces joined by a bridge, all inside a namespace of this process, so that the
- *  machine's own network is left alone. Links are cut by sending frames to an address that nobody has: they are lost without
- *  a word, one way if need be, as on a real network. Needs root and iproute2. */
+/**
+ * Gives each node its own network namespace. The namespaces are joined by a bridge inside a namespace of this process, so that
+ * the machine's own network is untouched. A link is cut, in one or both directions, by sending its frames to an unused address,
+ * so they are lost silently as on a real network. Needs root and iproute2.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
 

@@ -1,5 +1,7 @@
-/** A cluster as an operator has it: real processes with host and zone labels, a day of a timetable on sale, the railkv
- *  command, and what routes and nodes say of where everything is. */
+/**
+ * A cluster as an administrator sees it: real processes with host and zone labels, one day of a timetable on sale, the railkv
+ * command, and the placement that routes and nodes report.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

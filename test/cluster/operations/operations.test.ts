@@ -1,5 +1,7 @@
-/** Two operations in a short form, as the command runs them: leaders handed about and copies moved, and a node that dies for
- *  good and is replaced, while trains are sold. */
+/**
+ * Runs two scenarios in a short form during a sale: transferring leaders and moving replicas, and replacing a permanently lost
+ * node.
+ */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -14,7 +16,7 @@ async function operations(...args: string[]): Promise<Said> {
   return said;
 }
 
-describe('operations under sale', () => {
+describe('operations during a sale', () => {
   it.each(['move', 'dead-node'])('%s: no purchase fails, and the audit finds nothing', async (name) => {
     const said = await operations('--scenario', name, '--minutes', '0.1', '--rate', '40');
     expect(said.out).toMatch(/audit: nothing sold twice, nothing lost/);
@@ -22,7 +24,7 @@ describe('operations under sale', () => {
     expect(said.code).toBe(0);
   });
 
-  it('says which scenarios there are', async () => {
+  it('lists the scenarios', async () => {
     const said = await operations('--scenario', 'nonsense');
     expect(said.err).toMatch(/'nonsense' is invalid\. Allowed choices are join, decommission,/);
     expect(said.code).toBe(2);

@@ -16,14 +16,14 @@ function ledBy(counts: Readonly<Record<string, number>>, placement: string): Pic
   };
 }
 
-describe('what scenarios call even', () => {
+describe('the balance check of the scenarios', () => {
   it('counts the leader of placement, as placement itself does', () => {
     const lines = { n1: 4, n2: 5, n3: 6, n4: 5, n5: 5 };
     expect(isEven(ledBy(lines, 'n1'), NODES)).toBe(true);
     expect(isEven(ledBy(lines, 'n3'), NODES)).toBe(false);
   });
 
-  it('leaves alone what placement leaves alone, five percent of the most that one has', () => {
+  it('tolerates the same imbalance as placement, five percent of the highest count', () => {
     const lines = { n1: 82, n2: 84, n3: 80, n4: 80, n5: 81 };
     expect(isEven(ledBy(lines, 'n1'), NODES)).toBe(true);
     expect(isEven(ledBy(lines, 'n2'), NODES)).toBe(false);

@@ -1,5 +1,7 @@
-/** What scenarios wait for: that copies and leaders are spread evenly, that every line has all its copies, that the placement
- *  driver has nothing left to do. */
+/**
+ * The conditions that scenarios wait for: replicas and leaders are balanced, every line has all its replicas, and the placement
+ * driver is idle.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tolerated } from '../../../src/shard/driver/could-move.js';
 import { DEFAULT_SETTINGS } from '../../../src/shard/placement-settings.js';

@@ -1,4 +1,4 @@
-/** Every scenario, each as a process of its own, one after another: what it prints goes to a file, its figures into a table. */
+/** Runs every scenario in turn, each in its own process. Its output goes to a file, and its results into a table. */
 import { spawn } from 'node:child_process';
 import {
   closeSync,

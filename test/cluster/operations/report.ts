@@ -1,4 +1,4 @@
-/** What a scenario prints of its sale: phases as a table, seconds as a chart, the longest pauses. Pure. */
+/** Pure functions that format a scenario's sale: phases as a table, seconds as a chart, and the longest pauses. */
 import type { Sample } from './samples.js';
 import {
   answered,

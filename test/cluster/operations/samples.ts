@@ -1,5 +1,7 @@
-/** What a seller process writes down of each request, beside its ledger: when it was due, when it was answered, and how. One
- *  JSON array a line. */
+/**
+ * The timing samples that a seller process writes beside its ledger: when each request was due, when it was answered, and its
+ * result. Each line is one JSON array.
+ */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 
 export type Kind = 'buy' | 'hold' | 'confirm' | 'refund' | 'query';

@@ -1,6 +1,8 @@
-/** A process of sellers for a steady sale. Requests are due at times fixed before the first is sent (an open loop), whatever the
- *  cluster does; each is sent once through the SDK, which retries as any application's would. What was asked and answered
- *  goes to a ledger, how long it took to a file of samples. Orders come as a JSON file, then by messages. */
+/**
+ * A seller process for a steady sale. Requests follow a fixed schedule (an open loop), whatever the cluster does. Each is sent
+ * once through the SDK, which retries as it does for any application. Requests and responses go to a ledger, and their timing to
+ * a file of samples. Instructions arrive as a JSON file, and later as messages.
+ */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {

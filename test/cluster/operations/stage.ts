@@ -1,5 +1,4 @@
-/** What a scenario is played on: its cluster, the sale that runs meanwhile, phases that are timed, and claims that are held
- *  against what happened. */
+/** The context of a scenario: its cluster, the background sale, timed phases, and claims that are checked against the results. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Said } from '../faults/command-line.js';
 import { type Moves, movesBetween, type OperatedCluster, type Picture } from './operated-cluster.js';

@@ -1,5 +1,7 @@
-/** Clients that looked a line's route up once, before it was split, and may look nothing up again: every look-up of placement
- *  is refused from then on, so that all they can learn comes with the refusal of a purchase. Each purchase has to succeed. */
+/**
+ * Clients that looked up a line's route before it was split. All their later look-ups are refused, so they can learn the new
+ * routes only from a refused purchase. Every purchase must still succeed.
+ */
 
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { ClientTransport } from '../../../src/client/client-transport.js';

@@ -1,4 +1,4 @@
-/** The steady sale as whoever runs it sees it: seller processes, their peak, their rate, and the separate audit at the end. */
+/** Controls a steady sale: it starts the seller processes, measures their peak, sets their rate, and runs the final audit. */
 import { type ChildProcess, fork, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -27,7 +27,7 @@ const PLAYED = {
 };
 
 describe('the summary of a scenario', () => {
-  it('counts as during all that was due between the quiet before and the quiet after', () => {
+  it('counts every request that was due between the two quiet phases as "during"', () => {
     const samples = [
       sample(10, 20),
       sample(1_100, 1_900),

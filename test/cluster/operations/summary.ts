@@ -1,4 +1,4 @@
-/** What is left of a scenario once it is over, and many of them as one table. Pure. */
+/** Pure functions that summarise a finished scenario, and format several summaries as one table. */
 import type { Moves } from './operated-cluster.js';
 import { failedCommands, LATE_MS, ms } from './report.js';
 import type { Sample } from './samples.js';

@@ -13,7 +13,7 @@ const sample = (dueMs: number, endMs: number, over: Partial<Sample> = {}): Sampl
 });
 
 describe('a timeline of a steady sale', () => {
-  it('counts latency from when a request was due, and answers when they came', () => {
+  it('counts latency from when a request was due, and responses when they arrived', () => {
     const samples = [sample(0, 10), sample(500, 1_500), sample(900, 1_600, { outcome: 'SOLD_OUT' })];
     const [first, second] = secondsOf({ fromMs: 0, toMs: 2_000 }).map((span) => figuresOf(samples, span));
     expect(first).toMatchObject({ due: 3, answeredPerSecond: 1, slowestMs: 1_000 });
@@ -21,7 +21,7 @@ describe('a timeline of a steady sale', () => {
     expect(second).toMatchObject({ due: 0, answeredPerSecond: 2 });
   });
 
-  it('keeps what failed and what is unknown apart from what was refused for good reason', () => {
+  it('separates failed and unknown requests from legitimate refusals', () => {
     const outcomes = ['UNKNOWN', 'NO_LEADER', 'NO_LEADER', 'SERVER_BUSY', 'SOLD_OUT', 'ok'];
     const figures = figuresOf(
       outcomes.map((outcome) => sample(0, 1, { outcome })),
@@ -34,11 +34,11 @@ describe('a timeline of a steady sale', () => {
     ]);
   });
 
-  it('calls it a pause only while something was due', () => {
+  it('counts a pause only while a request was due', () => {
     expect(longestPause('a', [sample(0, 5), sample(10_000, 10_007)]).lengthMs).toBe(7);
   });
 
-  it('measures a pause from the last answer when something was due by then', () => {
+  it('measures a pause from the last response if a request was due by then', () => {
     const pause = longestPause('a', [sample(0, 100), sample(50, 2_100), sample(90, 2_101)]);
     expect(pause).toEqual({ line: 'a', lengthMs: 2_000, atMs: 100 });
   });

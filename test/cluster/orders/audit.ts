@@ -1,5 +1,7 @@
-/** The audit of orders, a process of its own: every row of every replica, the ledger of the bank, and what buyers received, compared with
- *  each other. What services say of themselves is no evidence here. Exits 1 on any difference. */
+/**
+ * The audit of orders, which runs as a separate process. It compares every row of every replica, the bank's ledger, and the
+ * messages that buyers received. It does not trust the services' own reports. Exits with 1 on any difference.
+ */
 import { connect, formatOrderReference } from '../../../src/client/index.js';
 import { readLedgerFile } from '../../../src/services/payments/sandbox/main/ledger-file.js';
 import type { FoundOrder } from '../sale/replica-rows.js';

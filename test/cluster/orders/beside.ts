@@ -1,4 +1,4 @@
-/** A process beside the nodes: a bank, services, receivers, a queue. It is ended with kill -9 and started again as it was. */
+/** A sidecar process, such as the bank, the services, the receivers or a queue. It can be killed with kill -9 and restarted. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { PARENT_PIPE_ENV } from '../../../src/local-cluster/parent-pipe.js';

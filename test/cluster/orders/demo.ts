@@ -1,5 +1,7 @@
-/** `npm run demo -- orders`: a passenger's whole way on one screen, the same with each service killed in between, then hundreds of
- *  passengers while every process is killed in turn, and an audit of all sides by another process. Exits 0 only when it finds nothing. */
+/**
+ * `npm run demo -- orders`: shows one passenger's order from start to end, then the same with each service killed in between.
+ * Then hundreds of passengers order while every process is killed in turn. Exits with 0 only if a separate audit finds nothing.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

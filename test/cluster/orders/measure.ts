@@ -1,5 +1,7 @@
-/** How many orders a second are paid and told, end to end, and how long after a sale its message arrives at half that rate. Orders as
- *  passengers place them: contact, order, payment page, tickets. */
+/**
+ * Measures how many orders per second are paid and notified end to end, and the delay of a notification at half that rate. Each
+ * order follows a passenger's steps: contact, order, payment page, tickets.
+ */
 import { rmSync } from 'node:fs';
 import { cpuUsOf } from '../../../bench/load/process-usage.js';
 import { readReceived } from './received.js';

@@ -1,5 +1,7 @@
-/** A process of passengers: each places an order, pays at the bank as a person does, waits for the tickets, and perhaps gives them back.
- *  What each saw last is written down. Run by the demonstration with its orders as one JSON argument. */
+/**
+ * A process of passengers. Each places an order, pays at the bank, waits for the tickets, and may refund them. The last state
+ * that each saw is recorded. The demonstration starts it with its instructions as one JSON argument.
+ */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlacedOrder, RailkvClient } from '../../../src/client/index.js';

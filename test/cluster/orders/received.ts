@@ -1,4 +1,7 @@
-/** What buyers received and saw, written down outside of railkv, a JSON line each: a message before whoever sent it is answered. */
+/**
+ * Records what buyers received and saw, outside railkv, as JSON lines. A message is recorded before it is acknowledged to its
+ * sender.
+ */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 
 export interface Received {

@@ -1,5 +1,7 @@
-/** A process that receives: a mail server, and a webhook that checks each signature. It fails now and then, as such do; what it has
- *  accepted is on disk first. Run by the demonstration with its orders as one JSON argument. */
+/**
+ * A process with a mail server and a webhook that checks signatures. It fails occasionally, like a real receiver, and writes each
+ * message to disk before accepting it. The demonstration starts it with its instructions as one JSON argument.
+ */
 import { createServer } from 'node:http';
 import { SMTPServer } from 'smtp-server';
 import { Webhook } from 'standardwebhooks';

@@ -1,4 +1,4 @@
-/** Hundreds or thousands of passengers order, pay and are told, while every process is killed in turn. */
+/** Hundreds or thousands of passengers order, pay and are notified, while every process is killed in turn. */
 import { fork, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,7 @@
-/** A process that sends one mail to each mail server and one POST to each webhook that it is given as JSON, by the clients of the services,
- *  and prints why each did not arrive. Whom it trusts is settled when a process starts: NODE_EXTRA_CA_CERTS. */
+/**
+ * A process that uses the services' clients to send one e-mail to each given mail server and one POST to each given webhook, and
+ * prints the reason for each failure. It is a separate process because NODE_EXTRA_CA_CERTS is read only at startup.
+ */
 import { webhookSend } from '../../../src/services/http/webhook-client.js';
 import { MailClient } from '../../../src/services/smtp/mail-client.js';
 import { WebhookAddresses } from '../../../src/services/webhook-addresses.js';

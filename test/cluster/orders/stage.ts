@@ -1,5 +1,7 @@
-/** Everything that has a part in an order, as real processes: three nodes with the sample timetable, a bank, services, and those who
- *  receive messages. Each may be killed and started again. */
+/**
+ * Runs every part of an order as a real process: three nodes with the sample timetable, a bank, the services and the message
+ * receivers. Each can be killed and restarted.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A passenger's whole way as a person types it: prices, an order, its payment, the message, the money back. */
+/** Runs one passenger's steps as CLI commands: prices, an order, its payment, the notification and the refund. */
 import { EXIT } from '../../../src/proto/exit-codes.js';
 import { railkv } from '../faults/command-line.js';
 import { readReceived } from './received.js';

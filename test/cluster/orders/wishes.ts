@@ -1,4 +1,4 @@
-/** What passengers of the demonstration want, and what they do with their order: the same numbers give the same wishes. */
+/** Generates what each passenger of the demonstration orders and then does with the order. The result is deterministic. */
 import type { Trip } from '../../../src/client/index.js';
 import { seededRandom } from '../../../src/env/seeded-random.js';
 import type { CardName } from '../../../src/services/payments/sandbox/cards.js';

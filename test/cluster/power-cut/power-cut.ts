@@ -1,5 +1,7 @@
-/** Plays a power cut on the directory of a killed node: every file is cut back to the size it had at its last sync. What was
- *  overwritten in place is taken as written; the stores overwrite only files that they sync at once. */
+/**
+ * Simulates a power cut on the directory of a killed node, by truncating every file to its size at its last sync. Data that was
+ * overwritten in place counts as written, because the stores overwrite only files that they sync immediately.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';

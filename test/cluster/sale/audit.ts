@@ -1,6 +1,8 @@
-/** The audit, a process of its own: reads every row from every replica of the sale's lines at one index, compares the replicas
- *  byte for byte, checks the seats, and compares them with the ledgers that buyers kept outside the cluster. What replicas
- *  say of themselves (digests, counts) is not evidence here. Exits 1 on any difference. */
+/**
+ * The audit of a sale, which runs as a separate process. It reads every row of every replica at one index, compares the replicas
+ * byte for byte, checks the seats, and compares them with the ledgers that buyers kept outside the cluster. It does not trust the
+ * replicas' own digests and counts. Exits with 1 on any difference.
+ */
 
 import { connect, type TlsOptions } from '../../../src/client/index.js';
 import { inParallel } from '../../../src/env/in-parallel.js';

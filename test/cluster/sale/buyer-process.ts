@@ -1,5 +1,7 @@
-/** A process of buyers: each carries out its wish of the plan, retrying with the same request id until it is told, and writes
- *  down what it asked and was told. Run by the demonstration with its orders as one JSON argument. */
+/**
+ * A process of buyers. Each makes its planned purchase, retries with the same request id until it gets an answer, and records the
+ * request and the answer. The demonstration starts it with its instructions as one JSON argument.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type Order, type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { LedgerWriter } from './ledger.js';

@@ -1,5 +1,7 @@
-/** The demonstration: a sale in which nodes die, and an audit by another process of what every replica holds. `npm run demo -- --help`
- *  tells how. Exits 0 only when the audit finds nothing and purchases were in flight at every kill or change. */
+/**
+ * The demonstration: a sale in which nodes die, followed by an audit of every replica in another process. Exits with 0 only if
+ * the audit finds nothing and purchases were in flight at every kill or change. `npm run demo -- --help` lists the options.
+ */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
-/** Compares what buyers wrote down with what a replica holds: nothing acknowledged is missing, nothing refused is there, nothing
- *  is there that nobody asked for, and every buyer was told. */
+/**
+ * Compares the buyers' ledgers with a replica. Every acknowledged order must exist, no refused or unrequested order may exist,
+ * and every buyer must have an answer.
+ */
 import type { Fact } from './ledger.js';
 import type { FoundOrder, FoundRun } from './replica-rows.js';
 import { seatLabels } from './seat-audit.js';

@@ -1,5 +1,7 @@
-/** What buyers write down outside the cluster: the evidence that an audit compares the replicas with. One JSON line a fact,
- *  appended when it is known; every line before the answer is acted on. */
+/**
+ * The ledger that buyers keep outside the cluster, as evidence for the audit. Each fact is one JSON line, and is appended before
+ * the buyer acts on it.
+ */
 import { appendFileSync, readFileSync } from 'node:fs';
 
 export interface LedgerTicket {

@@ -1,4 +1,4 @@
-/** How long sales stood still around a kill, from the ledgers alone. */
+/** Computes from the ledgers how long sales paused around a kill. */
 import type { Fact } from './ledger.js';
 
 export interface Pause {

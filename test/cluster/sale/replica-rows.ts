@@ -1,4 +1,4 @@
-/** What an audit makes of one replica's rows, by code of its own: it shares only the row formats with the store. */
+/** Decodes one replica's rows for an audit. It shares only the row formats with the store, and none of its code. */
 import { createHash } from 'node:crypto';
 import type { ReplicaChunk } from '../../../src/client/index.js';
 import { pb } from '../../../src/proto/index.js';

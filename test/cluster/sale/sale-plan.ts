@@ -1,5 +1,7 @@
-/** The trains of the demonstration and who wants to ride them: a dozen trains on four lines, one of them with a hundred times
- *  more buyers than seats. The same numbers give the same plan in every process. */
+/**
+ * Plans the trains and buyers of the demonstration: a dozen trains on four lines, one with a hundred times more buyers than
+ * seats. The same parameters give the same plan in every process.
+ */
 import type { Coach, LineRegistration, RunPlan, StopTime } from '../../../src/client/index.js';
 
 export interface SalePlan {

@@ -1,6 +1,8 @@
-/** Nobody counts what is not durable. AcksAreDurable: what a replica acknowledges is on its disk, and what a leader counts for a
- *  follower is on that follower's. AnsweredIsDurable: what a leader may answer, and what a client was answered, is on the disks
- *  of an ack quorum. */
+/**
+ * Checks that only durable entries are counted. AcksAreDurable: the entries that a replica acknowledges, or that a leader counts
+ * for it, are on its disk. AnsweredIsDurable: an entry that a leader may answer, or has answered, is on the disks of an ack
+ * quorum.
+ */
 import type { GroupId, LogIndex, Term } from '../../../src/raft/ids.js';
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';

@@ -1,6 +1,8 @@
-/** The books of a railway, kept beside the product from nothing but commands and answers: who has which seat on which segment,
- *  and what became of each order. Judges D1 conservation, D2 exclusivity, D4 same id same answer, D5 an end comes once, D6 expiry
- *  by entry time, D8 no phantom, D9 a closed sale sells nothing. */
+/**
+ * An independent record of seats and orders, built only from commands and answers: the owner of each seat on each segment, and
+ * the state of each order. It checks D1 (conservation), D2 (exclusivity), D4 (same id, same answer), D5 (an order ends once), D6
+ * (expiry by entry time), D8 (no phantom) and D9 (a closed sale sells nothing).
+ */
 import type { pb } from '../../../src/proto/index.js';
 import { reportOf } from '../../../src/proto/order-reports.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';

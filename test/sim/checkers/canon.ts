@@ -1,5 +1,7 @@
-/** The one history of each ticket group: its entries in the order of the log, each decoded once, with the answers of the replica
- *  that applied it first. Those who judge what commands did listen here instead of to every replica. */
+/**
+ * The canonical history of each ticket group: its entries in log order, each decoded once, with the answers of the replica that
+ * applied it first. Checkers of commands subscribe to this instead of to every replica.
+ */
 import { pb } from '../../../src/proto/index.js';
 import { entryFormat } from '../../../src/proto/versions.js';
 import type { GroupId, LogIndex } from '../../../src/raft/ids.js';

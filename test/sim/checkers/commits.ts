@@ -1,7 +1,9 @@
-/** What becomes of committed entries. CommittedIsDurable: when a leader first counts an entry as committed, a commit quorum of
- *  each half of its configuration holds it on disk. OwnTermCommits: copies commit only entries of the leader's own term (Raft
- *  5.4.2). LeaderCompleteness: who comes to lead holds all that was committed. CommittedIsKept: a disk that held a committed
- *  entry holds it at the next start. */
+/**
+ * Checks committed entries. CommittedIsDurable: when a leader first commits an entry, a commit quorum of each half of its
+ * configuration has it on disk. OwnTermCommits: only entries of the leader's own term are committed by counting replicas (Raft
+ * 5.4.2). LeaderCompleteness: a new leader has every committed entry. CommittedIsKept: a disk that held a committed entry still
+ * holds it at the next start.
+ */
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../src/raft/ids.js';
 import type { Configuration } from '../../../src/raft/message.js';
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';

@@ -120,7 +120,7 @@ function log(...entries: readonly Given[]): string | undefined {
 }
 
 describe('the books', () => {
-  it('find nothing wrong with a sale in order', () => {
+  it('find nothing wrong with a correct sale', () => {
     expect(
       log(
         publish,
@@ -142,7 +142,7 @@ describe('the books', () => {
     expect(log(publish, buy('o1', '1A'), buy('o2', undefined))).toBe('D1Conservation');
   });
 
-  it('D8: find a seat that does not exist, another journey than was asked, a passenger nobody named', () => {
+  it('D8: find a nonexistent seat, a journey that was not requested, and a passenger who was not named', () => {
     expect(log(publish, buy('o1', '9Z'))).toBe('D8NoPhantom');
     const other = buy('o2', '1A');
     expect(
@@ -187,7 +187,7 @@ describe('the books', () => {
     );
   });
 
-  it('D4: know that an id refused anew, once it may be forgotten, is answered with that refusal (seed 10000264)', () => {
+  it('D4: accept that an id that is refused again after it may be forgotten gets that refusal (seed 10000264)', () => {
     const at = (index: number, notAfterMs: number, more = {}): Given => {
       const refused = buy('o3', undefined);
       return {
@@ -236,7 +236,7 @@ describe('the model', () => {
     expect(log(...soon)).toBe(undefined);
   });
 
-  it('ReplayAgrees: knows that an order is forgotten a day after its end, and not while it lives (seed 515)', () => {
+  it('ReplayAgrees: knows that an order is forgotten a day after its end, and not while it is live (seed 515)', () => {
     world = new FakeWorld(new Canon([new ModelAgrees((property, message) => world.fail(property, message))]));
     const soon = ({ command, answer }: Given): Given => ({
       command: { ...command, notAfterMs: LATER / 2 },
@@ -288,7 +288,7 @@ describe('StateMachineSafety', () => {
   });
 });
 
-describe('what clients were told', () => {
+describe('the responses to clients', () => {
   const buying: Operation = {
     type: 'buy',
     trip: { run: RUN, from: 0, to: 2 },
@@ -344,7 +344,7 @@ describe('what clients were told', () => {
     );
   });
 
-  it('D3: allow that an order is gone a day after its end, and not while it lives', () => {
+  it('D3: allow that an order is gone a day after its end, and not while it is live', () => {
     const readBack = (id: string, read: number) => [
       call(read, { type: 'readBack', reference: `l/G1/2026-12-20/${id}`, bought: order('1A').order! }),
       returned(read, 'ORDER_NOT_FOUND', {}),
@@ -356,7 +356,7 @@ describe('what clients were told', () => {
     expect(world.see(...readBack('o2', 3))).toBe('D3AcknowledgedIsKept');
   });
 
-  it('D3: allow an order read back as it was when the read began, and find one as it was not since', () => {
+  it('D3: allow a read of an order’s state at the start of the read, and find an older state', () => {
     expect(log(publish, buy('o1', '1A', { holdMs: 1_000, nowMs: 1 }))).toBeUndefined();
     const as = (state: string) =>
       ({ order: { tickets: [{ passengerId: 'p-o1', coach: 1, seat: '1A', state }] } }) as unknown as Outcome;
@@ -403,7 +403,7 @@ describe('what clients were told', () => {
     expect(world.see(inChild(applied(3, 3, [buy('o1', '1A')])))).toBe('OneOwnerOfAKey');
   });
 
-  it('OneOwnerOfAKey: find a read from a parent that stands behind the split, and allow one from before', () => {
+  it('OneOwnerOfAKey: find a read from a parent after the split, and allow one from before', () => {
     log(publish);
     world.see(cut(3));
     const read: Operation = { type: 'run', run: RUN, level: 'stale' };
@@ -422,7 +422,7 @@ describe('what clients were told', () => {
     expect(world.see(returned(2, 'ok', { asOf }))).toBe('D10Reads');
   });
 
-  it('RealTimeOrder: find a command that stands before one that had ended when it began', () => {
+  it('RealTimeOrder: find a command that is logged before one that had finished when it began', () => {
     log(publish);
     world.see(call(1, buying), applied(5, 5, [buy('o1', '1A')]), returned(1, 'ok', order('1A')));
     const second: Operation = { ...buying, requestId: 'o2', passengers: ['p-o2'] };
@@ -449,7 +449,7 @@ describe('what clients were told', () => {
     expect(world.see(returned(2, 'ok', told))).toBe('RealTimeOrder');
   });
 
-  it('D10: find reads that are older than promised, or show what never was', () => {
+  it('D10: find reads that are older than promised, or show a state that never existed', () => {
     const put: Given = {
       command: { requestId: 'a', notAfterMs: LATER, kvPut: { key: 'k', value: Buffer.from('5') } },
       answer: { requestId: 'a', kv: { found: true } },
@@ -479,7 +479,7 @@ describe('what clients were told', () => {
     expect(read(5, 'linearizable', 7, '5', 'c2')).toBeUndefined();
   });
 
-  it('AgeIsTrue: find a read that calls itself newer than it is', () => {
+  it('AgeIsTrue: find a read that understates its age', () => {
     const put: Given = {
       command: { requestId: 'a', notAfterMs: LATER, kvPut: { key: 'k', value: Buffer.from('5') } },
       answer: { requestId: 'a', kv: { found: true } },
@@ -496,7 +496,7 @@ describe('what clients were told', () => {
     expect(world.see(call(3, get, 'c2'), returned(3, 'ok', old(500), 'c2'))).toBe('AgeIsTrue');
   });
 
-  it('UnknownIsSettled: find "never" of what the log has, and of what comes to it later', () => {
+  it('UnknownIsSettled: find the outcome "never" for a command that is in the log, or is logged later', () => {
     log(publish);
     const settle: Operation = { type: 'settle', scope: 'l/G1/2026-12-20', requestId: 'o1' };
     expect(world.see(call(1, settle), returned(1, 'ok', { settled: 'never' }))).toBeUndefined();

@@ -1,5 +1,7 @@
-/** What the disks hold of each log, from the bytes that were synced: not what any replica believes. Other checkers look at it;
- *  it judges nothing itself. Must see an event after them: they compare what is written with what was there before. */
+/**
+ * Reconstructs each log from the bytes that were synced, independently of the replicas. It checks nothing itself, and other
+ * checkers read it. It must get each event after them, because they compare a write with the previous contents.
+ */
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../../src/raft/ids.js';
 import type { HardState } from '../../../src/raft/message.js';
 import type { Checker, DurableGroup, SimEvent, World } from '../world.js';

@@ -1,4 +1,6 @@
-/** Election Safety (Raft figure 3): at most one leader of a group in a term, by what it says of itself and by what it sends. */
+/**
+ * Election Safety (Raft figure 3): a group has at most one leader in a term, judged by the replicas' roles and by their messages.
+ */
 import type { GroupId, ReplicaId, Term } from '../../../src/raft/ids.js';
 import type { Checker, SimEvent, World } from '../world.js';
 

@@ -34,7 +34,7 @@ function complaints(
 }
 
 describe('EventsComplete', () => {
-  it('is content with a row that tells exactly what changed', () => {
+  it('accepts a row that lists exactly the changes', () => {
     expect(complaints(['k'])).toEqual([]);
     expect(complaints(undefined, true)).toEqual([]);
   });
@@ -46,11 +46,11 @@ describe('EventsComplete', () => {
     ]);
   });
 
-  it('finds a change that no event tells', () => {
+  it('finds a change that has no event', () => {
     expect(complaints(undefined)).toEqual([expect.stringMatching(/^EventsComplete: .*lack \[KEY_SET k\]/)]);
   });
 
-  it('finds an event of what did not change, and one told twice', () => {
+  it('finds an event without a change, and a duplicate event', () => {
     expect(complaints(['k', 'other'])).toEqual([expect.stringMatching(/have \[KEY_SET other\] too much/)]);
     expect(complaints(['k', 'k'])).toEqual([expect.stringMatching(/have \[KEY_SET k\] too much/)]);
     expect(complaints(['k'], true)).toEqual([expect.stringMatching(/have \[KEY_SET k\] too much/)]);

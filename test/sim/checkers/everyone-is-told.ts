@@ -1,6 +1,9 @@
-/** Whoever buys is told, judged by what the log did to orders and by what came to their buyers. EveryoneIsTold: of each change that
- *  concerns him, and of nothing else. ToldInOrder: in the order in which they happened. OneIdAMessage: a message that comes again has
- *  the id that it had, and no other message ever has it. ToldIsDurable: of nothing that fewer disks hold than an answer needs. */
+/**
+ * Compares the order changes in the log with the messages that buyers received. EveryoneIsTold: a buyer is notified of each
+ * relevant change and of nothing else. ToldInOrder: messages arrive in the order of the changes. OneIdAMessage: a redelivered
+ * message keeps its id, and no other message has that id. ToldIsDurable: no message reports a change that an ack quorum does not
+ * hold yet.
+ */
 import type { pb } from '../../../src/proto/index.js';
 import { reportOf } from '../../../src/proto/order-reports.js';
 import type { Checker, SimEvent, World } from '../world.js';

@@ -1,9 +1,16 @@
-/** What clients were told, against the log. D3AcknowledgedIsKept: what was acknowledged is in the log, and stays. AnswersAreCanonical:
- *  it is what the log says. RealTimeOrder: a command that began after another had ended stands behind it. D10Reads: a read shows
- *  the state of one position, and one as new as its level promises; a scan shows each key
- *  of its range once, in order, and as new as that. AgeIsTrue: it lacks nothing that anybody knew to be done before
- *  the time to which it says it goes back. UnknownIsSettled: what was unknown came to what it was later
- *  said to have come to. SoldOutIsTrue: a refusal that is in no log was true at some instant of its call. */
+/**
+ * Checks the responses to clients against the log.
+ *
+ * D3AcknowledgedIsKept: an acknowledged command is in the log and stays there. AnswersAreCanonical: its answer matches the log.
+ * RealTimeOrder: a command that began after another had finished is later in the log.
+ *
+ * D10Reads: a read shows the state at one position, which is as fresh as its level promises. A scan is as fresh, and shows each
+ * key of its range once and in order. AgeIsTrue: a read includes every write that was known to be complete before the time that
+ * it reports.
+ *
+ * UnknownIsSettled: the outcome that is later reported for an unknown command is the true one. SoldOutIsTrue: a refusal that is
+ * not logged was true at some instant of its call.
+ */
 
 import type { AsOf, ReadLevel } from '../../../src/client/call-options.js';
 import type { pb } from '../../../src/proto/index.js';

@@ -1,5 +1,7 @@
-/** Every property of a simulation, in the order in which they look: named ones before those that catch the rest, and the picture of
- *  the disks last, so that the others see what it was before. */
+/**
+ * Lists every checker in the order in which they run. Specific ones precede the catch-all ones. The view of the disks is last, so
+ * that the others see its previous state.
+ */
 import type { Checker, SimEvent, World } from '../world.js';
 import { AcksAreDurable, AnsweredIsDurable } from './acks.js';
 import { Books } from './books.js';

@@ -1,5 +1,8 @@
-/** D1Conservation on the product itself: after each entry, the inventory that the replica which applied it first holds in memory
- *  is the books', and so are the states of its orders (D5, D6): free + held + sold = published on each segment, and seats left on a whole journey. */
+/**
+ * Checks D1Conservation on the product's own state. After each entry, the inventory and the order states (D5, D6) of the replica
+ * that applied it first must match the books: free + held + sold = published on each segment, and the same seats left on a whole
+ * journey.
+ */
 
 import { DiskError } from '../../../src/store/memory/faults.js';
 import { StoreError } from '../../../src/store/store-error.js';

@@ -1,5 +1,7 @@
-/** What plain keys hold, kept beside the product from commands and answers: KvSequential says that each answer is that of a map,
- *  command after command in the order of the log. Keeps each key's past, for those who judge reads. */
+/**
+ * An independent model of the plain keys, built from commands and answers. KvSequential: each answer is that of a map that runs
+ * the commands in log order. It keeps each key's history for the checkers of reads.
+ */
 import type { pb } from '../../../src/proto/index.js';
 import { type Fail, signature } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';

@@ -1,5 +1,7 @@
-/** Linearizability of short histories, judged by a search that knows nothing of positions: each plain key by itself, and each run by
- *  itself. Whoever was told UNKNOWN is taken to have been done at any time since, or never; and so is the expiry of each hold. */
+/**
+ * Checks the linearizability of short histories by a search that ignores log positions, separately for each plain key and each
+ * run. A command whose outcome is UNKNOWN may take effect at any later time or never, and so may the expiry of a hold.
+ */
 import type { Operation, Outcome } from '../workload/operation.js';
 import { scopeOf } from '../workload/operation.js';
 import type { Checker, SimEvent, World } from '../world.js';

@@ -1,6 +1,8 @@
-/** NoReplicaHalts and NoReplicaIsDamaged: as long as nobody has touched its disk, a node comes up with all its replicas, and none
- *  of them gives up: an assertion of the state machine that fails shows here. (Whole nodes that end themselves are their
- *  keeper's to judge.) The other side, that damaged rows are served to nobody, is judged by those who judge answers. */
+/**
+ * NoReplicaHalts and NoReplicaIsDamaged: without a disk fault, a node starts with all its replicas and none of them halts. A
+ * failed assertion of the state machine shows up here. `keeper.ts` checks nodes that exit, and the checkers of answers verify
+ * that corrupt rows are never served.
+ */
 import type { Checker, SimEvent, World } from '../world.js';
 
 export class Lives implements Checker {

@@ -1,5 +1,7 @@
-/** Disks that the simulator took away, or put an old copy in the place of. What such a disk acknowledged may still be under way
- *  when it is lost: the leader who counts it then is right as far as anybody can know, and the promises count that disk as lost. */
+/**
+ * Tracks the disks that the simulator destroyed or replaced with an old copy. An acknowledgement from such a disk may still be in
+ * flight. A leader that counts it is not at fault, and the guarantees count that disk as lost.
+ */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';
 import type { World } from '../world.js';

@@ -1,6 +1,8 @@
-/** Names that mean one thing. EpochNamesOne: of one epoch a group has one range, one set of members and one configuration, on
- *  whichever node: else a stale route is not recognised. OneNodeOfAReplica: a replica id is never used again, thus never on
- *  another node. */
+/**
+ * Checks that identifiers are unambiguous. EpochNamesOne: on every node, one epoch of a group has one range, one set of members
+ * and one configuration, because otherwise a stale route could not be detected. OneNodeOfAReplica: a replica id is never reused,
+ * so it never appears on another node.
+ */
 import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';
 

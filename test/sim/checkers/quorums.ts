@@ -1,4 +1,4 @@
-/** The sizes of quorums as the design has them, reckoned here anew: what is under test may not be its own yardstick. */
+/** Computes the quorum sizes of the design independently, because the code under test must not be its own reference. */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import type { Configuration } from '../../../src/raft/message.js';
 

@@ -50,12 +50,12 @@ describe('ElectionSafety', () => {
     expect(new FakeWorld(new ElectionSafety()).see(leads(1, 5), leads(2, 5))).toBe('ElectionSafety');
   });
 
-  it('finds a leader that only its messages betray', () => {
+  it('finds a leader that is revealed only by its messages', () => {
     const world = new FakeWorld(new ElectionSafety());
     expect(world.see(leads(1, 5), sent({ type: 'app', from: 3, to: 2, term: 5 }))).toBe('ElectionSafety');
   });
 
-  it('lets one lead after the other', () => {
+  it('accepts leaders in successive terms', () => {
     expect(new FakeWorld(new ElectionSafety()).see(leads(1, 5), leads(2, 6), leads(1, 7))).toBeUndefined();
   });
 });
@@ -83,7 +83,7 @@ describe('VoteQuorums', () => {
     );
   });
 
-  it('finds a candidate that went on with too few pre-votes, unless the leader sent it', () => {
+  it('finds a candidate that campaigned with too few pre-votes, except in a leadership transfer', () => {
     const world = new FakeWorld(new VoteQuorums());
     leader(world, { term: 5 });
     expect(world.see(sent({ type: 'vote', from: 1, to: 2, term: 5, transfer: true }))).toBeUndefined();
@@ -214,7 +214,7 @@ describe('AcksAreDurable', () => {
 });
 
 describe('AnsweredIsDurable', () => {
-  it('finds a leader that may answer what too few disks hold', () => {
+  it('finds a leader that may acknowledge an entry that too few disks hold', () => {
     const logs = new DurableLogs();
     const world = new FakeWorld(new AnsweredIsDurable(logs), logs);
     world.see(durable(1, hard(2), 2, [2]));
@@ -222,7 +222,7 @@ describe('AnsweredIsDurable', () => {
     expect(world.step()).toBe('AnsweredIsDurable');
   });
 
-  it('finds a client that was told too early', () => {
+  it('finds a client that was acknowledged too early', () => {
     const logs = new DurableLogs();
     const world = new FakeWorld(new AnsweredIsDurable(logs), logs);
     const told = {
@@ -251,7 +251,7 @@ describe('Commits', () => {
     return world;
   }
 
-  it('finds an entry that is committed with too few copies', () => {
+  it('finds an entry that is committed on too few replicas', () => {
     const world = make();
     world.see(durable(1, hard(2), 2, [2, 2]));
     leader(world, { term: 2, commit: 3, lastIndex: 3 });

@@ -1,6 +1,8 @@
-/** A run as the search for an order sees it: who has which seat on which segments, and which orders are only held. Whether few enough
- *  seats are left is the books' to say: here, that in some order of what was told no seat has two owners, an order is confirmed or
- *  cancelled only while it is held and refunded only once it is sold, and reads show what is held and sold then. */
+/**
+ * The model of a run for the linearizability search: the owner of each seat on each segment, and which orders are only held. It
+ * requires that no seat has two owners, that only a held order is confirmed or cancelled, that only a sold order is refunded, and
+ * that reads match the state. The books check whether a sold-out answer is justified.
+ */
 import { compareText } from '../../../src/env/sorted.js';
 import type { Operation } from '../workload/operation.js';
 import type { Told } from './linearizability.js';

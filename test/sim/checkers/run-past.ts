@@ -1,5 +1,7 @@
-/** Each run's past: seats free, held and sold per class and segment as of every position of the log, and the instants at which too
- *  few seats were left for a party. What reads and unrecorded refusals are judged by. */
+/**
+ * The history of each run: free, held and sold seats per class and segment at every log position, and the instants at which too
+ * few seats were left for a party. Reads and unrecorded refusals are checked against it.
+ */
 import type { RunDetail } from '../../../src/client/types/ticket-types.js';
 import type { Books } from './books.js';
 import type { CanonEntry, CanonListener } from './canon.js';

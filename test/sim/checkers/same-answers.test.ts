@@ -14,7 +14,7 @@ describe('sameAnswers', () => {
     expect(sameAnswers([], [])).toBe(true);
   });
 
-  it('finds a field, an element, a byte that differs, is missing, or is there too many', () => {
+  it('finds a field, element or byte that differs, is missing or is extra', () => {
     const answer = { position: { group: 2, index: 3 }, tickets: [{ seat: '1A' }], value: bytes };
     for (const other of [
       { ...answer, position: { group: 2, index: 4 } },

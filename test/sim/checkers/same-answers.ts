@@ -1,5 +1,7 @@
-/** Whether two replicas answered the same: every field, in whatever order, and bytes by what they hold, in whichever class, since
- *  a restarted replica answers from rows that it decoded. At each entry of each replica, hence without copies. */
+/**
+ * Compares the answers of two replicas. It ignores the order of fields and the class of byte arrays, because a restarted replica
+ * answers from decoded rows. It copies nothing, because it runs for each entry of each replica.
+ */
 
 export function sameAnswers(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;

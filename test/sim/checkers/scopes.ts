@@ -1,4 +1,4 @@
-/** Where things lie in the key space that checkers know by name: runs as `line/train/date`, plain keys as `key …`. */
+/** Maps the names that checkers use to positions in the key space: `line/train/date` for runs and `key …` for plain keys. */
 import { compareKeys, lineKey, plainKey, runKey } from '../../../src/proto/keys.js';
 
 /** A train's name may hold a slash: the date comes last, the line first. */

@@ -1,5 +1,8 @@
-/** Whoever sleeps is watched over by its node, which wakes it when another falls silent, once. So nobody may sleep whom that
- *  silence concerns already: a leader that hears too few to keep another from being elected, or a follower of a silent leader. */
+/**
+ * Checks that no replica quiesces too late to be woken. A node wakes its replicas only once, when a peer becomes unresponsive. A
+ * leader must therefore not quiesce if it reaches too few voters to prevent an election, nor may the follower of an unresponsive
+ * leader.
+ */
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';
 import type { Checker, NodeView, World } from '../world.js';
 import { electSize, halves } from './quorums.js';

@@ -1,4 +1,4 @@
-/** A world with nothing in it but what a test says: to show a checker a history that cannot be good. */
+/** A fake world that contains only what a test puts in it, so that the test can show a checker an invalid history. */
 
 import { pb } from '../../../src/proto/index.js';
 import type { HardState, Message } from '../../../src/raft/message.js';

@@ -1,5 +1,7 @@
-/** VoteQuorums: who leads was given the votes of an election quorum of each half of its configuration, and who asked for them the
- *  pre-votes of one before, unless the leader itself sent it. Counted from the messages that arrived. */
+/**
+ * VoteQuorums: a leader received votes from an election quorum of each half of its configuration. A candidate received such a
+ * quorum of pre-votes first, except in a leadership transfer. Votes are counted from the messages that arrived.
+ */
 import type { GroupId, ReplicaId, Term } from '../../../src/raft/ids.js';
 import type { Checker, SimEvent, World } from '../world.js';
 import { electSize, halves } from './quorums.js';

@@ -22,8 +22,8 @@ const did = (
   returnedMs,
 });
 
-describe('the search for an order', () => {
-  it('accepts what some order explains', () => {
+describe('the linearizability search', () => {
+  it('accepts a history that has a valid linearization', () => {
     const history = [
       did(put('2'), 0, 10),
       did(decrement, 5, 20, { counter: 1 }),
@@ -60,7 +60,7 @@ describe('the search for an order', () => {
   });
 });
 
-describe('a run in the search for an order', () => {
+describe('a run in the linearizability search', () => {
   const run = { line: 'l', train: 'G1', date: 'd' };
   const order = (reference: string, state: string): Outcome =>
     ({
@@ -104,7 +104,7 @@ describe('a run in the search for an order', () => {
     expect(judge(buy('o1', 0), buy('o2', 5))).toBe('notLinearizable');
   });
 
-  it('lets a hold expire, and nobody else', () => {
+  it('lets a hold expire, and no other order', () => {
     expect(judge(buy('o1', 0, 500), buy('o2', 20))).toBe('linearizable');
     expect(judge(buy('o1', 0, 500), end('confirm', 'o1', 20), buy('o2', 40))).toBe('notLinearizable');
   });
@@ -121,7 +121,7 @@ describe('a run in the search for an order', () => {
     );
   });
 
-  it('takes a refusal for no change', () => {
+  it('treats a refusal as no change', () => {
     const late = did(
       { type: 'confirm', reference: 'o1', run, passengers: [], requestId: '', fresh: true },
       60,

@@ -1,6 +1,8 @@
-/** Linearizability by search, positions ignored: Wing and Gong's algorithm with Lowe's memory of (set done, state). An operation
- *  whose outcome is unknown may take effect at any time after its call, or never. For short histories of one key: the search is
- *  exponential in what runs at once, and gives up at a bound. */
+/**
+ * Checks linearizability by search, with Wing and Gong's algorithm and Lowe's cache of (completed set, state). An operation whose
+ * outcome is unknown may take effect at any time after its call, or never. It suits short histories of one key, because the
+ * search is exponential in the number of concurrent operations. It gives up at a fixed bound.
+ */
 
 export interface Interval<Op> {
   readonly op: Op;

@@ -1,4 +1,4 @@
-/** Seeds over worker processes: each gets the next one when it is done with its own. */
+/** Distributes seeds over worker processes. Each worker gets the next seed when it has finished one. */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Figures } from '../figures.js';

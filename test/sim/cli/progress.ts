@@ -1,4 +1,4 @@
-/** One line that moves on a terminal, and one every ten seconds elsewhere. */
+/** Shows progress as one updating line on a terminal, and as a new line every ten seconds elsewhere. */
 import type { Figures } from '../figures.js';
 
 const BAR_WIDTH = 24;

@@ -1,4 +1,6 @@
-/** What a person reads at the end: figures, and for a failure what broke, how it came to that, and how to see it again. */
+/**
+ * Formats the final report: statistics, and for a failure the violated property, the events before it, and the replay command.
+ */
 import { compareText } from '../../../src/env/sorted.js';
 import type { FaultKind, PlanOptions } from '../plan.js';
 import type { PoolResult } from './pool.js';

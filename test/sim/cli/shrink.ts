@@ -1,4 +1,7 @@
-/** The fewest faults of a seed that still break the same property: halves are left out, then quarters, down to single ones. */
+/**
+ * Shrinks a seed to the fewest faults that still violate the same property, by omitting halves, then quarters, down to single
+ * faults.
+ */
 import { simulate } from '../simulation.js';
 import { printFailure, type RunFlags, replayCommand } from './report.js';
 import type { Report } from './worker.js';

@@ -1,4 +1,4 @@
-/** A worker process: runs the seeds that it is sent, and sends back what came of them. */
+/** A worker process that runs the seeds that it is sent and returns their results. */
 
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';

@@ -1,6 +1,8 @@
-/** One seed of the core simulation: consensus cores alone, without node, store or clients, over messages that are lost, repeated and
- *  late, disks that are slow and lose what was not synced, crashes, partitions, transfers and changes of members. Hundreds of
- *  times as many elections in a second as whole nodes have, so that what needs a rare order of few events is met. */
+/**
+ * Runs one seed of the core simulation: Raft cores without node, store or clients. Faults include lost, duplicated and delayed
+ * messages, slow disks that lose unsynced writes, crashes, partitions, transfers and membership changes. It runs hundreds of
+ * times as many elections per second as whole nodes do, so it reaches rare orders of events.
+ */
 import { NeverRecovers, runSchedule, type Schedule } from '../../../src/raft/testing/schedule.js';
 import { DurableLogs } from '../checkers/durable-logs.js';
 import { consensusCheckers } from '../checkers/index.js';

@@ -1,5 +1,7 @@
-/** What the checkers of whole clusters see of bare consensus cores: the same events and the same looks into replicas, made from what
- *  a test network of cores tells. There is one group, and a node for each replica. Changes nothing of what runs. */
+/**
+ * Adapts a test network of bare Raft cores to the checkers of whole clusters, with the same events and views of replicas. There
+ * is one group, and one node for each replica. It does not affect the run.
+ */
 
 import type { LogIndex, ReplicaId } from '../../../src/raft/ids.js';
 import type { Entry, Message } from '../../../src/raft/message.js';

@@ -5,7 +5,7 @@ const PATIENCE_MS = 120_000;
 
 describe('bare consensus cores', () => {
   it(
-    'keep what the checkers of whole clusters watch, over elections, crashes and reads',
+    'satisfy the checkers of whole clusters across elections, crashes and reads',
     () => {
       const outcomes = Array.from({ length: 40 }, (_, seed) => simulateCore(seed));
       expect(outcomes.flatMap(({ failure }) => (failure ? [failure.message] : []))).toEqual([]);

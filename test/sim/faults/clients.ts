@@ -1,5 +1,7 @@
-/** Clients that are gone between a hold and its payment: their seats come back when the hold expires, once. Clients that know
- *  nothing of ranges any more, or only what was so at the beginning, in the middle of what they do. */
+/**
+ * Client faults. A client disappears between a hold and its payment, so its seats must be freed exactly once when the hold
+ * expires. Or it loses its cached routes, or reverts to its initial ones, in the middle of its work.
+ */
 import type { RememberingRoutes } from '../remembering-routes.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 

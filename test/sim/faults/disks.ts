@@ -1,5 +1,7 @@
-/** Disks that fail, fill up, stall, and lie. What damages for good is spent from a budget: the rest must be able to go on, and
- *  nothing that was answered may be on damaged disks only. */
+/**
+ * Disks that fail, fill up, stall or return wrong data. Permanent corruption is limited by a budget, because the other replicas
+ * must be able to continue and no acknowledged sale may be on corrupt disks only.
+ */
 
 import { PEERS_FILE } from '../../../src/store/directory/peer-boot-ids.js';
 import { decodeEntryKey } from '../../../src/store/log/log-layout.js';

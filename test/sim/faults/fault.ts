@@ -1,5 +1,4 @@
-/** What a fault gets and gives. `begin` does it and returns how to undo it, or undefined when there was nothing to do it to:
- *  then it did not happen. */
+/** The interface of a fault. `begin` injects the fault and returns how to undo it, or undefined if there was no target for it. */
 import type { Cluster } from '../cluster.js';
 import type { Keeper } from '../keeper.js';
 import type { Machines } from '../machines.js';

@@ -1,4 +1,4 @@
-/** Every kind of fault that comes in the middle of others, by name. */
+/** Lists by name every kind of fault that can overlap with others. */
 import type { FaultKind } from '../plan.js';
 import * as clients from './clients.js';
 import * as clocks from './clocks.js';

@@ -1,5 +1,4 @@
-/** What happens to what is on the way: one type of message swallowed, links that hold everything up or fall silent, broken
- *  connections. */
+/** Link faults: dropping one type of message, links that delay everything or go silent, and broken connections. */
 import { MESSAGE_TYPES } from '../../../src/raft/message.js';
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';
 import { CLIENTS } from '../network.js';

@@ -1,4 +1,4 @@
-/** Machines that come and go for good, in the middle of everything else. */
+/** Faults in which machines join or leave permanently, concurrently with other faults. */
 import { couldSpare } from '../members.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 

@@ -1,5 +1,7 @@
-/** Members, ack quorums and leaders that an operator changes in the middle of everything else. A change strikes when a leader takes
- *  it up; one that is refused before is drawn again, for the group as it is then. */
+/**
+ * Changes of members, ack quorums and leaders, concurrently with other faults. A change counts as injected when a leader accepts
+ * it. If it is refused before that, a new one is drawn for the group's current state.
+ */
 import type { GroupChange } from '../../../src/client/routing/cluster-types.js';
 import { type Carriers, ChangeDrawer } from '../members.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';

@@ -1,5 +1,7 @@
-/** Memory that is short: rows leave it as soon as a checkpoint holds them, and come back from a slow disk. Entries then wait to be
- *  applied long after they were committed, and what is asked meanwhile waits with them. */
+/**
+ * Memory pressure: rows are evicted as soon as a checkpoint holds them, and are reloaded from a slow disk. Entries are then
+ * applied long after they were committed, and requests wait with them.
+ */
 import { PROMPT_DISK } from '../sim-disk.js';
 import { type Begin, pickUp } from './fault.js';
 

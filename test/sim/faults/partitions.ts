@@ -1,4 +1,4 @@
-/** Who cannot reach whom: one node alone, the leader alone, halves, one way only, rings and bridges, clients cut off. */
+/** Network partitions: an isolated node or leader, two halves, one-way cuts, rings and bridges, and isolated clients. */
 import { CLIENTS } from '../network.js';
 import { type Begin, type FaultContext, nodeIds, pickLeader, places, shuffled, type Undo } from './fault.js';
 

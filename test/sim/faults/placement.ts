@@ -1,5 +1,7 @@
-/** What people ask of the placement driver in the middle of everything else, and the end of whoever leads it. What was begun is taken
- *  back after its time, calm or not: nobody leaves a node drained or a cluster in maintenance. */
+/**
+ * Requests to the placement driver, and crashes of its leader, concurrently with other faults. Each request is undone when its
+ * time is up, even after the fault phase, so that no node stays drained and no cluster stays in maintenance.
+ */
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { OperationsService } from '../../../src/server/node-api.js';

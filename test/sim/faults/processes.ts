@@ -1,4 +1,4 @@
-/** Processes that end, at any effect, alone or together, that stand still, or are slow. */
+/** Process faults: crashes at any side effect, alone or together, as well as pauses and slowness. */
 import { type DiskBoundary, INSTALL } from '../sim-disk.js';
 import type { SimNode } from '../sim-node.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickLeader, pickUp, untilIt } from './fault.js';

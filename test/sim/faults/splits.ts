@@ -1,4 +1,4 @@
-/** Groups that an operator cuts in the middle of everything else, where a train or a date begins, or before a plain key. */
+/** Splits groups concurrently with other faults, at the start of a train or a date, or before a plain key. */
 import { compareKeys, inRange, lineKey, plainKey, runKey, trainKey } from '../../../src/proto/keys.js';
 import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import { newestMetas } from '../members.js';

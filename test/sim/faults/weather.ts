@@ -1,4 +1,4 @@
-/** What colours a whole run: slow links, lost, doubled and overtaking frames, answers of clients that never arrive. */
+/** Network faults that last for a whole run: slow links, lost, duplicated and reordered frames, and lost responses to clients. */
 import type { NetworkWeather } from '../network.js';
 import type { Begin, FaultContext, Undo } from './fault.js';
 

@@ -1,5 +1,7 @@
-/** The same seeds, with the same faults, on the tree without any bug: what tells a bug that was found from a tree that fails. Bugs
- *  with the same stage, faults and clusters share their seeds: as many are run as the slowest of them took. */
+/**
+ * Runs the same seeds and faults on the tree without any planted bug, to show that the bug caused the failure. Bugs with the same
+ * stage, faults and clusters share their seeds, and the run covers as many as the slowest of them needed.
+ */
 import type { PlantedBug } from './catalogue.js';
 import type { Tried } from './try-seeds.js';
 import type { Bench } from './workshop.js';

@@ -1,6 +1,8 @@
-/** The planted bugs: one patch a file in bugs/, with a few lines before the diff: what the bug is, which property must find it and
- *  why that one, whether whole nodes or bare cores run, and which faults the seeds may draw. The property follows from what the
- *  bug breaks and is written before anything runs; two are named only where either may be met first, and Why says so. */
+/**
+ * Reads the planted bugs, one patch per file in bugs/. The lines before the diff describe the bug, the property that must find it
+ * and why, whether whole nodes or bare cores run, and the allowed faults. The property is chosen before anything runs. Two are
+ * named only if either may fail first, which the Why line then explains.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FAULT_CLASSES, FAULT_KINDS, type FaultKind } from '../plan.js';

@@ -15,12 +15,12 @@ const PATCH = `--- a/src/x.ts
 `;
 
 describe('a patch', () => {
-  it('replaces its lines where they stand now', () => {
+  it('replaces its lines at their current position', () => {
     const [file] = parsePatch(PATCH);
     expect(file && applyHunks(file, 'zero\none\ntwo\nthree\nfour\n')).toBe('zero\none\ntwo\ndrei\nfour\n');
   });
 
-  it('takes the place that is nearest to its line', () => {
+  it('picks the match that is nearest to its line number', () => {
     const [file] = parsePatch(PATCH);
     expect(file && applyHunks(file, 'one\ntwo\nthree\nfour\ntwo\nthree\nfour')).toBe(
       'one\ntwo\ndrei\nfour\ntwo\nthree\nfour',

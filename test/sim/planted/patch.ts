@@ -1,5 +1,7 @@
-/** Unified diffs, read and applied exactly: the lines that a hunk takes away or keeps must stand in the file, in one place, or the
- *  patch no longer applies. Line numbers only say which place is meant when there are several. */
+/**
+ * Parses unified diffs and applies them exactly. The removed and context lines of a hunk must appear together in the file, or the
+ * patch does not apply. Line numbers only choose between several matches.
+ */
 
 export interface Hunk {
   /** From 1, in the file before. */

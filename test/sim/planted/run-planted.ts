@@ -1,5 +1,7 @@
-/** Plants each bug of the catalogue in a copy of the tree and runs seeds until its named property finds it; the same seeds, with the
- *  same faults, must pass on a copy in which nothing is planted. Seeds count from a number that nobody chose for any bug. */
+/**
+ * Plants each bug of the catalogue in a copy of the tree, and runs seeds until the named property finds it. The same seeds and
+ * faults must pass on a copy without the bug. The first seed is not tuned to any bug.
+ */
 import { existsSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { dirname, join } from 'node:path';

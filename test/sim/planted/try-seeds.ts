@@ -1,5 +1,7 @@
-/** Runs seeds in a process of its own, one after the other, and prints a line of JSON for each: what a workshop starts.
- *  Arguments: `nodes` or `core`, first seed, how many, the kinds of fault (`all`, or a list that may be empty), which clusters. */
+/**
+ * The child process of a workshop. It runs seeds in sequence and prints a line of JSON for each. Its arguments are `nodes` or
+ * `core`, the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
+ */
 import { drawSchedule, simulateCore } from '../core/core-simulation.js';
 import { drawPlan, FAULT_KINDS } from '../plan.js';
 import { type SimulationOptions, simulate } from '../simulation.js';

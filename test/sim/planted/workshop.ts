@@ -1,6 +1,8 @@
-/** Copies of the tree in which bugs are planted. The tree is copied and compiled once; each bug gets a bench of its own, which shares
- *  all but the files that its patch touches (hard links), so that several bugs run side by side. Every file compiles by itself
- *  (isolatedModules). The tree itself is never written. */
+/**
+ * Makes the copies of the tree in which bugs are planted. The tree is copied and compiled once. Each bug gets its own directory,
+ * which hard-links every file that its patch does not touch, so that several bugs can run in parallel. Each file compiles on its
+ * own (isolatedModules). The original tree is never written.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
   cpSync,

@@ -1,5 +1,8 @@
-/** Sells on a train of its own at a price, and is the bank of who buys there. Says what a payment service says, twice, late and after
- *  the buyer has changed his mind; at the end nothing may be open or owed, and each order knows what came in for it, to the cent. */
+/**
+ * Sells priced orders on a separate train, and acts as the buyers' bank. It sends the commands of a payment service, including
+ * duplicate and late ones and those that follow a cancellation. In the end no payment may be open and no refund pending, and each
+ * order must record its payments to the cent.
+ */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Order } from '../../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../../src/proto/errors.js';

@@ -1,4 +1,4 @@
-/** The workload that simulations run unless they are told otherwise. */
+/** The default workload of simulations. */
 import type { Workload } from '../world.js';
 import { Railway } from './railway.js';
 

@@ -1,4 +1,4 @@
-/** The notification service beside a simulated cluster, and buyers who say where they are to be told. */
+/** The notification service for a simulated cluster, and buyers who register their contacts. */
 import { Contacts } from '../../../src/services/contacts.js';
 import { Notifications } from '../../../src/services/notifications/notifications.js';
 import { WebhookChannel } from '../../../src/services/notifications/webhook-channel.js';

@@ -1,4 +1,4 @@
-/** What clients ask and what they are told, as `call` and `return` events carry it in `detail`. */
+/** The requests and responses of clients, as `call` and `return` events carry them in `detail`. */
 import type { AsOf, ReadLevel } from '../../../src/client/call-options.js';
 import type { Order, RunDetail, RunKey } from '../../../src/client/types/ticket-types.js';
 

@@ -1,5 +1,7 @@
-/** One client of a simulation: buys, holds, confirms, cancels, refunds, repeats, asks again elsewhere, all by chance of the seed;
- *  and remembers what it has to settle. */
+/**
+ * One simulated client. It randomly buys, holds, confirms, cancels, refunds, repeats and retries at other nodes, and remembers
+ * the unknown outcomes that it must resolve.
+ */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { ReadLevel } from '../../../src/client/call-options.js';
 import type { Order, RunKey } from '../../../src/client/types/ticket-types.js';

@@ -1,6 +1,8 @@
-/** Orders that are paid at the sandbox bank, by way of the payment service as shipped. Cards are declined, charged twice or late; the
- *  bank is busy and slow, loses answers and webhooks, and ends; so do the services. PaidIsKept: in the end the bank has what the orders
- *  say, to the cent, nothing is owed, and nobody has a ticket without having paid. */
+/**
+ * Orders that are paid at the sandbox bank through the real payment service. Cards are declined, charged twice or charged late.
+ * The bank is busy or slow, loses responses and webhooks, and crashes, as do the services. PaidIsKept: in the end the bank agrees
+ * with the orders to the cent, no refund is pending, and every ticket is paid for.
+ */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Order } from '../../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../../src/proto/errors.js';

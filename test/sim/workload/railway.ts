@@ -1,5 +1,7 @@
-/** The workload of a simulation: a railway that registers, publishes, closes and opens; passengers who fight for its seats; and
- *  counters beside them. How wild it is follows from the seed. */
+/**
+ * The workload of a simulation: a railway that registers, publishes, closes and opens sales, passengers who compete for its
+ * seats, and counters. The seed determines its intensity.
+ */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Workload, World } from '../world.js';

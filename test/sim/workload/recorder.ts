@@ -1,4 +1,4 @@
-/** Runs calls of the SDK and writes each into the history: what was asked, when, and what came back. */
+/** Runs SDK calls and records each in the history, with its request, its times and its response. */
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { World } from '../world.js';
 import type { Operation, Outcome } from './operation.js';

@@ -1,5 +1,7 @@
-/** Processes of a service beside a simulated cluster. While there are faults they end at any moment, most of all around what they say to
- *  others, and the next begin with nothing in their memory. */
+/**
+ * The processes of a service for a simulated cluster. During faults they crash at any moment, most often around their outgoing
+ * calls, and their successors start with empty memory.
+ */
 import type { RailkvClient } from '../../../src/client/api.js';
 import { silentLogger } from '../../../src/env/env.js';
 import type { HttpSend } from '../../../src/services/http-exchange.js';

@@ -1,5 +1,7 @@
-/** The small railway of a simulation: few seats, so that the last one is fought for; a hot train that nearly everybody wants; a
- *  train that is only bought outright, whose history a search can judge; segments that overlap. */
+/**
+ * The small timetable of a simulation. It has few seats, so that buyers compete for the last one, and overlapping segments. One
+ * train is hot, and one is only bought outright, so that a linearizability search can check its history.
+ */
 import type { LineRegistration, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
 import { SeededRandom } from '../seeded-random.js';
 

@@ -1,4 +1,4 @@
-/** Who does not give up: what a simulation needs before it can begin. */
+/** Retries until success, for the setup steps that a simulation needs before it can begin. */
 import type { World } from '../world.js';
 
 const AGAIN_MS = 500;

@@ -1,5 +1,7 @@
-/** The webhooks of buyers. While there are faults they are away for a while, slow, full, say nothing, or take a message and lose the
- *  answer. Every message that was sent to one is an event. */
+/**
+ * The buyers' webhooks. During faults they are temporarily down, slow, overloaded or silent, or they accept a message and lose
+ * the response. Every message that is sent to one is an event.
+ */
 import type { HttpRequest, HttpResponse, HttpSend } from '../../../src/services/http-exchange.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';

@@ -6,7 +6,7 @@ import { compareInteraction } from './interaction.js';
 import { compareQuorum } from './quorum.js';
 
 describe('comparing with another implementation', () => {
-  it('runs dialogues in its dialect: terms from 0, no ack quorum, log lines apart', () => {
+  it('runs transcripts in its format: terms from 0, no ack quorum, separate log lines', () => {
     const text = `
 add-nodes 2 voters=(1,2) index=5
 ----
@@ -41,7 +41,7 @@ INFO and this
     ]);
   });
 
-  it('asks quorums of one half and of two, either way round', () => {
+  it('computes quorums of simple and joint configurations, with the halves in either order', () => {
     const text = `
 committed cfg=(1,2,3) idx=(7,5,_)
 ----
@@ -59,7 +59,7 @@ VoteLost
     expect(compareQuorum('own', text).differing).toEqual([]);
   });
 
-  it('changes configurations, and says refusals in its words', () => {
+  it('changes configurations, and reports refusals in its wording', () => {
     const text = `
 simple
 v1 v2
@@ -91,7 +91,7 @@ voters=(1 3) learners=(2)
     expect(compareConfChange('own', text).differing).toEqual([]);
   });
 
-  it('gives a reason for every difference that is meant', () => {
+  it('gives a reason for every intended difference', () => {
     for (const { lines, why } of Object.values(EXPECTATIONS)) {
       expect(lines.length).toBeGreaterThan(0);
       expect(why.length).toBeGreaterThan(20);

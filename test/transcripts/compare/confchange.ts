@@ -1,5 +1,8 @@
-/** etcd-io/raft's configuration changes against ours. Its single-step change is made here as every change of voters is:
- *  into a joint configuration and out again; what it leads to is compared, what it refuses is not ours to refuse. */
+/**
+ * Compares etcd-io/raft's configuration changes with ours. Its single-step change is made here like every change of voters, by
+ * entering and leaving a joint configuration. The results are compared, but changes that only single-step rules forbid need not
+ * be refused.
+ */
 
 import { changeConfiguration, LEAVE_JOINT } from '../../../src/raft/conf-change.js';
 import type { ConfChange, Configuration } from '../../../src/raft/message.js';

@@ -1,5 +1,7 @@
-/** Where this core does not do what etcd-io/raft does, step by step, and why. What is not named here does the same.
- *  docs/raft-conformance.md says it at length; a difference that is not listed is a fault. */
+/**
+ * Lists where this core behaves differently from etcd-io/raft, and why. Any difference that is not listed here is a bug.
+ * docs/raft-conformance.md has the details.
+ */
 import type { Expectation } from './verdict.js';
 
 const SINGLE_STEP = 'voters change only through a joint configuration, a single one too';

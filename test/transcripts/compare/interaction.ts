@@ -1,5 +1,7 @@
-/** etcd-io/raft's interaction dialogues against this core: each command is carried out here, and what it printed is
- *  compared with what etcd's file says: states, entries and messages of every step; log lines apart. */
+/**
+ * Runs etcd-io/raft's interaction tests against this core. The states, entries and messages of every step are compared with
+ * etcd's file. Log lines are handled separately.
+ */
 import { runTranscript, withoutLogLines } from '../transcript.js';
 import type { Comparison } from './verdict.js';
 

@@ -1,5 +1,7 @@
-/** etcd-io/raft's quorum tables against ours, with the majority as ack quorum: which index is committed, who has won.
- *  Compared is the answer, each table's last line; and that the two halves may change places. */
+/**
+ * Compares etcd-io/raft's quorum tables with ours, with a majority as the ack quorum: the committed index and the vote result. It
+ * compares the last line of each table, and checks that the two halves can be swapped.
+ */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import type { Configuration } from '../../../src/raft/message.js';
 import { Quorum, type VoterAcks } from '../../../src/raft/quorum.js';

@@ -1,4 +1,4 @@
-/** How a file of etcd-io/raft's fares here, and which differences are meant. */
+/** The result of comparing one etcd-io/raft test file, and which of its differences are intended. */
 
 /** `same`: every step. `designed`: it differs where the design differs, and nowhere else. `leftOut`: it is about something
  *  this core does not have. */

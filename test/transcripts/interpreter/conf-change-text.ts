@@ -1,5 +1,7 @@
-/** Changes of the configuration as words: `v1` a voter, `l4` a learner, `r5` removed, `u2` told something (changes
- *  nothing), `d2` the ack quorum. And the codec that gives the core's configuration entries their bytes. */
+/**
+ * The text form of configuration changes: `v1` adds a voter, `l4` adds a learner, `r5` removes, `u2` is an update that changes
+ * nothing, and `d2` sets the ack quorum. Also has the codec for the core's configuration entries.
+ */
 import type { ConfChange, ConfChangeType, Configuration } from '../../../src/raft/message.js';
 import type { Dialect } from './dialect.js';
 import { ScriptError } from './script.js';

@@ -1,4 +1,6 @@
-/** In which words the interpreter speaks. `own` shows all that this core says. `etcd` starts replicas, and prints, as
- *  etcd-io/raft's interaction tests do, so that the two can be compared line by line; what etcd has no word for (the ack
- *  quorum, how long a refuser's log is) is left out there. */
+/**
+ * The output formats of the interpreter. `own` prints everything that this core reports. `etcd` starts replicas and prints as
+ * etcd-io/raft's interaction tests do, so that the two can be compared line by line. It omits what etcd lacks, such as the ack
+ * quorum and the log length in a rejection.
+ */
 export type Dialect = 'own' | 'etcd';

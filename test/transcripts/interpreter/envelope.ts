@@ -1,4 +1,4 @@
-/** What is on its way to a replica: a message, or news from one of its own storage threads. */
+/** An item in flight to a replica: a message, or a completion from one of its own storage threads. */
 import type { LogIndex, ReplicaId } from '../../../src/raft/ids.js';
 import type { Entry, Message, MessageType } from '../../../src/raft/message.js';
 import type { AppendRequest, StorageResponse } from '../../../src/raft/ready.js';

@@ -1,4 +1,4 @@
-/** Carries out the commands of a dialogue and returns what each printed. */
+/** Runs the commands of a transcript and returns the output of each. */
 
 import type { Commands } from './commands/command.js';
 import { deliver } from './commands/deliver.js';

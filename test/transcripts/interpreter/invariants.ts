@@ -1,5 +1,6 @@
-/** What must hold after every command of every dialogue: one leader a term, and no two replicas with different committed
- *  entries at one place. */
+/**
+ * The invariants that are checked after every command: one leader per term, and no two different committed entries at one index.
+ */
 import type { LogIndex, ReplicaId, Term } from '../../../src/raft/ids.js';
 import { describeEntry } from './describe.js';
 import type { Scene } from './scene.js';

@@ -1,4 +1,4 @@
-/** What the core traces, as log lines with a level, after the manner of etcd-io/raft's. */
+/** Formats the core's trace events as log lines with a level, in the style of etcd-io/raft. */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import type { CampaignRefusal, TraceEvent } from '../../../src/raft/trace.js';
 import { describeConfiguration } from './conf-change-text.js';

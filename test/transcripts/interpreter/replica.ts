@@ -1,5 +1,7 @@
-/** One replica of a dialogue: a core, its storage, and the work its storage threads have not done yet. What is to be done
- *  with messages and output is the scene's. */
+/**
+ * One replica of a transcript: a core, its storage, and the pending work of its storage threads. The scene handles messages and
+ * output.
+ */
 import type { LogIndex, ReplicaId } from '../../../src/raft/ids.js';
 import type { MemoryStorage } from '../../../src/raft/memory-storage.js';
 import type { ConfChange, Configuration, Entry, HardState, Message } from '../../../src/raft/message.js';

@@ -1,4 +1,4 @@
-/** A dialogue's replicas, the messages between them, and what was printed. Nothing moves by itself. */
+/** A transcript's replicas, the messages between them, and the output so far. Nothing happens without a command. */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import type { ConfChange, Configuration, Entry, HardState, Message } from '../../../src/raft/message.js';
 import { plain } from '../../../src/raft/outgoing.js';

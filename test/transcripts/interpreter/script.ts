@@ -1,5 +1,7 @@
-/** A dialogue as a file: comments, then a command with its arguments, input lines, `----`, and what it printed, up to an
- *  empty line. Output that holds empty lines stands between double `----`. Parsing and printing only. */
+/**
+ * Parses and prints transcript files. Each block has comments, a command with its arguments, input lines, `----`, and the output
+ * up to an empty line. Output that contains empty lines is enclosed in double `----`.
+ */
 
 export interface Argument {
   readonly key: string;

@@ -1,5 +1,7 @@
-/** Memory storage for a dialogue. In etcd's dialect a replica starts at term 0 above a snapshot of term 1, which this core
- *  would refuse as impossible; so the term of that snapshot is shown only once the core stands. */
+/**
+ * Memory storage for a transcript. In etcd's format a replica starts at term 0 with a snapshot of term 1, which this core would
+ * reject as impossible. The snapshot's term is therefore hidden until the core has been constructed.
+ */
 
 import type { LogIndex, Term } from '../../../src/raft/ids.js';
 import { MemoryStorage } from '../../../src/raft/memory-storage.js';

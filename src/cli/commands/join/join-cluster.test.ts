@@ -11,7 +11,7 @@ afterEach(() => {
   for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true });
 });
 
-/** A cluster that has other things to do first: whoever waits less than that long hears nothing. */
+/** A busy cluster that responds after a delay. A caller with a shorter timeout gets no response. */
 function clusterThatTakes(answerMs: number): RailkvClient {
   const answered = <T>(answer: T, options: CallOptions = {}): Promise<T> =>
     (options.timeoutMs ?? 5_000) >= answerMs

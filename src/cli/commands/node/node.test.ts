@@ -161,7 +161,7 @@ describe('railkv node', () => {
     expect(taken.stderr).toContain('OPERATOR_CANCELLED');
   });
 
-  it('labels once, warns of a value that nobody else has, and refuses an unknown node', async () => {
+  it('labels once, warns of a value that no other node has, and refuses an unknown node', async () => {
     const set: unknown[] = [];
     const operations: Operations = {
       nodes: nodes('a', 'b'),
@@ -261,7 +261,7 @@ describe('railkv node show', () => {
 });
 
 describe('railkv maintenance, operator, group why and line', () => {
-  it('turns maintenance on once, and waits for what is under way', async () => {
+  it('turns maintenance on once, and waits for operators in progress', async () => {
     let on = false;
     let looks = 0;
     const operations: Operations = {

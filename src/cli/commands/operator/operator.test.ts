@@ -22,7 +22,7 @@ describe.each(['list', 'history'])('railkv operator %s', (name) => {
     expect(ran.stderr).toContain('no operator on n1');
   });
 
-  it('refuses a node and a group that are not: a slip would look like an empty answer', async () => {
+  it('refuses an unknown node or group, because a typo would look like an empty result', async () => {
     const node = await runWith(['operator', name, '--node', 'n9'], apis);
     expect(node.code).toBe(EXIT.refused);
     expect(node.stderr).toContain('NODE_NOT_FOUND');

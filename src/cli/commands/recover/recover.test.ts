@@ -48,7 +48,7 @@ describe('railkv recover', () => {
     expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ plan: { lostNodes: ['n2', 'n3'] } });
   });
 
-  it('leaves out a group whose leader lives, and names it', async () => {
+  it('skips and names a group whose leader is alive', async () => {
     const configuration = { ...sampleGroup(3, 1, 2).configuration, ackQuorum: 1 };
     const leading = { role: 'leader', configuration };
     const ran = await plan(survivor(leading));

@@ -29,7 +29,7 @@ const buy = (sequence: number, maybeDone = false): pb.SequencedCommand.$Properti
   }).finish(),
 });
 
-/** A leader whose run is sold out, and whose reads nobody confirms. */
+/** A leader whose run is sold out, and whose reads no follower confirms. */
 function soldOut(queuedCommandsMax: number) {
   const reads: { ready(): void; failed(why: string): void }[] = [];
   const replica = {

@@ -18,7 +18,7 @@ const view = {
   recoveries: [{ epoch: 1, id: 'r', lostNodes: ['lost'] }],
 } as unknown as PlacementView;
 
-/** A group in a joint configuration with a copy on each node, and one on a node that nobody knows. */
+/** A group in a joint configuration, with a replica on each node and one on an unknown node. */
 function joint(change: { readonly outgoing?: readonly number[]; readonly isCurrentLeader?: boolean } = {}) {
   const names = [...Object.keys(NODES), 'unknown'];
   const gone: string[][] = [];

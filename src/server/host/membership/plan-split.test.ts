@@ -7,7 +7,7 @@ import { planSplit, SPLIT_CONCURRENCY, type SplitView } from './plan-split.js';
 const CHILD = 9;
 const AT = trainKey('jinghu', 'G5');
 
-/** Group 2 holds jinghu, placement knows it and has reserved a number, nothing else is under way. */
+/** Group 2 holds jinghu. Placement knows the group and has reserved a group id, and no other change is in progress. */
 const picture = (over: Partial<SplitView> = {}): SplitView => ({
   range: { start: lineKey('jinghu'), end: prefixEnd(lineKey('jinghu')) },
   rangeVersion: 1,

@@ -5,7 +5,7 @@ import { PeerLiveness } from './peer-liveness.js';
 
 const beat = (wallMs = 0) => ({ wallMs });
 
-/** What is on disk, at once. */
+/** A store of boot ids whose writes are durable immediately. */
 function memory() {
   const lives = new Map<string, PeerBootId>();
   const durable = new Set<string>();
@@ -110,7 +110,7 @@ describe('peer liveness', () => {
   it('considers the clock of a peer suspect if it differs from most others', () => {
     const peers = watching();
     peers(0).heard('n2', 1, beat(3_600_000));
-    expect(peers(100).isOff('n2')).toBe(true); // of two clocks nobody knows which is right
+    expect(peers(100).isOff('n2')).toBe(true); // with only two clocks, either may be the wrong one
     peers(0).heard('n3', 1, beat());
     expect(peers(100).isOff('n2')).toBe(true);
     expect(peers(100).isOff('n3')).toBe(false);
@@ -216,7 +216,7 @@ describe('peer liveness', () => {
 
   it('suspects our clock if it steps while no peer is reachable', () => {
     const peers = watching();
-    expect(peers(0, 60_000).clockSuspect()).toBe(false); // nobody to compare with, ever
+    expect(peers(0, 60_000).clockSuspect()).toBe(false); // there is never a peer to compare with
     peers(0).heard('n2', 1, beat(0));
     expect(peers(20_000).clockSuspect()).toBe(false);
     expect(peers(20_000, 60_000).clockSuspect()).toBe(true);

@@ -11,7 +11,7 @@ const order: pb.StepOrder.$Properties = {
   what: { addLearner: { nodeId: 'n4' } },
 };
 
-/** A group of which somebody else removes what was added. */
+/** A group in which another caller removes the replica that was added. */
 function orders() {
   const members = new Map<number, { node: string }>();
   const asked: string[] = [];

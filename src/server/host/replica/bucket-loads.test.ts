@@ -14,7 +14,7 @@ class Turns {
   #next: (() => void)[] = [];
   readonly clock = { ...testEnv().clock, soon: (run: () => void) => void this.#next.push(run) };
 
-  /** @returns whether anybody waited for one */
+  /** @returns whether anything was waiting for one */
   async pass(): Promise<boolean> {
     for (let i = 0; i < 50; i += 1) await Promise.resolve();
     const due = this.#next.splice(0);

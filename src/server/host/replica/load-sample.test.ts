@@ -27,7 +27,7 @@ describe('the load of a group', () => {
     expect(said(seen({ 'G1 d1': 5, 'G1 d2': 2, 'G1 d3': 3, 'G3 d1': 1 }))).toBe('train G1 of jinghu on d2');
   });
 
-  it('of one hot run is not cut, and says so', () => {
+  it('of one hot run is not split, and gives the reason', () => {
     const sample = seen({ 'G1 d1': 1, 'G3 d1': 9, 'G5 d1': 1 });
     expect(sample.splitKey()).toBeUndefined();
     expect(said(sample)).toMatch(

@@ -1,4 +1,4 @@
-/** Money and messages of orders: what is paid for, what is owed back, and what its buyer was told. */
+/** Tests the payment and notification state of orders: payments, refund records and delivered notifications. */
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
@@ -24,7 +24,7 @@ describe('an order with a price', () => {
     expect(sale.order?.money?.payment).toBe('p1');
   });
 
-  it('that nobody began to pay expires at its time', () => {
+  it('expires at its deadline if no payment was started', () => {
     const sale = new Sale();
     expect(sale.say(PAY_BY, opened)).toBe('HOLD_EXPIRED');
     expect(sale.stands).toBe('expired unpaid');
@@ -76,7 +76,7 @@ describe('a payment that arrives while it cannot be recorded', () => {
     }
   });
 
-  it('buys them after a clock was set back: ten minutes are counted anew', () => {
+  it('buys them after a clock was set back, because the ten minutes start again', () => {
     const sale = new Sale();
     sale.say(T0, opened);
     const ahead = later(8 * 60);
@@ -133,7 +133,7 @@ describe('a payment that buys nothing', () => {
       (sale) => [sale.pay(T0), sale.pay(T0, 'p2')].at(-1) as string,
       `sold paid, ${owed}`,
     ],
-  ])('%s is owed back whole, and said again it is not owed twice', (_, pay, stands) => {
+  ])('%s is due for a full refund, and only once if it is reported again', (_, pay, stands) => {
     const sale = new Sale();
     sale.say(T0, opened);
     expect(pay(sale)).toBe(stands);
@@ -186,7 +186,7 @@ describe('refunded tickets', () => {
     expect(back('r1')).toContain('back');
     expect(back('r1', failure)).toContain('failed');
     expect(sale.order?.money?.debts?.[0]?.failure).toBe(failure.slice(0, -2));
-    expect(back('r1')).toContain('failed'); // a copy of the first
+    expect(back('r1')).toContain('failed'); // a duplicate of the first
     expect(back('r2')).toContain('back');
     expect(back('r1', failure)).toContain('back');
     expect(sale.say(T0, { moneyBack: { debt: 2, refund: 'r' } })).toBe('DEBT_NOT_FOUND');

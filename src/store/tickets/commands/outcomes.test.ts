@@ -1,4 +1,6 @@
-/** What GetOutcome has told stays so: whichever copy of the request comes later, after a restart and a split too. */
+/**
+ * Tests that a result of GetOutcome is final, even if a duplicate of the request arrives later, or after a restart or a split.
+ */
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { trainKey } from '../../../proto/keys.js';
@@ -11,7 +13,7 @@ import { answerBytes, encodeEntry, Replica } from '../testing/replica.js';
 const reasonOf = (answer: pb.Answer.$Properties | null | undefined): string =>
   answer?.refusal?.reason ?? 'done';
 
-/** The copy that the network holds back. */
+/** The duplicate request that the network delays. */
 const late = (ahead = 5): pb.Command.$Properties =>
   purchase({ class: 'business', passengers: ['p'] }, { requestId: 'x', notAfterMs: T0 + ahead * MINUTE });
 
@@ -23,7 +25,7 @@ function soldOut(): Replica {
   return replica;
 }
 
-/** What is told of `x` when a copy with this notAfter may still come; 0: nobody knows which. */
+/** The outcome reported for `x` while a duplicate with this notAfter may still arrive. 0 means that notAfter is unknown. */
 const ask = (replica: Replica, ahead: number, timeMs = T0): string =>
   reasonOf(replica.one(timeMs, getOutcome('x', ahead === 0 ? 0 : T0 + ahead * MINUTE)).asked);
 
@@ -114,7 +116,7 @@ describe('an outcome that GetOutcome has returned', () => {
     expect(reasonOf(replica.one(at, put(5)))).toBe('CAS_MISMATCH');
   });
 
-  it('is forgotten once no copy may come any more', () => {
+  it('is forgotten once no duplicate can arrive any more', () => {
     const replica = soldOut();
     replica.one(T0, late(1));
     ask(replica, 5);

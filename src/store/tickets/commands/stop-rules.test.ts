@@ -1,4 +1,4 @@
-/** Stops where nobody may board or alight, and stops with clocks of their own: what is offered, what is sold, what is kept. */
+/** Tests what is offered, sold and stored for stops that forbid boarding or alighting, and for stops in another time zone. */
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import { OUTCOME_ENTRY_FORMAT } from '../../../proto/versions.js';
@@ -28,7 +28,7 @@ function offered(replica: Replica, fromStation: string, toStation: string, date 
   return pb.QueryLineResponse.decode(replica.ask(searchQuestion(request))).offers;
 }
 
-describe('a stop where nobody may board', () => {
+describe('a stop that forbids boarding', () => {
   const stops = stopsWith(undefined, { boarding: NOBODY }, { alighting: NOBODY });
 
   it('is neither offered nor sold as an origin, also once seats are short', () => {
@@ -47,7 +47,7 @@ describe('a stop where nobody may board', () => {
     expect(replica.machine.refusalWithoutLog('ann', purchase({ from: 0, to: 3 }), T0)).toBeDefined();
   });
 
-  it('is the same for those who may not alight', () => {
+  it('works the same for a stop that forbids alighting', () => {
     const replica = onSale(stops);
     expect(offered(replica, 'VNP', 'NKH')).toEqual([]);
     expect(offered(replica, 'NKH', 'AOH')).toHaveLength(1);
@@ -73,7 +73,7 @@ describe('a stop where nobody may board', () => {
   });
 });
 
-it('a stop on request is on sale, and says so', () => {
+it('a request stop is on sale, and is marked as such', () => {
   const replica = onSale(stopsWith(undefined, { boarding: DRIVER }));
   expect(offered(replica, 'JNK', 'AOH')).toMatchObject([{ boarding: DRIVER }]);
   expect(replica.one(T0, purchase({ from: 1, to: 3 })).order).toMatchObject({ boarding: DRIVER });

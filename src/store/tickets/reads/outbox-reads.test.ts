@@ -1,4 +1,6 @@
-/** What is owed is found by whoever leads: after a start, a split, once runs were trimmed, and without looking at the rest. */
+/**
+ * Tests that any leader finds the pending outbox tasks without reading other orders: after a start, a split or trimming of runs.
+ */
 import { describe, expect, it } from 'vitest';
 import { trainKey } from '../../../proto/keys.js';
 import { runBucket } from '../buckets.js';

@@ -96,7 +96,7 @@ describe.each([
     expect(await keys.names({ from: 'b', limit: 1 })).toEqual(['b', true]);
   });
 
-  it('leaves out the keys of services, and goes on behind them', async () => {
+  it('skips the keys of services, and continues after them', async () => {
     await keys.put('a', 'railkv', 'railkv/contact/alice', 'railkv/orders/alice/0', 'railkv0', 'z');
     const others = (request: pb.KvScanRequest.$Properties) => keys.names(request, false);
     expect(await others({})).toEqual(['a', 'railkv', 'railkv0', 'z', false]);
@@ -138,7 +138,7 @@ describe.each([
     expect(await keys.names()).toEqual(['a', 'c', 'd', false]);
   });
 
-  it('goes on over pages until each key was there once', async () => {
+  it('continues over pages until it has returned each key once', async () => {
     const all = Array.from({ length: 1_500 }, (_, number) => `user/${String(number).padStart(5, '0')}`);
     for (let at = 0; at < all.length; at += 500) await keys.put(...all.slice(at, at + 500));
     await keys.checkpoint();

@@ -27,7 +27,7 @@ const ownRows = (replica: Replica): number =>
     ([key, value]) => key.startsWith('r') && pb.RequestRow.decode(value).order,
   ).length;
 
-/** Orders that are refunded at once, so that five seats do for any number of them. */
+/** Orders that are refunded immediately, so that five seats are enough for any number of them. */
 function sell(replica: Replica, from: number, to: number, timeMs = T0): void {
   const notAfterMs = timeMs + MINUTE;
   for (let n = from; n < to; n += 1)

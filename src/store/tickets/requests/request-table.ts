@@ -197,7 +197,7 @@ export class RequestTable implements RequestLog {
 
   // --- rows ---
 
-  /** Writes the rows that have become full. A row of finished sales is dropped at once, so that its objects die young. */
+  /** Writes the rows that have become full. A row of finished sales is dropped immediately, so that its objects die young. */
   flushFilled(): void {
     for (const row of this.#filled) {
       this.#write(row);

@@ -1,4 +1,7 @@
-/** The runs of one group that are in memory. A run can be evicted between any two entries, changed or not, and opened again at once. */
+/**
+ * The runs of one group that are in memory. A run can be evicted between any two entries, even if it has changed, and reopened
+ * immediately.
+ */
 import { fail } from '../../../env/invariant.js';
 import type { BucketId, Rows } from '../../state/bucket.js';
 import { sameBucketDigest } from '../../state/bucket-digest.js';

@@ -1,4 +1,7 @@
-/** The ack quorum of a group that sells, up and down again: a sale is answered by the one or the other, never by neither. */
+/**
+ * Raises and lowers the ack quorum of a group during a sale. Every sale must be acknowledged under either the old or the new
+ * quorum.
+ */
 import type { Scenario, Stage } from '../stage.js';
 
 async function change(stage: Stage, group: number, to: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** Every scenario, in the order in which a cluster lives through them. */
+/** Lists every scenario, in the order of a cluster's life cycle. */
 import type { Scenario } from '../stage.js';
 import { ackQuorum } from './ack-quorum.js';
 import { deadNode } from './dead-node.js';

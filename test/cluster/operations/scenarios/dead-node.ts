@@ -1,4 +1,4 @@
-/** A node is lost for good: with maintenance on nothing moves; without, every line is back at full strength by itself. */
+/** A node is permanently lost. In maintenance mode nothing moves. Otherwise every line regains all its replicas automatically. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { movesBetween } from '../operated-cluster.js';
 import { isWhole, waitForPicture } from '../placement-ends.js';

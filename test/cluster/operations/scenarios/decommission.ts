@@ -1,5 +1,7 @@
-/** One of five nodes is taken out for good: all it carries goes elsewhere first. Once in peace, and once with the node that
- *  leads the placement driver killed in the middle. */
+/**
+ * Decommissions one of five nodes, whose replicas move elsewhere first. It runs once without faults, and once with the leader of
+ * the placement driver killed halfway.
+ */
 import { isWhole, waitForPicture } from '../placement-ends.js';
 import type { Scenario, Stage } from '../stage.js';
 

@@ -1,4 +1,4 @@
-/** A cluster of three nodes becomes one of five: machines join it, and copies and leaders come to them by themselves. */
+/** Two machines join a cluster of three nodes, and replicas and leaders move to them automatically. */
 import { isEven, waitForPicture } from '../placement-ends.js';
 import type { Scenario } from '../stage.js';
 

@@ -1,4 +1,4 @@
-/** A line's leader handed to each of its copies in turn, then every copy moved to another node, while it sells. */
+/** Transfers a line's leadership to each of its replicas in turn, then moves every replica to another node, during a sale. */
 import type { Scenario } from '../stage.js';
 
 export const move: Scenario = {

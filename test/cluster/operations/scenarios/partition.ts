@@ -1,5 +1,7 @@
-/** A zone that the others do not hear, then one that neither hears nor is heard: the rest sells on, whoever is cut off sells
- *  nothing and answers nothing that it would have to be sure of. */
+/**
+ * Partitions a zone, first in its outgoing direction and then in both. The other zones keep selling. The isolated nodes sell
+ * nothing, and answer no request that needs a quorum.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RAILKV, watch } from '../../faults/command-line.js';
 import type { Network } from '../network.js';

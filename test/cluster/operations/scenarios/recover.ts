@@ -1,7 +1,10 @@
-/** Disks are lost for good, twice. First those of two of five nodes: lines that had two copies there have lost their quorum,
- *  and go on from the copy that is left, while placement, three of whose five copies live, sees to it that each has three
- *  again. Then one more, which takes placement its own quorum: it goes on from two of five, and a machine that joins brings
- *  every line back to full strength. */
+/**
+ * Loses disks permanently, twice. First two of five nodes are lost. Lines with two replicas there lose their quorum and are
+ * recovered from the remaining replica. Group 0 still has three of its five replicas, and restores each line to three.
+ *
+ * Then one more node is lost, which costs group 0 its quorum. It is recovered from two of five, and a joining machine brings
+ * every line back to full replication.
+ */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isWhole, waitForPicture } from '../placement-ends.js';

@@ -1,4 +1,4 @@
-/** Every node stopped in order and started again, one after another, as for an upgrade. */
+/** Stops each node gracefully and restarts it, one after another, as in a rolling upgrade. */
 import type { Scenario } from '../stage.js';
 
 export const rolling: Scenario = {

@@ -1,4 +1,6 @@
-/** A line that is hot is cut in two, by its load and by a command, while it sells; buyers with stale routes notice nothing. */
+/**
+ * Splits a hot line during a sale, once because of its load and once by a command. Buyers with stale routes must notice nothing.
+ */
 
 import { join } from 'node:path';
 import { inParallel } from '../../../../src/env/in-parallel.js';

@@ -1,4 +1,4 @@
-/** A command of a dialogue: does something to the scene, and prints what came of it. */
+/** The interface of a transcript command, which acts on the scene and prints the result. */
 import type { Scene } from '../scene.js';
 import type { Directive } from '../script.js';
 

@@ -1,4 +1,4 @@
-/** Commands that look, and change nothing. `compact` shows the log it leaves. */
+/** Commands that print state without changing it. `compact` prints the log that remains. */
 import { Arguments } from '../arguments.js';
 import { describeEntries, describeProgress, describeRole } from '../describe.js';
 import type { Replica } from '../replica.js';
