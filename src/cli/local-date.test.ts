@@ -97,7 +97,7 @@ describe('tomorrow', () => {
 });
 
 describe('an order', () => {
-  it('has all its times in those of the station where the journey begins', async () => {
+  it('shows all its times in the time zone of the departure station', async () => {
     const order = sampleOrder({
       state: 'held',
       from: { station: 'A', name: 'A', stop: 0, timezone: HONOLULU },

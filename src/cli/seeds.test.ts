@@ -35,7 +35,7 @@ describe('seeds', () => {
     expect(() => findSeeds({ ...nothing, cluster })).toThrow(UsageError);
   });
 
-  it('refuse a file that is missing, is no YAML, or names no node', () => {
+  it('refuse a file that is missing, is not YAML, or names no node', () => {
     expect(() => findSeeds({ ...nothing, config: '/nowhere/cluster.yaml' })).toThrow(/there is no file/);
     expect(() => findSeeds({ ...nothing, config: file('nodes: [') })).toThrow(UsageError);
     expect(() => findSeeds({ ...nothing, config: file('cluster: {}') })).toThrow(/lists no node/);

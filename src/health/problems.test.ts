@@ -59,7 +59,7 @@ describe('the status of a cluster', () => {
     expect(stdout).toMatch(/next: raise limits.cache/);
   });
 
-  it('shows a migration of plain keys, which is no problem', async () => {
+  it('shows a migration of plain keys without counting it as a problem', async () => {
     const groups = [...all.n1!.groups, sampleGroup(1, 1, 1, { migratingKeys: true })];
     const led = (id: 'n2' | 'n3', at: 2 | 3) => sampleNode(id, [...all[id]!.groups, sampleGroup(1, at, 1)]);
     const apis = apisOf({ n1: sampleNode('n1', groups), n2: led('n2', 2), n3: led('n3', 3) });
@@ -130,7 +130,7 @@ describe('the status of a cluster', () => {
     );
   });
 
-  it('names a group whose leader went away, before anything else', async () => {
+  it('lists a group that has lost its leader first', async () => {
     expect(await kindsOf({ ...all, n3: undefined })).toEqual([
       'group-without-leader group 2',
       'node-silent n3',

@@ -11,7 +11,7 @@ function log(...lines: string[]): string {
 }
 
 describe('the last line of a log', () => {
-  it('is what the node wrote, as a person reads it', () => {
+  it('is the message that the node logged, in readable form', () => {
     const path = log(
       '{"level":"info","time":"2026-12-01T00:00:00.000Z","msg":"serving"}',
       '{"level":"error","time":"2026-12-01T00:00:01.000Z","msg":"the disk failed","err":{"message":"EIO"}}',

@@ -54,7 +54,7 @@ describe('a range map, against a list searched from end to end', () => {
     fc.record({ kind: fc.constant('delete' as const), start: key }),
   );
 
-  it('never holds two ranges that share a key, and finds what the list finds', () => {
+  it('never holds overlapping ranges, and its look-ups agree with a plain list', () => {
     fc.assert(
       fc.property(
         fc.array(step, { maxLength: 40 }),

@@ -1,4 +1,4 @@
-/** What the core refuses, ignores or ends the process for, because it can't be right. */
+/** Tests the invalid input that the core rejects, ignores or treats as fatal. */
 import { describe, expect, test } from 'vitest';
 import { replicaId } from './ids.js';
 import { RaftLog } from './log.js';
@@ -128,7 +128,7 @@ test('a snapshot message without metadata is ignored', () => {
   expect(solo.sent()).toEqual([]);
 });
 
-test('a leader offers no snapshot of what is not committed', () => {
+test('a leader offers no snapshot of uncommitted entries', () => {
   const solo = new Solo();
   solo.lead([2]);
   solo.replica.checkpoint();

@@ -1,4 +1,4 @@
-/** What fresh implementations of Raft get wrong about elections: one test each, named after what then goes wrong. */
+/** Tests common mistakes of Raft implementations in elections, with one test for each mistake. */
 import { describe, expect, test } from 'vitest';
 import { changeOf, configurationOf, encodeConfChange } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';

@@ -1,5 +1,4 @@
-/** What fresh implementations of Raft get wrong about the log and the disk: one test each, named after what then goes
- *  wrong. */
+/** Tests common mistakes of Raft implementations with the log and the disk, with one test for each mistake. */
 import { describe, expect, test } from 'vitest';
 import { configurationOf } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';

@@ -1,5 +1,6 @@
-/** What fresh implementations get wrong about changing members, and about handing over leadership: one test each, named
- *  after what then goes wrong. */
+/**
+ * Tests common mistakes of Raft implementations in membership changes and leadership transfer, with one test for each mistake.
+ */
 import { describe, expect, test } from 'vitest';
 import { LEAVE_JOINT } from './conf-change.js';
 import { changeOf, configurationOf, decodeConfChange } from './testing/conf-change-codec.js';

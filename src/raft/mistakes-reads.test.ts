@@ -1,4 +1,4 @@
-/** What fresh implementations get wrong about ReadIndex: one test each, named after what then goes wrong. */
+/** Tests common mistakes of Raft implementations with ReadIndex, with one test for each mistake. */
 import { describe, expect, test } from 'vitest';
 import { configurationOf } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';

@@ -1,5 +1,4 @@
-/** What fresh implementations get wrong about bringing a follower up to date: one test each, named after what then goes
- *  wrong. */
+/** Tests common mistakes of Raft implementations in catching up a follower, with one test for each mistake. */
 import { describe, expect, test } from 'vitest';
 import type { AppendRequest } from './ready.js';
 import { changeOf, configurationOf, encodeConfChange } from './testing/conf-change-codec.js';

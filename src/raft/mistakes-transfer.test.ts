@@ -1,4 +1,7 @@
-/** What fresh implementations of Raft get wrong when leadership goes to a replica that does not know yet that it may lead. */
+/**
+ * Tests common mistakes of Raft implementations when leadership is transferred to a replica that does not know yet that it may
+ * lead.
+ */
 import { expect, test } from 'vitest';
 import { changeOf } from './testing/conf-change-codec.js';
 import { Network } from './testing/network.js';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { ForwardedReads, ReadQueue } from './read-queue.js';
 
 describe('the leader’s queue', () => {
-  test('confirms in order, and only what came before the round', () => {
+  test('confirms reads in order, and only those that arrived before the round', () => {
     const queue = new ReadQueue();
     queue.add({ from: 1, token: 10 }, 5);
     queue.add({ from: 1, token: 11 }, 6);

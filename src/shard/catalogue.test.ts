@@ -102,7 +102,7 @@ describe('the catalogue', () => {
     expect(catalogue.find('Neustadt').map((found) => found.station.code)).toEqual(['A', 'B']);
   });
 
-  it('suggests what contains the name before what is spelled nearly so', () => {
+  it('suggests names that contain the input before names with a similar spelling', () => {
     const catalogue = new Catalogue();
     const stations = ['Köln Hbf', 'Köln Messe/Deutz', 'Kölleda', 'Ulm Hbf'];
     catalogue.enter(

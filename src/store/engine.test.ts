@@ -120,7 +120,7 @@ describe.each(kinds)('the $name engine', ({ make }) => {
     ]);
   });
 
-  test('keeps what was written over a close and an open', async () => {
+  test('keeps written data after it is closed and reopened', async () => {
     await engine.write([put('a', '1')], sync);
     await engine.close();
     engine = await disk.openEngine('state', { create: false });

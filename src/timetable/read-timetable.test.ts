@@ -257,7 +257,7 @@ describe('a feed that cannot be used', () => {
   });
 });
 
-describe('rows that make no sense', () => {
+describe('invalid rows', () => {
   const TRIPS = String(GOOD_FEED['trips.txt']);
   it.each([
     [

@@ -1,4 +1,4 @@
-/** What a train is, and what it is called, in feeds that railways publish. */
+/** Tests how trains are identified and named in the feeds that railways publish. */
 import { describe, expect, it } from 'vitest';
 import { GOOD_FEED, namesOf, planOf, stopTimes } from './testing/feeds.js';
 

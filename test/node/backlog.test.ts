@@ -50,11 +50,14 @@ it('a node applies a backlog in short consecutive turns', async () => {
   expect(runs.at(-1)).toBeLessThanOrEqual(DEFERRED_MAX.entries);
 });
 
-it.each([0, 1])('leaves the lead to one that can sell at once (follower %i)', async (which) => {
-  const { cluster, group, leader, node, replica } = await afterItsStart(which);
-  vi.spyOn(node.running.core.host.loads, 'enter').mockReturnValue(NEVER_LOADED);
-  await cluster.until(() => replica.raft.commit === leader.replica(group)?.raft.commit, 'it holds all');
-  leader.kill();
-  await cluster.until(() => cluster.live().some((each) => each.replica(group)?.isLeader), 'one leads');
-  expect(node.replica(group)?.isLeader).toBe(false);
-});
+it.each([0, 1])(
+  'leaves the leadership to a replica that can sell immediately (follower %i)',
+  async (which) => {
+    const { cluster, group, leader, node, replica } = await afterItsStart(which);
+    vi.spyOn(node.running.core.host.loads, 'enter').mockReturnValue(NEVER_LOADED);
+    await cluster.until(() => replica.raft.commit === leader.replica(group)?.raft.commit, 'it holds all');
+    leader.kill();
+    await cluster.until(() => cluster.live().some((each) => each.replica(group)?.isLeader), 'one leads');
+    expect(node.replica(group)?.isLeader).toBe(false);
+  },
+);

@@ -12,20 +12,20 @@ const tell = (report: SaleReport): void => {
 };
 
 describe('a sale under faults', () => {
-  it.each(seeds)('keeps its books with three nodes, seed %i', async (seed) => {
+  it.each(seeds)('passes its audit with three nodes, seed %i', async (seed) => {
     const report = await saleUnderFaults({ seed, rounds: 60 });
     tell(report);
     expect(report.answered).toBeGreaterThan(0);
   });
 
-  it.each(seeds)('keeps its books when the log is short and snapshots are many, seed %i', async (seed) => {
+  it.each(seeds)('passes its audit when the log is short and snapshots are many, seed %i', async (seed) => {
     const limits = { checkpointAgeMs: 500, checkpointLogBytes: 2_048, logKeepEntries: 1 };
     const report = await saleUnderFaults({ seed, rounds: 60, cluster: { limits } });
     tell(report);
     expect(report.answered).toBeGreaterThan(0);
   });
 
-  it.each(seeds)('keeps its books with five nodes and an ack quorum of five, seed %i', async (seed) => {
+  it.each(seeds)('passes its audit with five nodes and an ack quorum of five, seed %i', async (seed) => {
     const report = await saleUnderFaults({
       seed,
       rounds: 40,

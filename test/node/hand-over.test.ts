@@ -27,24 +27,27 @@ const DELAYS: Record<string, (node: SimNode, group: number, nowMs: number) => ()
   },
 };
 
-it.each(Object.entries(DELAYS))('a leader sells on while its successor has much to %s', async (_, delay) => {
-  const { cluster, group } = await trainOnSale({}, 200);
-  onTestFinished(() => cluster.shutDown());
-  const { time } = cluster;
-  const leader = await cluster.waitForLeader(group);
-  const next = cluster.live().find((node) => node !== leader)!;
-  const goOn = delay(next, group, time.nowMs);
-  const buy = (n: number) => cluster.execute(group, purchase(time.nowMs, `order-${n}`));
-  for (let n = 0; n < 150; n += 1) await buy(n);
-  const change = await askChange(cluster, group, { transferLeader: { nodeId: next.id } });
-  await cluster.run(4_000);
-  const askedMs = time.nowMs;
-  expect((await buy(150)).answer?.order?.tickets).toHaveLength(1);
-  expect(time.nowMs - askedMs).toBeLessThan(100);
-  expect(change?.doing).toMatch(/takes over once it has caught up/);
-  goOn();
-  await cluster.until(() => cluster.leaderOf(group) === next, 'it takes over');
-});
+it.each(Object.entries(DELAYS))(
+  'a leader keeps selling while its successor has much to %s',
+  async (_, delay) => {
+    const { cluster, group } = await trainOnSale({}, 200);
+    onTestFinished(() => cluster.shutDown());
+    const { time } = cluster;
+    const leader = await cluster.waitForLeader(group);
+    const next = cluster.live().find((node) => node !== leader)!;
+    const goOn = delay(next, group, time.nowMs);
+    const buy = (n: number) => cluster.execute(group, purchase(time.nowMs, `order-${n}`));
+    for (let n = 0; n < 150; n += 1) await buy(n);
+    const change = await askChange(cluster, group, { transferLeader: { nodeId: next.id } });
+    await cluster.run(4_000);
+    const askedMs = time.nowMs;
+    expect((await buy(150)).answer?.order?.tickets).toHaveLength(1);
+    expect(time.nowMs - askedMs).toBeLessThan(100);
+    expect(change?.doing).toMatch(/takes over once it has caught up/);
+    goOn();
+    await cluster.until(() => cluster.leaderOf(group) === next, 'it takes over');
+  },
+);
 
 it('a leader quiesces only once no replica has a large apply backlog, because it could not pick a successor afterwards', async () => {
   const { cluster, group } = await trainOnSale({}, 200);

@@ -118,7 +118,7 @@ describe('a replica that installs a snapshot', () => {
     ],
   ];
 
-  it.each(cases)('keeps its rows in use while what it is sent %s', async (_, harm) => {
+  it.each(cases)('keeps its rows in use while the incoming snapshot %s', async (_, harm) => {
     const { leader, behind } = await oneBehind();
     const { exports } = leader.running.core;
     const serve = exports.serve.bind(exports);

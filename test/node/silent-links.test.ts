@@ -75,7 +75,7 @@ describe('a leader that is about to quiesce', () => {
     return groups;
   }
 
-  it.each(WAYS)('is followed by another when its node %s', async (way) => {
+  it.each(WAYS)('is replaced when its node %s', async (way) => {
     const groups = await sellAndFallQuiet();
     silence(way);
     await cluster.run(ELECTED_MS);
@@ -119,7 +119,7 @@ describe('a client that knows the old leader and still reaches it', () => {
   const successor = (): boolean =>
     cluster.nodes.some((node) => node !== old && node.replica(group)?.isCurrentLeader === true);
 
-  it.each(WAYS)('buys, reads and changes groups when that one %s', async (way) => {
+  it.each(WAYS)('buys, reads and changes groups when the old leader %s', async (way) => {
     await begin();
     await cluster.run(1_600);
     silence(way);

@@ -154,7 +154,7 @@ describe('with an order service', () => {
     expect(asked).toEqual([undefined, false, 5_000, false, 120 * MINUTE, true]);
   });
 
-  it('confirm pays, so that a script which holds and confirms goes on working', async () => {
+  it('confirm pays, so that a script that holds and confirms keeps working', async () => {
     const apis = payable();
     const confirm = () => Promise.reject(new RailkvError('PAYMENT_REQUIRED', 'it has a price'));
     const ran = await runWith(['confirm', REF], { ...apis, tickets: { confirm } });
@@ -297,7 +297,7 @@ it('a refund that is sent again with its request id is done', async () => {
   expect((await runWith(['refund', REF], apis)).code).toBe(EXIT.refused);
 });
 
-it('lists fit a narrow terminal, and leave out what the reference says', async () => {
+it('lists fit a narrow terminal, and omit the fields that the reference contains', async () => {
   const narrow = (): FakeTerminal => Object.assign(new FakeTerminal(), { columns: 64 });
   const list = () => Promise.resolve({ orders: [SOLD], unanswered: [] });
   const ran = await runWith(['orders'], { orders: { list } }, narrow());

@@ -104,7 +104,7 @@ describe('railkv scrub', () => {
     expect(JSON.parse(ran.stdout)).toMatchObject({ findings: [{ kind: 'not-read', subject: 'n1' }] });
   });
 
-  it('refuses a node that is not there, naming those that are', async () => {
+  it('refuses an unknown node, and lists the known ones', async () => {
     const ran = await runWith(
       ['scrub', '--node', 'n9'],
       apis(() => []),

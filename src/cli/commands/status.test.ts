@@ -147,7 +147,7 @@ const withGroup = (over: Partial<GroupStatus>): FakeApis =>
   });
 
 describe('the groups in railkv status', () => {
-  it('hold what their range says, a part of a line too', async () => {
+  it('contain exactly their range, which may be part of a line', async () => {
     const range = { start: trainKey('jinghu', 'G5'), end: prefixEnd(lineKey('jinghu')) };
     const ran = await runWith(['status', '--groups'], withGroup({ range }));
     expect(ran.stdout).toMatch(/^ +2 +jinghu from G5 +n1 /m);

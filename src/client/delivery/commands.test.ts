@@ -422,7 +422,7 @@ describe('aborting a command', () => {
     expect(clock.timers).toBe(before);
   });
 
-  test('by closing the client fails what was sent as UNKNOWN and the rest as not done', async () => {
+  test('by closing the client fails sent commands as UNKNOWN, and the rest as not done', async () => {
     const { clock, cluster, railkv, run } = await onLine();
     cluster.intercept(() => 'silence');
     const sent = failureOf(railkv.tickets.buy(PURCHASE));

@@ -16,7 +16,7 @@ test('ids are unique, and reproducible from the seed', () => {
   expect(makeOrderId(seededRandom(1))).toBe(ids[0]);
 });
 
-test('an id that carries a time gives it back, rounded up to a second', () => {
+test('an id that carries a time returns it, rounded up to a second', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 30_000_000_000_000 }), fc.integer(), (notAfterMs, seed) => {
       const id = makeTimedId(seededRandom(seed), notAfterMs);

@@ -17,7 +17,7 @@ test('a sleep ends on time and leaves nothing behind', async () => {
   expect(clock.timers).toBe(0);
 });
 
-test('waiting for shared work ends at the deadline, and the work goes on', async () => {
+test('waiting for shared work ends at the deadline, and the work continues', async () => {
   const { clock, deadline } = setUp(1_000);
   let done = false;
   const work = new Promise<void>((resolve) => {

@@ -108,7 +108,7 @@ describe('doctor', () => {
     expect(await found({ group })).toEqual(['range-overlap group 1']);
   });
 
-  it('finds an epoch of placement above what the group itself knows', async () => {
+  it('finds a group whose epoch in placement is higher than its own', async () => {
     const routes = [route(0), route(1), route(2, { epoch: { confVersion: 4, rangeVersion: 3 } })];
     expect(await found({ routes })).toEqual(['epoch-disagreement group 2']);
   });

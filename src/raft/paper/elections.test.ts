@@ -1,4 +1,4 @@
-/** What Raft's paper says of elections, sections 5.2, 5.4.1 and 6, sentence by sentence. */
+/** Tests the Raft paper's statements on elections (sections 5.2, 5.4.1 and 6), sentence by sentence. */
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../env/seeded-random.js';
 import type { ReplicaId } from '../ids.js';

@@ -1,4 +1,4 @@
-/** What Raft's paper says of the log, sections 5.3, 5.4.2, 5.5 and 7, sentence by sentence. */
+/** Tests the Raft paper's statements on the log (sections 5.3, 5.4.2, 5.5 and 7), sentence by sentence. */
 import { describe, expect, test } from 'vitest';
 import type { LogIndex, ReplicaId, Term } from '../ids.js';
 import { configurationOf } from '../testing/conf-change-codec.js';
@@ -257,7 +257,7 @@ test('5.5: requests are idempotent: the same append again changes nothing and is
 });
 
 describe('7: a follower that lacks what the leader has discarded gets a snapshot', () => {
-  test('which replaces its log, and it goes on from there', () => {
+  test('which replaces its log, and replication continues from there', () => {
     const network = new Network({ voters: 3 });
     network.elect(1);
     network.partition([1, 2]);

@@ -1,5 +1,7 @@
-/** What Raft's paper ("In search of an understandable consensus algorithm", extended version) says of terms, section 5.1,
- *  sentence by sentence. */
+/**
+ * Tests the statements on terms in section 5.1 of the Raft paper ("In search of an understandable consensus algorithm", extended
+ * version), sentence by sentence.
+ */
 import { describe, expect, test } from 'vitest';
 import { configurationOf } from '../testing/conf-change-codec.js';
 import { Solo } from '../testing/solo.js';

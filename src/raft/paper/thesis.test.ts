@@ -1,5 +1,7 @@
-/** What Ongaro's thesis ("Consensus: bridging theory and practice") says beyond the paper, sentence by sentence: transfer
- *  3.10, changes of members 4, reads 6.4, pre-vote 9.6, writing in parallel 10.2.1. */
+/**
+ * Tests the statements that Ongaro's thesis ("Consensus: bridging theory and practice") adds to the paper: leadership transfer
+ * (3.10), membership changes (4), reads (6.4), pre-vote (9.6) and parallel writes (10.2.1).
+ */
 import { describe, expect, test } from 'vitest';
 import { changeOf, configurationOf } from '../testing/conf-change-codec.js';
 import { Network } from '../testing/network.js';
@@ -13,7 +15,7 @@ describe('3.10: leadership transfer', () => {
     expect(network.node(1).propose([new Uint8Array(1)])).toEqual({ result: 'transferring' });
   });
 
-  test('brings the target’s log up to its own, then has it campaign at once', () => {
+  test('brings the target’s log up to date, then has it campaign immediately', () => {
     const solo = new Solo();
     solo.lead([2, 3]);
     const index = solo.propose('sale');

@@ -60,7 +60,7 @@ describe('a cache size that is set', () => {
     expect(sizeOf({}, bytes)).toEqual({ bytes, bound: 'setting', reason: 'set by limits.cache' });
   });
 
-  it('is lowered to what the heap holds, and the warning names a heap that holds it', () => {
+  it('is lowered to fit the heap, and the warning names a heap size that is large enough', () => {
     const machineBytes = 64 * GIB;
     const { bytes, bound, warning = '' } = sizeOf({ machineBytes }, 8 * GIB);
     expect({ bytes, bound }).toEqual({ bytes: 2_008 * MIB, bound: 'heap' });

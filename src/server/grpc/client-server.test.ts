@@ -292,7 +292,7 @@ describe('a streamed answer', () => {
 });
 
 describe('the listener', () => {
-  it('turns away connections above its limit', async () => {
+  it('rejects connections above its limit', async () => {
     server = await TestServer.start(
       { placement: { getCluster: async () => ({}) } },
       { clientConnections: 1 },

@@ -67,7 +67,7 @@ async function untilReady({ addresses }: RunningNode): Promise<void> {
 }
 
 describe('a node with real disks and sockets', () => {
-  it('listens, becomes ready, answers clients, and exports what it does', async () => {
+  it('listens, becomes ready, answers clients, and exports metrics', async () => {
     const node = await run(await prepared(await oneNode()));
     await untilReady(node);
     const client = new Client(node.addresses.client, credentials.createInsecure());

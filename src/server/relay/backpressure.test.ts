@@ -30,7 +30,7 @@ function threads() {
   return { listener: withBackpressure(port, taken), deliver, opened, wait };
 }
 
-it('lets the listener go on while the node keeps up, also once the count has wrapped', () => {
+it('lets the listener continue while the node keeps up, even after the count has wrapped', () => {
   const { listener, deliver, wait } = threads();
   for (let i = 0; i < 300; i += 1) {
     listener.postMessage(parcel(30 * MIB));

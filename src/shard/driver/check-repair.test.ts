@@ -5,7 +5,7 @@ import { simGroup, simNode } from '../testing/sim-cluster.js';
 describe('repair', () => {
   const five = ['n1', 'n2', 'n3', 'n4', 'n5'].map((name) => simNode(name));
 
-  it('replaces what was on a node that is down, before anything is balanced', () => {
+  it('replaces the replicas of a node that is down before any balancing', () => {
     const sim = clusterOf(five, crowd(5, ['n1', 'n2', 'n3']));
     sim.putNode(simNode('n3', { health: 'down' }));
     const decided = sim.decide({ checksMax: 3, decisionsMax: 100 });

@@ -85,7 +85,7 @@ describe('the driver', () => {
     expect(history(driven).every(({ result }) => result === 'done')).toBe(true);
   });
 
-  it('marks a silent node disconnected, then down, and replaces what was on it', () => {
+  it('marks a silent node disconnected, then down, and replaces its replicas', () => {
     join(driven, 'n5', 'b');
     driven.run(100);
     driven.silent.add('n2');

@@ -62,7 +62,7 @@ describe('a database is refused, with nothing changed, and opens whole afterward
     ['its manifest', /^MANIFEST/, /it does not exist/],
     ['the name of its manifest', /^CURRENT$/, /it does not exist/],
     ['a table', /\.ldb$/, /1 of its files are missing, such as .*\.ldb/],
-  ])('while %s is away', async (_what, name, why) => {
+  ])('while %s is missing', async (_what, name, why) => {
     const path = fileLike(name);
     const aside = join(directory, 'aside');
     renameSync(path, aside);

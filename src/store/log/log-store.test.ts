@@ -32,7 +32,7 @@ describe('the log', () => {
     expect(log.initialState()).toMatchObject({ hardState: { term: 1, vote: 0, commit: 1 }, applied: 1 });
   });
 
-  test('gives back after a restart what was durable: entries, terms and hard state', async () => {
+  test('returns the durable entries, terms and hard state after a restart', async () => {
     const disk = await newDisk();
     let store = await openNode(disk);
     await newGroup(store, metaOf(2, 'jinghu'));

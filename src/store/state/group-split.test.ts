@@ -130,7 +130,7 @@ describe('a split', () => {
     },
   );
 
-  test('both halves go on, and split again within the same line', async () => {
+  test('both halves keep working, and split again within the same line', async () => {
     const store = await openNode(await newDisk());
     const parent = await parentOf(store);
     const child = (await store.splitGroup(parent, halves))!;

@@ -42,7 +42,7 @@ const rows = async (state: GroupState, bucket: string) =>
   Object.fromEntries([...(await state.load(bucket))].map(([row, bytes]) => [row, text(bytes)]));
 
 describe('the rows of a group', () => {
-  test('are what the last checkpoint holds, with its applied index, after a crash', async () => {
+  test('match the last checkpoint and its applied index after a crash', async () => {
     const { disk, state } = await world();
     expect(await rows(state, run('jinghu'))).toEqual({});
     state.put(run('jinghu'), 'p', value('plan'));
@@ -71,7 +71,7 @@ describe('the rows of a group', () => {
     expect(await rows(again, run('jinghu'))).toEqual({ p: 'one' });
   });
 
-  test('what is put while a checkpoint runs stays dirty and belongs to the next', async () => {
+  test('a row that is put during a checkpoint stays dirty and belongs to the next one', async () => {
     const { disk, state } = await world();
     await state.load(run('jinghu'));
     state.put(run('jinghu'), 'p', value('one'));
@@ -184,7 +184,7 @@ describe('the rows of a group', () => {
   });
 });
 
-describe('damage in the rows', () => {
+describe('corrupt rows', () => {
   const filled = async () => {
     const { disk, store, state } = await world();
     for (const train of ['G1', 'G2', 'G3']) {

@@ -24,7 +24,7 @@ const range = (start: Uint8Array, end: Uint8Array) => ({ start, end });
 const all = range(Uint8Array.of(SPACE_LINES), Uint8Array.of(SPACE_LINES + 1));
 
 describe('physical keys', () => {
-  test('a row key gives back its bucket and its row', () => {
+  test('a row key decodes to its bucket and its row', () => {
     const component = fc.string({ maxLength: 4, unit: fc.constantFrom('a', '\0', '\u00ff', '北') });
     fc.assert(
       fc.property(component, component, component, component, (line, train, date, rest) => {

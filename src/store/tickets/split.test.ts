@@ -1,4 +1,4 @@
-/** What a ticket group makes of its rows when its range is cut: each half has what its keys need, and nothing of the other. */
+/** Tests how a split divides a ticket group's rows. Each half gets the rows that its keys need, and none of the other half's. */
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { lineKey, plainKey, runKey, trainKey } from '../../proto/keys.js';

@@ -440,7 +440,7 @@ describe('plain keys', () => {
 });
 
 describe('the fast path of a leader', () => {
-  it('refuses only what is sold out, with nothing due and an id that has no row', () => {
+  it('refuses only if the run is sold out, no hold is due to expire, and the request id has no row', () => {
     const replica = onSale();
     const first = purchase({ class: 'business', holdMs: MINUTE });
     const second = purchase({ class: 'business' });
@@ -456,7 +456,7 @@ describe('the fast path of a leader', () => {
 });
 
 describe('rows that contradict each other', () => {
-  it('are damage when an inventory row does not say what the orders say', () => {
+  it('count as corrupt when an inventory row disagrees with the orders', () => {
     const replica = onSale();
     replica.one(T0, purchase());
     replica.checkpoint();
@@ -468,7 +468,7 @@ describe('rows that contradict each other', () => {
     expect(adopt).toThrow(/do not match its inventory/);
   });
 
-  it('are damage when one cannot be read', () => {
+  it('count as corrupt when one cannot be read', () => {
     const replica = onSale();
     replica.checkpoint();
     const rows = new Map([[ROW_RUN, new Uint8Array([0xff])]]);

@@ -6,7 +6,7 @@ import { compareInteraction } from './interaction.js';
 import { compareQuorum } from './quorum.js';
 
 describe('comparing with another implementation', () => {
-  it('runs transcripts in its format: terms from 0, no ack quorum, separate log lines', () => {
+  it('runs transcripts in its format: terms from 0, no ack quorum, log lines ignored', () => {
     const text = `
 add-nodes 2 voters=(1,2) index=5
 ----

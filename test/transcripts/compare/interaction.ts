@@ -1,6 +1,6 @@
 /**
  * Runs etcd-io/raft's interaction tests against this core. The states, entries and messages of every step are compared with
- * etcd's file. Log lines are handled separately.
+ * etcd's file. Log lines are ignored.
  */
 import { runTranscript, withoutLogLines } from '../transcript.js';
 import type { Comparison } from './verdict.js';

@@ -154,7 +154,7 @@ describe('railkv group set-ack-quorum for many groups', () => {
     expect(cluster.ackQuorums()).toEqual([2, 1, 1, 1, 1, 1]);
   });
 
-  it('only says what it would do for a dry run', async () => {
+  it('only prints the planned changes in a dry run', async () => {
     const cluster = new Cluster([
       [1, 3, 2],
       [2, 3, 1],

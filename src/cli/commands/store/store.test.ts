@@ -141,7 +141,7 @@ describe('init, then store', () => {
     expect((await runWith(['store', 'dump', directory('n1'), '--log'])).stdout).toContain('log head head');
   });
 
-  it('names what to do where there is no store', async () => {
+  it('gives the next step if there is no store', async () => {
     const ran = await runWith(['store', 'audit', join(folder, 'nowhere')]);
     expect(ran.code).toBe(EXIT.refused);
     expect(ran.stderr).toContain("a node's own directory");

@@ -66,7 +66,7 @@ describe('rates between two samples', () => {
     expect(ratesBetween(lookOf(before), lookOf(anew)).nodes[0]?.ordersPerSecond).toBe(0);
   });
 
-  it('add up what is hot on several nodes', () => {
+  it('sum the hot spots of several nodes', () => {
     const two = lookOf(traffic('n1'), traffic('n2', { lines: [{ name: 'huning', perSecond: 12 }] }));
     expect(ratesBetween(two, two).lines).toEqual([
       { name: 'huning', perSecond: 12 },

@@ -1,4 +1,4 @@
-/** What a node may tell and propose by what it knows of its cluster's level. */
+/** Tests which commands and responses a node allows at the cluster level that it knows. */
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
 import {

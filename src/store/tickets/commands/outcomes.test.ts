@@ -62,7 +62,7 @@ describe('an outcome that GetOutcome has returned', () => {
     });
   });
 
-  it('of a refusal stays so after a checkpoint and a restart', () => {
+  it('of a refusal is the same after a checkpoint and a restart', () => {
     const replica = soldOut();
     replica.one(T0, late(1));
     replica.restart();
@@ -99,7 +99,7 @@ describe('an outcome that GetOutcome has returned', () => {
     },
   );
 
-  it('of a plain key stays so too', () => {
+  it('of a plain key is final too', () => {
     const replica = new Replica();
     const put = (ahead: number) =>
       plain(

@@ -100,7 +100,7 @@ describe('the date of departure', () => {
     days.filter((date) => offered(replica, from, 'AOH', date).length > 0);
   const december = ['2026-11-30', '2026-12-01', '2026-12-02', '2026-12-03'];
 
-  it('is that of the clocks at the stop, east and west of those of the run', () => {
+  it('is the local time of the stop, whether its time zone is east or west of the run’s', () => {
     const hours = [15, 32, 34, 36];
     const stops = STOPS.map((stop, at) => ({
       ...stop,

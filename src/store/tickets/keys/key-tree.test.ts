@@ -99,7 +99,7 @@ describe('a key tree', () => {
     expect(store.reads).toHaveLength(4);
   });
 
-  it('gives its rows back when keys are deleted from the front, as in a queue', () => {
+  it('frees its rows when keys are deleted from the front, as in a queue', () => {
     const queue = filled(3_000).reopened();
     for (let n = 0; n < 2_999; n += 1) queue.tree.delete(keyOf(n));
     expect(queue.rows.size).toBe(4);
@@ -126,7 +126,7 @@ describe('a key tree', () => {
       }
   });
 
-  it('is cut at any key into two trees that lose nothing and can go on', () => {
+  it('can be split at any key into two usable trees that lose nothing', () => {
     const whole = filled(1_200);
     const entries = whole.entries();
     // The lower bounds of branches are among these, and so are keys between two entries and beyond the last one.

@@ -110,7 +110,7 @@ describe('orders of a run', () => {
     expect(orderOf(replica, 'r')?.state).toBe('sold');
   });
 
-  it('have a row each where older replicas read the entry, and go on side by side', () => {
+  it('have a row each while older replicas read the entry, and both formats coexist', () => {
     const replica = onSale();
     const buy = (id: string, format: number): void => {
       const command = purchase({ passengers: [`p-${id}`], holdMs: 5 * MINUTE }, { requestId: id });

@@ -125,7 +125,7 @@ describe('the index of a run', () => {
     expect(replica.one(T0, buy(40)).repeated).toBe(true);
   });
 
-  it('gives back the pages of records that were swept', () => {
+  it('frees the pages of records that were swept', () => {
     const replica = sold(0);
     replica.send(T0, ...Array.from({ length: 200 }, () => ({ command: purchase({ class: 'none' }) })));
     replica.restart();
