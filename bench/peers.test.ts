@@ -14,7 +14,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 describe('railkv beside other systems', () => {
   it('stores as many sales as it acknowledges in each system, and names the missing systems', async () => {
     const page = join(directory, 'page.html');
-    const works = ['--works', 'stale,alone', '--seconds', '0.3', '--turns', '1', '--warm', '1'];
+    const works = ['--works', 'stale,sdk-queries,alone', '--seconds', '0.3', '--turns', '1', '--warm', '1'];
     const { stdout } = await promisify(execFile)(
       process.execPath,
       [join(projectRoot, 'dist/bench/main.js'), '--peers', ...works, '-o', 'json', '--page', page],
@@ -22,7 +22,9 @@ describe('railkv beside other systems', () => {
     );
     const figures = JSON.parse(stdout) as Figures;
     expect(figures.systems[0]?.name).toBe('railkv');
-    expect(figures.works.map(({ ways }) => ways[0]?.name)).toEqual(['railkv', 'railkv']);
+    // The stale queries are sent by h2load, and are left out on a machine that lacks it.
+    const stale = figures.skipped.some((line) => line.includes('h2load')) ? undefined : 'railkv';
+    expect(figures.works.map(({ ways }) => ways[0]?.name)).toEqual([stale, 'railkv', 'railkv']);
     for (const { name } of figures.systems) expect(figures.skipped.join()).not.toContain(`${name}:`);
     expect(readFileSync(page, 'utf8')).toContain('<svg');
   }, 300_000);

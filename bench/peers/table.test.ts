@@ -52,7 +52,7 @@ describe('the table of a run', () => {
       '80 + 10',
       'x2.00 (1.60 to 3.00)',
     ]);
-    expect(aloneRow?.[6]).toBe('x1.50');
+    expect(aloneRow?.[6]).toBe('x0.67');
   });
 
   it('shows the CPU of services between that of the servers and that of the load', () => {

@@ -12,7 +12,7 @@ const HEADINGS = [
   'a second',
   'p50, ms',
   'CPU, us: servers (+ services and bank) + load',
-  'railkv to it',
+  "railkv's speed relative to it",
 ] as const;
 
 const tenths = (number: number): string => (Number.isFinite(number) ? number.toFixed(1) : '-');
@@ -29,13 +29,15 @@ export const isLimitedByLoad = ({ turns }: WayFigures): boolean =>
       sum(clientUs) > sum(serverUs) + sum(serviceUs) || clientUs.some((us) => (us * perSecond) / 1e6 > BUSY),
   );
 
-/** The first way of a work against another: above 1 is faster where a second counts, slower where waiting does.
- *  @returns undefined when one of them has nothing to compare */
+/**
+ * Compares railkv, the first system of a workload, with another. Above 1 always means that railkv is faster.
+ * @returns undefined if one of them has no figure
+ */
 export function ratioTo({ work, ways }: WorkFigures, other: WayFigures): Spread | undefined {
   const [first] = ways;
   if (first === undefined || first === other) return undefined;
   const of = ({ turns }: WayFigures): number[] => turns.map((turn) => turn[work.by]);
-  const ratio = ratioOf(of(first), of(other));
+  const ratio = work.by === 'perSecond' ? ratioOf(of(first), of(other)) : ratioOf(of(other), of(first));
   return Object.values(ratio).every(Number.isFinite) ? ratio : undefined;
 }
 
