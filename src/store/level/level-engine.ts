@@ -5,12 +5,12 @@
  * Corruption that it does detect, such as a table without a footer, is reported as DAMAGED.
  */
 import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
-import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
 import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range } from '../engine.js';
 import { costOf, WRITE_SLICE } from '../slices.js';
 import { StoreError } from '../store-error.js';
 import { requireReadable } from './database-files.js';
+import { type Database, LevelView } from './level-view.js';
 import { lostFrom } from './opened-path.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
@@ -18,14 +18,9 @@ import { isCausedBy, refusal, unusable } from './unusable.js';
 const WRITE_BUFFER_BYTES = 32 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
-const NEXT_PAIRS = 1000;
 
 const TABLE = /\.(ldb|sst)$/;
 const LEVELS = 7;
-
-/** The class that `level` uses on Node.js. The types of `level` omit compaction and size estimates. */
-type Database = ClassicLevel<Uint8Array, Uint8Array>;
-type Snapshot = ReturnType<Database['snapshot']>;
 
 export async function openLevelEngine(
   location: string,
@@ -150,8 +145,13 @@ export class LevelEngine implements Engine {
     return reading(this.database.location, this.database.getMany([...keys]));
   }
 
-  scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
-    return scan(this.database, undefined, range, limit, bytesMax);
+  async scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
+    const view = new LevelView(this.database, range);
+    try {
+      return await reading(this.database.location, view.scan(range, limit, bytesMax));
+    } finally {
+      await view.close();
+    }
   }
 
   async clear(range: Range): Promise<void> {
@@ -173,13 +173,16 @@ export class LevelEngine implements Engine {
   }
 
   snapshot(): EngineSnapshot {
-    const snapshot = this.database.snapshot();
+    const view = new LevelView(this.database);
+    const scan = (range: Range, limit: number, bytesMax = Number.POSITIVE_INFINITY): Promise<Pair[]> =>
+      reading(this.database.location, view.scan(range, limit, bytesMax));
+    const get = async (key: Uint8Array): Promise<Uint8Array | undefined> =>
+      (await scan({ gte: key, lt: Buffer.concat([key, Uint8Array.of(0)]) }, 1))[0]?.value;
     return {
-      scan: (range, limit, bytesMax) => scan(this.database, snapshot, range, limit, bytesMax),
-      keys: (range, limit) =>
-        reading(this.database.location, this.database.keys({ ...range, limit, snapshot }).all()),
-      getMany: (keys) => reading(this.database.location, this.database.getMany([...keys], { snapshot })),
-      close: () => snapshot.close(),
+      scan,
+      keys: async (range, limit) => (await scan(range, limit)).map(({ key }) => key),
+      getMany: (keys) => Promise.all(keys.map(get)),
+      close: () => view.close(),
     };
   }
 
@@ -195,37 +198,4 @@ export class LevelEngine implements Engine {
     await this.database.close();
     await this.folder.close();
   }
-}
-
-async function scan(
-  database: Database,
-  snapshot: Snapshot | undefined,
-  range: Range,
-  limit: number,
-  bytesMax: number,
-): Promise<Pair[]> {
-  const iterator = database.iterator({
-    ...range,
-    limit,
-    highWaterMarkBytes: Math.min(bytesMax, 1 << 20),
-    ...(snapshot === undefined ? {} : { snapshot }),
-  });
-  const pairs: Pair[] = [];
-  let bytes = 0;
-  try {
-    while (pairs.length < limit && bytes < bytesMax) {
-      const found = await reading(
-        database.location,
-        iterator.nextv(Math.min(NEXT_PAIRS, limit - pairs.length)),
-      );
-      if (found.length === 0) break;
-      for (const [key, value] of found) {
-        pairs.push({ key, value });
-        bytes += key.length + value.length;
-      }
-    }
-  } finally {
-    await iterator.close();
-  }
-  return pairs;
 }
