@@ -49,7 +49,7 @@ it.each(REST)(
   async (_, restMs) => {
     const differences: number[] = [];
     for (const seed of [5, 6, 7]) {
-      if (differences.length > 0) await cluster.shutDown();
+      if (differences.length > 0) cluster.shutDown();
       const node = await spread(seed);
       await cluster.run(restMs);
       const lost = ledBy(node);
