@@ -13,7 +13,7 @@ import {
 import { Slab } from '../../env/slab.js';
 import { CLIENT_SERVICES, ORDER_SERVICES } from '../../proto/services.js';
 
-/** The paths of railkv's own methods, whose handlers call `complete`. */
+/** The paths of railkv's own methods. Their handlers call `complete` when the request has arrived, which cancels its timeout. */
 const OWN: ReadonlySet<string> = new Set(
   Object.values({ ...CLIENT_SERVICES, ...ORDER_SERVICES }).flatMap((methods) =>
     Object.values(methods).map(({ path }) => path),

@@ -258,7 +258,7 @@ export class TicketState {
     return bucket === undefined || this.keys.isLoaded(bucket) ? [] : [bucket];
   }
 
-  /** Opens what an entry needs. @returns the buckets that have to be loaded whole before it is applied */
+  /** Reads the indexes of the runs that a log entry touches. @returns the buckets that must be loaded whole before it is applied */
   missingForEntry(wanted: ReadonlySet<BucketId>): readonly BucketId[] {
     const missing: BucketId[] = [];
     for (const bucket of wanted) {

@@ -105,7 +105,7 @@ export interface HostedReplica {
    * the removed replica's vote to leave a joint configuration.
    */
   isRemoved(id: ReplicaId): boolean;
-  /** On a leader: whether the next entry should be a digest point. The proposer calls `named` once such an entry is accepted. */
+  /** On a leader: whether the next entry should ask all replicas to compare state digests. Call `named` after proposing that entry. */
   readonly digestTurn: { readonly isDue: boolean; named(): void };
   /** @param why the error for pending requests */
   close(why: RailkvError): void;

@@ -62,7 +62,7 @@ export class RunIndex {
     this.#bucket = indexBucketOf(run);
   }
 
-  /** @returns undefined if the stored pages are not those that the head names */
+  /** @returns undefined if a page is missing, or the pages do not match the digest in `head` (the stored header of the index) */
   static read(store: PagedStore, run: BucketId, head: IndexHead): RunIndex | undefined {
     const index = new RunIndex(store, run, head.seed);
     for (const number of head.pages) {
