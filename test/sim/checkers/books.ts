@@ -185,7 +185,11 @@ export class Books implements CanonListener {
     const name = runName(ref);
     const report = reportOf(command);
     if (report !== undefined) {
-      if (reason === '') this.#said(name, `${sent.caller}/${report.order?.orderId}`, answer.order ?? {});
+      const orderKey = `${sent.caller}/${report.order?.orderId}`;
+      const booked = this.runs.get(name)?.orders.get(orderKey);
+      if (reason === '') this.#said(name, orderKey, answer.order ?? {});
+      else if (reason === 'ORDER_NOT_FOUND' && booked !== undefined && isUnsettled(booked))
+        this.fail('PaidIsKept', `${name}, order ${orderKey} is gone although a payment or refund is open`);
       return;
     }
     const key = `${sent.caller}/${command.requestId}`;
