@@ -77,7 +77,7 @@ export interface AdminService {
 export interface OutboxService {
   /**
    * Subscribes a consumer to the outbox tasks of the groups that this node leads.
-   * @param send Delivers a batch of tasks. It is never called before `take` has returned.
+   * @param send Delivers a batch of tasks. It is never called before `take` of the returned stream has returned.
    */
   follow(send: (batch: pb.OwedBatch.$Properties) => void): OutboxStream;
   listOwed(

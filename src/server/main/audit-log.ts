@@ -1,14 +1,16 @@
 /** The audit log of a node. Administrative acts go to `audit/audit.log`, and order commands for named buyers to `audit/orders.log`.
- *  The two files rotate separately, because a paid order has four lines and a day of sales would otherwise replace every
- *  administrative record. */
+ *  The two files rotate separately, because a paid order writes four lines, so a day of sales would otherwise rotate every
+ *  administrative record out of the log. */
 import { join } from 'node:path';
 import { type AuditLine, isOrderLine } from '../../edge/identity/audit.js';
 import type { Env } from '../../env/env.js';
 import { RotatingFile } from './rotating-file.js';
 
 const BYTES_MAX = 16 * 2 ** 20;
-/** Order lines are synced at most five times a second, so that they do not compete with the Raft log for the disk. That log records
- *  the caller and seller of every command too. */
+/**
+ * Order lines are synced at most five times a second, so that they do not compete with the Raft log for the disk. The Raft log records
+ * the caller and seller of every command too.
+ */
 const ORDERS_GATHER_MS = 200;
 
 export class AuditLog {
@@ -28,7 +30,7 @@ export class AuditLog {
     this.#orders = file('orders.log', ORDERS_GATHER_MS);
   }
 
-  /** Lets a node fail at its start instead of at its first command. @throws StoreError UNUSABLE */
+  /** Checks that both files are writable, so that a node fails at startup and not at its first command. @throws StoreError UNUSABLE */
   async requireWritable(): Promise<void> {
     await this.#administration.requireWritable();
     await this.#orders.requireWritable();

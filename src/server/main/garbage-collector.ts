@@ -10,7 +10,8 @@ export function tuneGarbageCollector(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');
   // V8 treats concurrent marking as free, and would mark the whole heap each time that it grows by a tenth.
   setFlagsFromString('--heap-growing-percent=100');
-  // This applies to heaps created from now on, which means the listener's. Under a flood of requests, 200 ms of buffers are as
-  // large as the rest of that heap. V8 would run a full collection each time, and delay the rejections.
+  // This applies to heaps created from now on, which means the listener's. Under a flood of requests, the buffers allocated in 200 ms
+  // are as large as the rest of that heap. Without this flag, V8 would run a full collection that often, which delays the rejection of
+  // excess requests.
   setFlagsFromString('--initial-old-space-size=72');
 }

@@ -2,7 +2,7 @@
  * Stores the last known cluster membership in a file beside the node's data directory, and whether this node was removed.
  *
  * At its next start, the node uses the file to find its peers, because the nodes in cluster.yaml may all have been replaced.
- * Group 0 remains the source of truth, and this file only helps to reach it.
+ * The placement group (group 0) remains the source of truth, and this file only helps to reach it.
  */
 import { z } from 'zod';
 import { unusable } from '../../store/level/unusable.js';

@@ -1,6 +1,7 @@
 /**
  * The entry point of the client listener's thread, which handles TLS, HTTP/2, authentication and admission control. It runs apart
- * from the node's thread so that a rejection never waits for sales to be applied. listener-thread.ts starts it.
+ * from the node's thread so that it can reject excess calls promptly while that thread is busy applying sales. listener-thread.ts
+ * starts it.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

@@ -39,7 +39,7 @@ export class RotatingFile {
   }
 
   /**
-   * Lets a node fail at its start instead of at its first command.
+   * Checks that the file, if it exists, is writable, so that a node fails at startup and not at its first command.
    * @throws StoreError UNUSABLE
    */
   async requireWritable(): Promise<void> {

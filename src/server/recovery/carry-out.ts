@@ -11,7 +11,10 @@ export interface NodeOrder {
   readonly request: pb.RecoverRequest.$Properties;
 }
 
-/** Returns the requests of a plan. Send them one at a time, `giveUp` first. After an interruption, start again from the first. */
+/**
+ * Returns the requests of a plan. Send them one at a time: first `giveUp` (discard replicas), then `takeOver` (promote the survivors).
+ * After an interruption, start again from the first.
+ */
 export function ordersOf(plan: RecoveryPlan): {
   giveUp: readonly NodeOrder[];
   takeOver: readonly NodeOrder[];

@@ -49,8 +49,8 @@ export interface Loss {
   /** True if an acknowledged sale may have been stored only on lost replicas. */
   readonly mayLose: boolean;
   /**
-   * True if the survivors' configuration rules out a loss, but the lost replicas were enough to commit a lower ack quorum without
-   * the survivors. Plan files written by older versions lack this field.
+   * True if the survivors' configuration rules out a loss, but the lost replicas were numerous enough to have lowered the ack quorum
+   * without the survivors knowing. Plan files written by older versions lack this field.
    */
   readonly unlessLowered?: boolean;
 }

@@ -1,5 +1,5 @@
 /**
- * Recovers a group directly in the data directories of stopped nodes. Group 0 is recovered this way, because an online recovery
+ * Recovers a group directly in the data directories of stopped nodes. Group 0 (placement) is recovered this way, because an online recovery
  * depends on group 0. The plan and the stored result are the same as in an online recovery.
  */
 import type { GroupId } from '../../raft/ids.js';

@@ -1,6 +1,6 @@
 /**
- * Plans a recovery from lost quorum. For each group that cannot elect a leader without the lost nodes, the plan keeps the
- * survivor with the most up-to-date log, including its whole log, and states which data may be missing.
+ * Plans a recovery from lost quorum. For each group that cannot elect a leader without the lost nodes, the plan keeps the surviving
+ * replica with the most up-to-date log, keeps all entries of that log, and states which data may be missing.
  *
  * Planning is a pure function of a survey. The choice depends only on the logs, so that an operator can check a plan by hand.
  */
@@ -123,7 +123,10 @@ export function planRecovery(
   };
 }
 
-/** Finds a leader of the newest term that has enough voters to stay the leader. A log that still grows must not be recovered. */
+/**
+ * Finds a leader of the newest term that has enough voters to stay the leader. Its group must not be recovered, because the group can
+ * still commit new entries.
+ */
 function livingLeader(
   best: Survivor,
   list: readonly Survivor[],

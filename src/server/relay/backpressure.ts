@@ -5,7 +5,7 @@
  */
 import type { MessageBatch, Port } from './mailbox.js';
 
-/** The total weight of all consumed batches, modulo 2^32, in memory that both threads share. */
+/** The total weight (approximate size in bytes) of all consumed batches, modulo 2^32, in memory that both threads share. */
 export type Taken = Int32Array;
 
 /** The maximum weight of unconsumed batches. A batch's weight approximates its size in bytes. */

@@ -69,8 +69,8 @@ export class Mailbox {
   }
 
   /**
-   * Bytes are copied and not transferred, because after one ArrayBuffer is detached, V8 adds a check to every access to any
-   * other.
+   * Bytes are copied and not transferred, because a transfer detaches the ArrayBuffer. Once any ArrayBuffer has been detached, V8 adds
+   * a check to every access to all ArrayBuffers.
    */
   #post(): void {
     if (this.#letters.length === 0) return;

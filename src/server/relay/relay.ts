@@ -35,7 +35,7 @@ export class Relay {
   }
 
   /**
-   * @param answers The callbacks, in an object that no other call uses.
+   * @param answers The callbacks. Each call needs its own object, because ids are reused and the object's identity tells calls apart.
    * @returns The id of the call.
    */
   begin({ path, caller, deadlineMs }: CallContext, request: Buffer, answers: Answers): number {

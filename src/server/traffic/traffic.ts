@@ -25,7 +25,7 @@ export const LATENCY_BOUNDS_MS: readonly number[] = Array.from(
 );
 
 /**
- * A latency histogram whose buckets grow by a factor of 1.5, from 0.1 ms to about three minutes. The counts are cumulative, so
+ * A latency histogram whose buckets grow by a factor of 1.5, from 0.1 ms to about three minutes. The counts are never reset, so
  * the difference between two readings describes the interval between them.
  */
 export class Latencies {

@@ -186,7 +186,7 @@ export class OutgoingStream {
     this.#state.timer.cancel();
     const refusal = this.#isSomeoneElse(frame.hello) ?? this.handlers.checkHello(frame.hello);
     if (refusal) {
-      // UNKNOWN_NODE is expected for a node that was dialled only to learn its identity, until placement lists that node.
+      // UNKNOWN_NODE is logged only at debug level, because it is normal for a newly dialled node until the placement data lists it.
       const level = refusal.reason === 'UNKNOWN_NODE' ? 'debug' : 'warn';
       this.env.log[level]({ peer: this.peer.nodeId, ...refusal }, 'rejected the handshake of a peer');
       stream.cancel();

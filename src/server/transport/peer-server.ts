@@ -21,7 +21,10 @@ const CONNECTIONS_MAX = 1_024; // each peer opens two
 const STREAMS_MAX = 256;
 const IDLE_MS = 24 * 3_600_000; // effectively unlimited, because the dialling side closes idle connections
 const SILENT_MS = 10_000;
-/** Connections close immediately when a CA is removed. The peer redials with its current certificate, which is then checked again. */
+/**
+ * The grace period of connections after a CA is removed from the trusted set: none. The peer redials with its current certificate,
+ * which is then checked again.
+ */
 const DISTRUSTED_MS = 0;
 
 type Exchange = ServerDuplexStream<Buffer, Buffer>;

@@ -91,7 +91,10 @@ export class ServicesServer {
     };
   }
 
-  /** Begin is never shed, because a buyer who holds seats must be able to pay for them under any load. */
+  /**
+   * `Payments.Begin` has the class 'settle', which is exempt from load shedding, because a buyer who holds seats must be able to pay
+   * for them under any load.
+   */
   #paymentsHandlers(payments: PaymentsService): Handlers<typeof PAYMENTS> {
     return {
       begin: this.#serve(PAYMENTS.begin, 'settle', (...call) => payments.begin(...call)),
@@ -115,7 +118,7 @@ export class ServicesServer {
     };
   }
 
-  /** Makes the unary handler of a method, and offers the method on the stream if it is one of STREAMED_CALLS. */
+  /** Makes the unary handler of a method, and also serves the method on the batching stream (`Calls.Stream`) if STREAMED_CALLS lists it. */
   #serve<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
     method: Method<Request, Decoded, Response, DecodedResponse>,
     work: Work,

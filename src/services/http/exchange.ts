@@ -1,5 +1,6 @@
 /** One HTTP request and its response over a pool of keep-alive connections, with a deadline. It uses `node:http` and a plain timer,
- *  because `fetch` and `AbortSignal` cost a service more CPU than the rest of a paid order. Redirects are never followed. */
+ *  because `fetch` and `AbortSignal` would use more CPU than all other work that a service does for a paid order. Redirects are never
+ *  followed. */
 import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { headersOf, readBody } from '../../edge/http/incoming-message.js';

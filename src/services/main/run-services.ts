@@ -89,7 +89,7 @@ const hostOf = (address: string): string => parseAddress(address)?.host ?? '';
 /** Whether the address is reachable only from this machine. */
 const isHere = (address: string): boolean => isLoopback(hostOf(address));
 
-/** Makes a bound address usable by other machines: a wildcard host is replaced by the host of `reached`. */
+/** Makes a bound address usable by other machines: a wildcard host is replaced by the host of `reached`, the advertised address. */
 function reachable(bound: string, reached: string): string {
   const { host, port } = parseAddress(bound) ?? { host: '', port: 0 };
   return isWildcardHost(host) ? formatAddress({ host: hostOf(reached), port }) : bound;
@@ -182,7 +182,7 @@ class ServicesRun {
   }
 
   /**
-   * The order service asks the payment service for payment links. That is stateless too, so a local instance is created even if
+   * The order service asks the payment service for payment links. The payment service is stateless, so a local instance is created even if
    * this process does not serve payments.
    */
   async #make(surroundings: ServiceDependencies): Promise<Made> {

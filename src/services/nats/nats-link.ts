@@ -118,8 +118,8 @@ const streamConfig = (name: string, subject: string) =>
   }) satisfies Partial<StreamConfig>;
 
 /**
- * Checks that an existing stream is compatible. A longer duplicate window is not, because it would suppress an event that is
- * published again after the stream lost it, or because its delivery must be retried.
+ * Checks that an existing stream is compatible. A longer duplicate window is rejected, because it would suppress events that are
+ * republished on purpose, after the stream lost them or to retry their delivery.
  */
 function checkStream(
   found: StreamConfig,

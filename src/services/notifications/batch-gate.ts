@@ -1,5 +1,7 @@
-/** Lets callers through in batches, at most one batch in each interval, so that their commands share log entries. A caller that
- *  arrives after a quiet interval does not wait. */
+/**
+ * Delays callers and releases them together, at most once in each interval, so that the commands that they then send share Raft log
+ * entries. A caller does not wait if no batch was released during the last interval.
+ */
 import type { Clock, Timer } from '../../env/env.js';
 
 export class BatchGate {

@@ -16,8 +16,8 @@ export interface Channel {
   /** Why the channel cannot deliver anything until an operator acts. Absent if the channel is usable. */
   readonly blocker?: string;
   /**
-   * Names the destination that would be slow or down as a whole, such as a webhook's origin. Concurrency is limited per
-   * destination.
+   * Returns a name for the server that receives this contact's messages, such as a webhook's origin. Concurrency is limited per name,
+   * so that one slow server does not delay the others.
    * @returns undefined if this channel does not reach the contact.
    */
   receiver(contact: Contact | undefined): string | undefined;

@@ -1,7 +1,8 @@
 /**
  * Limits concurrent deliveries per receiver, so that a slow or unreachable receiver does not delay the others. Each receiver has
- * a lane with a fixed concurrency and a queue. The queue may be only as long as the shared queue capacity that is still free.
- * Deliveries that do not fit are skipped, and retried when their order is redelivered.
+ * a lane with a fixed concurrency and a queue. All queues share one capacity, and a queue may grow only while it is shorter than the
+ * capacity that is still free. One receiver therefore cannot use all of it. Deliveries that do not fit are skipped, and retried when
+ * their order is redelivered.
  */
 import type { Clock } from '../../env/env.js';
 

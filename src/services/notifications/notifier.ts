@@ -19,12 +19,14 @@ import { type Message, messagesOf } from './message.js';
 /** The number of orders in progress. It can be high because each takes about 2 KB, and nearly all are just waiting for a receiver. */
 const ORDER_CONCURRENCY = 10_000;
 /**
- * No attempt starts later than this after an order was received, because after a minute the node redelivers it to another
- * process.
+ * Delivery attempts for an order start only within this time of receiving it, because after a minute the node redelivers the order to
+ * another process.
  */
 const TRIES_MS_MAX = 20_000;
-/** Under load, deliveries are recorded in one batch in each interval, because a log entry costs as much as dozens of commands and no
- *  buyer waits for the record. The price is that a crash repeats the messages of the last interval. */
+/**
+ * Under load, completed deliveries are recorded in the store in one batch per interval. Batching saves Raft log entries, which are
+ * expensive, and no buyer waits for the record. The drawback is that after a crash, the messages of the last interval are sent again.
+ */
 const RECORD_INTERVAL_MS = 500;
 
 export interface NotifierParts {

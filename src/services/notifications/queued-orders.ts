@@ -124,8 +124,8 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasMetr
     await this.#inTurn(name, async () => {
       const order = await this.#lookUp(pointer);
       if (isTold(order, revision)) return;
-      // Hide later changes from the notifier. Each has its own event, which other consumers must not miss, so it is delivered
-      // only once that event has passed through the queue.
+      // Hide later changes from the notifier. If it delivered one now, the event of that change might never be published, and other
+      // consumers of the queue would miss it.
       const changes = order.changes?.slice(0, revision) ?? [];
       const sinceMs = changes.at(-1)?.atMs ?? 0;
       this.#told.delete(name);

@@ -41,8 +41,8 @@ export class Freshness {
   }
 
   /**
-   * Advances the freshness to the time of the notices that are now applied. The time of applying proves nothing, because entries
-   * are applied late, and after a restart without any contact with a leader.
+   * Advances `freshMs` to the time of the newest notice whose commit index is now applied. The current time cannot be used, because
+   * entries may be applied long after their commit, for example when the log is replayed after a restart.
    */
   applied(applied: Position): void {
     while (this.#oldest !== undefined && covers(applied, this.#oldest)) {

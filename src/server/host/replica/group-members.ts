@@ -8,7 +8,10 @@ import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { decodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
 import type { MetaChange } from '../../../store/state/group-state.js';
 
-/** More than the members that can be new at one time. A dropped stranger is added again with its next message. */
+/**
+ * The size limit of `strangers`, set above the number of members that can join at one time. When it is reached the map is cleared,
+ * which is harmless because each sender's next message adds it again.
+ */
 const STRANGERS_MAX = 16;
 
 export class GroupMembers {
@@ -18,7 +21,10 @@ export class GroupMembers {
   #changed = false;
   /** The nodes of replicas that have sent messages but are not known as members, so that responses can reach them. */
   readonly strangers = new Map<ReplicaId, string>();
-  /** An upper bound for the index of the last removal. It starts at the applied index, because that entry may have been a removal. */
+  /**
+   * An upper bound for the log index of the last removal of a member. It starts at the applied index, because that entry may have been
+   * a removal.
+   */
   #leftAt: LogIndex;
 
   constructor(meta: GroupMeta) {
@@ -50,7 +56,7 @@ export class GroupMembers {
     return gone;
   }
 
-  /** Adopts the metadata that the store wrote in a split. It includes the members, so they need no checkpoint. */
+  /** Adopts the metadata that the store wrote in a split. That write included the members, so the next checkpoint need not write them. */
   splitDone(meta: GroupMeta): void {
     this.meta = meta;
     this.#changed = false;

@@ -70,7 +70,7 @@ export interface HostedReplica {
   tick(pace: Pace): void;
   /** Passes all input to the Raft core, then executes the core's output until there is none left. */
   pump(): void;
-  /** Does the work that no response waits for: see `StateMachine.doDeferredWork`. */
+  /** Does the state machine's work that was postponed so that it would not delay responses: see `StateMachine.doDeferredWork`. */
   doDeferredWork(): void;
   /** Wakes the replica if it is quiesced, resets its idle time, and schedules a pump. */
   stir(): void;
@@ -87,8 +87,8 @@ export interface HostedReplica {
   readIndex(request: ReadRequest): void;
   /**
    * Makes a follower apply the entries that it has deferred (`apply-turn.ts`), usually synchronously. Call it before reading.
-   * @returns the highest index that was ever deferred. Entries up to it will be applied in a moment, unless the replica has a
-   *   backlog.
+   * @returns the highest log index whose applying was ever deferred. Entries up to that index are already applied or will be shortly,
+   *   unless the replica has a large backlog of unapplied entries.
    */
   catchUp(): LogIndex;
   /**

@@ -67,7 +67,7 @@ export class InFlight<Answer> {
     this.#applied += 1;
   }
 
-  /** Answers the entries that are applied and durable on the ack quorum. */
+  /** Answers the applied entries up to `answerable`, the highest index that is durable on the ack quorum. */
   release(answerable: LogIndex): void {
     let released = 0;
     while (released < this.#applied && this.#entries[released]!.index <= answerable) released += 1;

@@ -1,20 +1,24 @@
 /**
- * Schedules the bucket loads of all groups on a node. Concurrency is limited, because a search that touches hundreds of runs
- * would otherwise take disk and CPU time from sales. Loads that an entry waits for go first, and otherwise the oldest does.
+ * Schedules the loads of buckets (sets of rows that are read from disk together, such as one train run) for all groups on a node.
+ * Concurrency is limited, because a search that touches hundreds of runs would otherwise take disk and CPU time from sales. Loads that
+ * are needed to apply a log entry start before loads for reads. Loads of the same kind start in order of arrival.
  */
 
-/** The most concurrent loads for reads. Each decodes up to one slice in a turn, so together they delay other work by milliseconds. */
+/**
+ * The most concurrent loads for reads. Each load decodes only a small part of its rows in one turn of the event loop, so together they
+ * delay other work by only milliseconds.
+ */
 export const READ_LOADS_MAX = 8;
 /**
- * The most concurrent loads in total. Reads leave most slots free, so an entry that needs many uncached runs never waits for
- * them.
+ * The most concurrent loads in total. Reads can use only `READ_LOADS_MAX` of these slots, so they cannot block a log entry that needs
+ * many uncached runs.
  */
 export const LOADS_MAX = 32;
 
 export interface Place {
   /** Resolves when the load may start. */
   readonly taken: Promise<void>;
-  /** Raises the load's priority, because an entry now waits for it too. */
+  /** Raises the load's priority, because a log entry now needs the same bucket. */
   hurry(): void;
   /** Frees the slot. Call it exactly once, after `taken` has resolved. */
   leave(): void;

@@ -51,7 +51,10 @@ export class LoadSample {
     this.#next = (this.#next + 1) % SAMPLES_MAX;
   }
 
-  /** Other reads do not count, because any replica serves them and a split would not spread them further. */
+  /**
+   * Samples a linearizable read. Other reads are not sampled, because any replica serves them and a split would not spread them
+   * further.
+   */
   noteLinearizableRead(key: string): void {
     this.keyReads += 1;
     this.note(key);
@@ -136,7 +139,7 @@ function best(
   return { kind: 'cut', key: keyBetween(found.left, found.right) };
 }
 
-/** The coarsest boundary between two runs. */
+/** Returns the least specific split key between two runs: a line if possible, otherwise a train, otherwise a train and date. */
 function keyBetween(left: SampledRun, right: SampledRun): Uint8Array {
   const { line, train, date } = right;
   if (left.line !== line) return boundaryKey({ line });

@@ -12,7 +12,10 @@ import type { PeerTransport } from '../../peer-transport.js';
 import type { HostedReplica } from './hosted-replica.js';
 import { encodeMessage, messageBytes } from './raft-codec.js';
 
-/** The longest time that a commit index is held back. It is longer while the node is between two rounds (proposal-rounds.ts). */
+/**
+ * The longest time that a commit index is held back. The host extends it while the node pauses between two rounds of proposals
+ * (proposal-rounds.ts).
+ */
 export const KEPT_MS = 5;
 
 type Sender = Pick<HostedReplica, 'group' | 'closed'> & {
@@ -70,8 +73,8 @@ export class OutgoingFrames {
   }
 
   /**
-   * Also sends the messages that were held back. This must precede a node heartbeat, because followers assume that every message
-   * after a heartbeat was created after it, and would take an old commit index for a fresh one.
+   * Sends all messages, including the empty appends that were held back. This must precede a node heartbeat, because followers assume
+   * that every message after a heartbeat was created after it, and would take an old commit index for a fresh one.
    */
   sendAll(): void {
     for (const frame of this.#frames.values()) {

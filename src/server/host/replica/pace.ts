@@ -7,8 +7,9 @@ import type { ReplicaNode } from './replica-host.js';
 /**
  * Returns the fraction of a tick by which the election timer and the heartbeat timer advance.
  *
- * The election timer follows the slower of the leader and the slowest voter whose vote is needed. The heartbeat timer follows the
- * fastest voter, because that one times out first. Heartbeats are still sent at least twice in an unstretched election timeout.
+ * Each peer has a factor ("patience") by which its timeouts are stretched. The election timer is slowed by the factor of the leader or
+ * of the slowest voter whose vote is needed, whichever is larger. The heartbeat timer is slowed by the smallest factor of any voter,
+ * because that voter times out first. Heartbeats are still sent at least twice in an unstretched election timeout.
  * @param diskPatience the disk's timeout factor. It counts only while there is no leader, because votes wait for the disk and
  *   heartbeats do not.
  */

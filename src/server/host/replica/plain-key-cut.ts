@@ -12,10 +12,11 @@ interface Cut {
 }
 
 /**
- * The older and the newer half of the sample must each be divided by the cut. Otherwise keys that are written in ascending
- * order, such as timestamps, would be split again and again while all their load stays on the last group.
+ * Returns the split key (the "cut"). It must divide both the older and the newer half of the sample. Otherwise keys that are written in
+ * ascending order, such as timestamps, would be split again and again while all their load stays on the last group.
  *
- * Of the cuts that divide the load nearly evenly, the shortest is taken, because every caller can read it in the routes.
+ * Of the cuts that divide the load nearly evenly, the shortest is taken. Split keys are visible to every caller in the routing table,
+ * so they should reveal as little of a stored key as possible.
  *
  * @param samples oldest first
  * @param largerMax the largest share of the load that may stay on one side

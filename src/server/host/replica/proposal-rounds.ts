@@ -1,8 +1,8 @@
 /** Group commit across the Raft groups of a node: groups that have only a few commands waiting propose together, in rounds.
  *
- *  An entry costs as much as dozens of commands, and a synced write or a frame costs as much as several entries. Without rounds, a node
- *  that leads many busy groups spends most of its time on these fixed costs. With rounds, commands queue before they are proposed, where
- *  they can still share an entry, instead of queueing for the processor afterwards.
+ *  The fixed cost of a log entry equals that of dozens of commands, and a synced write or a frame costs as much as several entries.
+ *  Without rounds, a node that leads many busy groups spends most of its time on these fixed costs. With rounds, commands queue before
+ *  they are proposed, where they can still share an entry, instead of queueing for the processor afterwards.
  *
  *  A round is one turn of the group host, so its entries share one write and one frame to each peer. It ends when the first of them is
  *  applied, so that a group that is stuck does not delay the others. The next round starts after a pause of up to the time that this one
@@ -13,8 +13,10 @@ import type { HostedReplica } from './hosted-replica.js';
 
 export type Proposer = Pick<HostedReplica, 'applied' | 'inFlight'>;
 
-/** The pause grows with the number of groups in a round, and equals the round's duration from this number on. Few groups gain little
- *  from sharing, and are a sign that the node has time to spare. */
+/**
+ * The pause after a round grows with the number of groups in it. With this many groups or more, it equals the round's duration. Smaller
+ * rounds get a shorter pause, because they gain little from batching and show that the node has spare capacity.
+ */
 const GROUPS_FOR_FULL_PAUSE = 8;
 export const PAUSE_MS_MAX = 20;
 /** Timers cannot wait for less. */
@@ -35,7 +37,7 @@ export class ProposalRounds<Replica extends Proposer> {
   #timer: Timer | undefined;
 
   /** @param intervalMsMax The longest time from the start of one round to the start of the next. 0 turns rounds off.
-   *  @param wake Has the replica pumped in the host's next turn. */
+   *  @param wake Schedules the replica to run in the host's next turn. */
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs' | 'after'>,
     private readonly intervalMsMax: number,
@@ -90,7 +92,7 @@ export class ProposalRounds<Replica extends Proposer> {
     this.#waiting.clear();
   }
 
-  /** A round also ends if nothing of it is in flight, because its proposals were refused or its leaders stepped down. */
+  /** A round also ends if none of its entries is in flight, which happens when its proposals were refused or its leaders stepped down. */
   #hasEnded(): boolean {
     let isInFlight = false;
     for (const [{ applied, inFlight }, index] of this.#members) {

@@ -1,4 +1,4 @@
-/** Provides what an idle leader needs to know about the other replicas to decide whether its group may quiesce. */
+/** Reports the liveness and backlog of the other replicas, which an idle leader needs to decide whether its group may quiesce. */
 import type { ReplicaLiveness } from '../../../raft/quiescence.js';
 import { CAUGHT_UP_ENTRIES } from './caught-up.js';
 import type { HostedReplica } from './hosted-replica.js';
@@ -24,8 +24,8 @@ export function livenessOf(
 }
 
 /**
- * True if a reachable member has a backlog. The leader must stay awake then, because it would otherwise not learn when the
- * backlog is applied, and so would not know which member can take over.
+ * True if a reachable member has a backlog of committed but unapplied entries. The leader must stay awake then, because it would
+ * otherwise not learn when the backlog is applied, and so would not know which member can take over.
  */
 export function hasReachableBacklog({ backlogs }: HostedReplica, liveness: ReplicaLiveness): boolean {
   for (const [id, unapplied] of backlogs)

@@ -7,8 +7,8 @@ import { hasBacklog } from './backlog-time.js';
 import { type HostedReplica, hasMemberOn } from './hosted-replica.js';
 
 /**
- * Wakes the groups that `node` leads, and those led here that have a replica on it, because their view of each other may be
- * outdated.
+ * Wakes the quiesced groups that `node` leads, and the groups led here that have a replica on `node`. After a change in that node's
+ * liveness, leaders and followers may have outdated information about each other.
  */
 export function wakeGroupsOf(replicas: Iterable<HostedReplica>, node: string): void {
   for (const replica of replicas) {
@@ -25,7 +25,7 @@ const TURN_TICKS = 3;
  * timeouts.
  *
  * The remaining voters campaign one after another, so that they do not split the vote. The order differs for each group, which
- * spreads the new leaders. A replica with a backlog goes last, because it could not sell until it has applied the backlog. If
+ * spreads the new leaders. A replica with many unapplied entries goes last, because it could not sell until it has applied them. If
  * only that replica has the whole log, the election is delayed by the turns of the others.
  */
 export function replaceLeadersOn(

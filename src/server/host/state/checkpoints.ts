@@ -1,6 +1,6 @@
 /**
- * Schedules checkpoints, which write a replica's applied state to disk, and truncates the logs afterwards. It also runs the
- * scrubber.
+ * Schedules checkpoints, which write a replica's applied state to disk, and truncates the logs afterwards. It also runs the scrubber,
+ * which checks the rows on disk for corruption.
  *
  * A checkpoint is due when the log has grown enough, when enough rows have changed, or when a change is old enough. Only a few
  * run concurrently on a node. Truncation keeps the entries that slightly lagging followers may still need. No response to a
@@ -46,8 +46,8 @@ export class Checkpoints {
   }
 
   /**
-   * Called at each tick. Evicting a changed run moves its rows from the cache into its group's overlay, and only a checkpoint frees
-   * them there. If the overlays of all groups together exceed their limit, the largest ones are written first.
+   * Called at each tick. Limits the memory used by changed rows that are not on disk yet. Cache eviction cannot free these rows, only a
+   * checkpoint can. If their total over all groups exceeds the limit, the groups with the most dirty bytes are checkpointed first.
    */
   limitDirtyRows(): void {
     const { cacheBytesMax, checkpointLogBytes } = this.node.config.limits;
@@ -70,7 +70,10 @@ export class Checkpoints {
     this.#startDue();
   }
 
-  /** Also called whenever a checkpoint ends, because hundreds of groups become due together after an import. */
+  /**
+   * Starts due checkpoints up to the concurrency limit. It is also called whenever a checkpoint ends, because hundreds of groups become
+   * due together after an import.
+   */
   #startDue(): void {
     while (this.#running.size < this.node.config.limits.checkpointsAtOnce) {
       const next = this.#due.pop();

@@ -19,7 +19,7 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DigestTally, type DigestVerdict } from './digest-tally.js';
 
 interface Compared {
-  /** A reopened replica may have different rows, so the record of its predecessor is discarded. */
+  /** A reopened replica may have different rows, so this record is discarded when the group's replica object changes. */
   readonly replica: HostedReplica;
   readonly tally: DigestTally;
   last: pb.DigestReport.$Properties | undefined;
@@ -90,8 +90,8 @@ export class Digests {
   }
 
   /**
-   * Called about once a second. It proposes a separate entry for a digest point that is due and that no command has carried into
-   * the log. It also repeats the comparison in disputed groups, because a dispute ends only through new reports.
+   * Called about once a second. If a digest point is due and no entry with commands has been marked as one, it proposes an empty entry
+   * for that purpose. It also repeats the comparison in disputed groups, because a dispute ends only through new reports.
    */
   sweep(): void {
     for (const replica of this.node.host.replicas())

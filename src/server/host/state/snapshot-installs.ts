@@ -41,7 +41,7 @@ export interface InstallingNode extends NodeView {
 
 /**
  * How the request for a replica's first snapshot ended.
- * - `removed`: the replica was removed from its group in the meantime, so the caller must delete its remains.
+ * - `removed`: the replica was removed from its group in the meantime, so the caller must delete its local data.
  * - `ended`: the caller has nothing to do. The replica is running, or the request was skipped or abandoned.
  */
 export type FirstSnapshotResult = 'ended' | 'removed';
@@ -70,7 +70,7 @@ interface Install {
 
 export class SnapshotInstalls {
   readonly #installs = new Map<GroupId, Install>();
-  /** The number of installs in the phase `transferring`. It is checked too often to be counted each time. */
+  /** The number of installs in the phase `transferring`. It is cached, because it is read too often to scan `#installs` each time. */
   #transferring = 0;
   /** The attempts and pulls in progress, which `stop` has to await and abort. */
   readonly #attempts = new Set<Promise<unknown>>();
@@ -297,7 +297,7 @@ export class SnapshotInstalls {
     }
   }
 
-  /** Pulls a whole snapshot into the staging area. @returns undefined if the store already has state that is to be kept */
+  /** Pulls a whole snapshot into the staging area. @returns undefined if the store keeps its existing state instead */
   async #stage(source: string, request: SnapshotRequest, replaces: boolean): Promise<Staged | undefined> {
     const { group, replicaId } = request;
     const stream = this.transport.pullSnapshot(source, request)[Symbol.asyncIterator]();
