@@ -42,15 +42,15 @@ export const ORDER_CHANGES_MAX = 100;
 export const ENTRY_EXPIRES_MAX = 256;
 /** The most runs in which one entry expires holds. It bounds what has to be loaded for the entry. */
 export const ENTRY_DUE_RUNS_MAX = 16;
-/** The most expired request records that one command deletes from its run or hash bucket. It exceeds what a command can add. */
+/** The most expired request records that one command deletes from its run or hash bucket. A command adds fewer, so none pile up. */
 export const COMMAND_SWEEPS_MAX = 4;
 /** How many of the newest entries keep their event row. */
 export const EVENT_ENTRIES_KEPT = 4_096;
-/** The most old event rows that one entry deletes. It exceeds what an entry adds. */
+/** The most old event rows that one entry deletes. An entry adds fewer, so old rows do not pile up. */
 export const ENTRY_EVENT_DELETES_MAX = 4;
-/** The same for an entry that writes no events, and so deletes all of them in the end. */
+/** The most old event rows that an entry deletes if its format writes no events. Such entries eventually delete all event rows. */
 export const ENTRY_EVENT_DRAINS_MAX = 64;
-/** Besides the leaves that its commands write, an entry sweeps one leaf of the key tree for every so many commands. */
+/** For every this many commands, a log entry deletes the expired request records of one extra leaf of the key tree. */
 export const COMMANDS_PER_LEAF_SWEEP = 8;
 /** One step of the migration to the key tree ends after this many rows, bytes of values or hash buckets. */
 export const MIGRATION_ROWS_MAX = 512;

@@ -53,7 +53,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.state.setRange(range);
   }
 
-  /** Writes the rows as the two halves of a split need them. Afterwards, replace this machine with a new one. */
+  /** Prepares and writes the rows for both halves of a group split. Afterwards, replace this machine with a new one. */
   split(parent: GroupRange, child: GroupRange): SplitRows {
     return this.state.split(parent, child);
   }
@@ -123,7 +123,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
       needsAnswers: context.needsAnswers ?? true,
     };
-    if (!ahead) expireDue(at); // after a set-back, other runs are due than those that `missing` opened
+    if (!ahead) expireDue(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
     const answers = entry.commands.map((command) => applyCommand(at, command));
     for (const answer of answers) clarifyRefusal(answer);
     this.#sweepKeys(Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP));
@@ -137,7 +137,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return migrateKeys && format >= KEY_RANGES_ENTRY_FORMAT && this.state.ownsHashBuckets;
   }
 
-  /** Commands sweep the leaves that they write. This reaches the leaves that are not written again. */
+  /** Deletes expired request records from up to `leaves` leaves of the key tree, because commands clean only the leaves that they write. */
   #sweepKeys(leaves: number): void {
     const { state } = this;
     for (let left = leaves; left > 0; left -= 1) {
@@ -147,7 +147,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     }
   }
 
-  /** False while the group may have rows in hash buckets. A group to which no entry was applied has none. */
+  /** False while plain keys may remain in hash buckets, which cannot be split by key. A group that has applied no entry has no keys. */
   get canSplitKeys(): boolean {
     const { state } = this;
     return state.keys.isMigrated || !state.ownsHashBuckets || state.timeMs === 0;
@@ -171,7 +171,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.parts.cache.close();
   }
 
-  /** It is also undefined until the group's rows and line indexes are loaded: see `missing`. */
+  /** The earliest deadline of any hold. Undefined if there is no hold, or until the group's rows and line indexes are loaded. */
   nextDeadlineMs(): number | undefined {
     return this.state.dueRuns.first()?.atMs;
   }

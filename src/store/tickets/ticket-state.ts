@@ -47,7 +47,7 @@ export interface TicketStateParts {
   random(): number;
 }
 
-/** What the store needs to carry out a split. */
+/** The data that the store needs to carry out a split. */
 export interface SplitRows {
   /** The rows of the child's group bucket. */
   readonly rows: Rows;
@@ -55,7 +55,7 @@ export interface SplitRows {
   readonly keys: CutDigests | undefined;
 }
 
-/** A few milliseconds of encoding. */
+/** Changed rows are flushed after this many commands. Encoding them then takes a few milliseconds. */
 const FLUSH_COMMANDS = 1_000;
 
 /** Whether any key of the line lies in the range. A split may cut a line between two trains. */
@@ -104,7 +104,7 @@ export class TicketState {
   readonly keys: PlainKeys;
   readonly dueRuns = new DueRuns();
   readonly outbox: GroupOutbox;
-  /** The buckets of an entry that is waiting for some of them. They stay in memory, or a small cache could keep it waiting for ever. */
+  /** The buckets of a log entry that is waiting for loads. They are not evicted, because a small cache could otherwise stall it forever. */
   #pinned: ReadonlySet<BucketId> | undefined;
   /** Commands applied since the last flush. */
   #unflushed = 0;
@@ -151,7 +151,7 @@ export class TicketState {
     if (!this.owns(key)) throw foreign();
   }
 
-  /** Writes the rows as the two halves of a split need them. Do not change this state afterwards. */
+  /** Prepares and writes the rows for both halves of a group split. Do not change this state afterwards. */
   split(parent: GroupRange, child: GroupRange): SplitRows {
     this.flush();
     const cut = toLatin1(child.start);
@@ -245,13 +245,17 @@ export class TicketState {
     return missing;
   }
 
-  /** Opens runs. @returns those that have to be loaded whole  @throws RailkvError EPOCH_STALE when one is another group's */
+  /**
+   * Opens runs through their indexes.
+   * @returns the runs without a valid index, whose rows must all be loaded
+   * @throws RailkvError EPOCH_STALE if a run belongs to another group
+   */
   missingRuns(buckets: readonly BucketId[], depth: RunDepth): readonly BucketId[] {
     for (const bucket of buckets) this.refuseForeign(bucket);
     return buckets.filter((bucket) => this.runs.open(bucket, depth) === undefined);
   }
 
-  /** What has to be loaded before a plain key can be read. */
+  /** The buckets that must be loaded before a plain key can be read. */
   missingOfKey(key: string): readonly BucketId[] {
     if (!this.#clockKnown) return this.missingResident();
     const bucket = this.keys.bucketOf(key);
@@ -322,7 +326,7 @@ export class TicketState {
     this.#ledgerDirty = true;
   }
 
-  /** Call it before an order gets a price or a payment. */
+  /** Records that the group has data that older versions cannot read. Call it before an order gets a price or a payment. */
   useLedger(): void {
     if (this.#hasLedger) return;
     this.#hasLedger = true;
@@ -366,7 +370,7 @@ export class TicketState {
     this.touch(index);
   }
 
-  /** @param events undefined for an entry that writes none */
+  /** Stores the events of an applied log entry and counts its commands toward the next flush. @param events undefined if it writes none */
   entryApplied(index: number, commands: number, events: EntryEvents | undefined): void {
     const { from } = this.#events;
     this.#events.entryApplied(index, this.timeMs, events);

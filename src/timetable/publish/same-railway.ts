@@ -99,8 +99,8 @@ const ownerOf = (found: Found, code: string): StationLines | undefined =>
   found.get(code)?.find(({ station }) => station?.code === code);
 
 /**
- * Returns the station codes that have a different name in the cluster. Railways do rename stations, so if most names agree, a
- * changed name is accepted where the same line calls at that code.
+ * Returns the station codes that have a different name in the cluster than in the feed. If most names agree, a mismatch counts as a
+ * renamed station and not as a conflict, provided that the same line calls at that code in both.
  */
 function takenStations(
   lines: readonly LineRegistration[],

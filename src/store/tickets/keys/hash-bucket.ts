@@ -1,6 +1,6 @@
 /**
- * One of the 1,024 hash buckets in which entries below format 10 keep plain keys and their request ids. A hash bucket is loaded whole.
- * Once the cluster has reached the level of key trees, its rows are migrated and it stays empty: see `plain-keys.ts`.
+ * One of the 1,024 hash buckets that store plain keys and their request records while log entries are below format 10. A hash bucket is
+ * loaded whole. Once the cluster is upgraded to format 10, its rows move to the key tree and it stays empty: see `plain-keys.ts`.
  */
 import { pb } from '../../../proto/index.js';
 import type { BucketId, PutRow, RowKey, Rows } from '../../state/bucket.js';
@@ -10,7 +10,7 @@ import { COMMAND_SWEEPS_MAX } from '../limits.js';
 import { encodeRecord, type RequestLog, type RequestRecord, recordOf } from '../requests/request-record.js';
 import { sweepExpired } from '../requests/request-sweep.js';
 
-/** What the bucket, a key and a request record take in memory beyond their values. */
+/** The memory overhead of the bucket, of each key and of each request record, without their values. */
 const BUCKET_BYTES = 512;
 const KEY_BYTES = 200;
 const RECORD_BYTES = 600;

@@ -7,11 +7,11 @@ import { type BucketDigest, decodeBucketDigest, encodeBucketDigest } from '../..
 import { addDigest, type Digest } from '../../state/digest.js';
 import type { CacheEntry } from '../../state/row-cache.js';
 
-/** Part of the format. Nodes are small because every change of a key that is not cached rewrites its leaf and the branch above it. */
+/** These limits are part of the row format. Nodes are small because changing an uncached key rewrites its leaf and the branch above. */
 const LEAF_BYTES_MAX = 2_048;
 const BRANCH_ENTRIES_MAX = 32;
 
-/** What a node and each of its entries take in memory beyond their text. */
+/** The memory overhead of a node and of each of its entries, without their keys and values. */
 const NODE_BYTES = 600;
 const ENTRY_BYTES = 110;
 
@@ -20,7 +20,7 @@ export class KeyNode {
   keys: string[] = [];
   /** In a branch, the encoded digest of all rows below each child. It is outdated while that child is dirty. */
   values: string[] = [];
-  /** When each entry, or the first entry below each child, may be swept. 0 means never. */
+  /** When each entry expires and may be deleted. In a branch, the earliest such time below each child. 0 means never. */
   sweepMs: number[] = [];
   /** The children that are in memory. */
   children: (KeyNode | undefined)[] = [];
@@ -144,7 +144,7 @@ export class KeyNode {
 /** A node's row is named by its lower bound and its level, so it lies within the key range of the group that owns the node. */
 export const nodeRow = (low: string, level: number): RowKey => low + String.fromCharCode(level);
 
-/** The root's name does not depend on its level, because nothing above it could say which level to look for. */
+/** The root's row key does not include its level, because the root has no parent from which a reader could learn that level. */
 export const rootRow = (low: string): RowKey => `${low}\xff`;
 
 export const digestToText = (digest: BucketDigest): string => toLatin1(encodeBucketDigest(digest));

@@ -1,4 +1,4 @@
-/** What a command on a plain key needs, whether the key is in a hash bucket or in the key tree. */
+/** The storage interface for commands on a plain key, whether the key is in a hash bucket or in the key tree. */
 
 import { toLatin1 } from '../../latin1.js';
 import type { RowKey } from '../../state/bucket.js';
@@ -13,7 +13,7 @@ export interface KeyStore extends RequestLog {
   setValue(row: RowKey, value: Uint8Array | undefined): void;
 }
 
-/** A row's key in the tree lacks the byte that gives its kind, so the request ids of a key follow directly after its value. */
+/** Strips the first byte of a row key (the row type), so that a key's request records sort directly after its value in the tree. */
 export const treeKeyOf = (row: RowKey): string => row.slice(1);
 
 export const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
@@ -63,7 +63,7 @@ export class TreeStore implements KeyStore {
     this.add(record);
   }
 
-  /** Sweeps the leaf that the command is about to write anyway. */
+  /** Deletes expired request records from the leaf that the command is about to write anyway. */
   sweep(nowMs: number, row: RowKey): number {
     return this.tree.sweep(nowMs, treeKeyOf(row));
   }

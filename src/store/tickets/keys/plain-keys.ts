@@ -2,8 +2,8 @@
  * The plain keys of one group: which structure holds a key, and the migration from hash buckets to the key tree.
  *
  * The first entry of format 10 begins the migration. From then on every command uses the tree, whatever the format of its entry,
- * because a leader that has just restarted writes old formats until it has learned the cluster's level. Entries that the leader
- * proposes for this purpose move a bounded number of rows each. The position is replicated state, so any leader can resume.
+ * because a leader that has just restarted writes old formats until it learns which format all nodes support. The leader
+ * proposes migration entries that each move a bounded number of rows. The progress is replicated state, so any leader can resume.
  */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
@@ -23,7 +23,7 @@ const DIRTY_NODES_MAX = 2_048;
 export interface PlainKeysParts {
   readonly store: PagedStore;
   readonly cache: CacheOwner;
-  /** Whether an entry that is waiting for other buckets needs this one too. */
+  /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
   isPinned(bucket: BucketId): boolean;
 }
 
@@ -111,7 +111,7 @@ export class PlainKeys {
     this.#isRowDirty = true;
   }
 
-  /** The buckets that the next step needs, as far as the loaded ones show. Ask again after each load. */
+  /** The hash buckets that the next migration step needs. The list depends on their row counts, so call it again after each load. */
   bucketsOfNextStep(): BucketId[] {
     const first = this.#nextBucket ?? 0;
     const end = Math.min(PLAIN_BUCKETS, first + MIGRATION_BUCKETS_MAX);
@@ -151,7 +151,7 @@ export class PlainKeys {
 
   // --- rows ---
 
-  /** The group's row about its keys; undefined until the migration begins. */
+  /** Encodes the row that stores the progress of the migration. Returns undefined until the migration begins. */
   encodeRow(): Uint8Array | undefined {
     const nextBucket = this.#nextBucket;
     return nextBucket === undefined ? undefined : pb.GroupKeysRow.encode({ nextBucket }).finish();
@@ -161,7 +161,7 @@ export class PlainKeys {
     this.#nextBucket = pb.GroupKeysRow.decode(value).nextBucket;
   }
 
-  /** @returns the group's row about its keys, if it has changed since the last call */
+  /** @returns the row that stores the progress of the migration, if it has changed since the last call */
   takeChangedRow(): Uint8Array | undefined {
     const row = this.#isRowDirty ? this.encodeRow() : undefined;
     this.#isRowDirty = false;
@@ -174,7 +174,7 @@ export class PlainKeys {
     this.#buckets.set(bucket, { decoded, cached });
   }
 
-  /** A hash bucket stays until a checkpoint has its changes, because the store keeps the hashes of its rows only while it is loaded. */
+  /** Refuses to evict a bucket before its changes are checkpointed, because the store keeps its row hashes only while it is loaded. */
   #evict(decoded: HashBucket): boolean {
     const { store } = this.parts;
     const { bucket } = decoded;
@@ -196,7 +196,7 @@ export class PlainKeys {
     for (const decoded of this.#touched) this.#flushBucket(decoded);
   }
 
-  /** @param onlyIfLarge nodes near the root change with every command, so they are encoded as rarely as possible */
+  /** @param onlyIfLarge flush only if many nodes are dirty. This avoids re-encoding the top nodes, which every command changes. */
   flushTree(onlyIfLarge = false): void {
     if (!onlyIfLarge || (this.#tree?.dirtyNodes ?? 0) > DIRTY_NODES_MAX) this.#tree?.flush();
   }

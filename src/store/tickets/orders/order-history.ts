@@ -44,7 +44,9 @@ export interface Change {
 
 export interface OrderHistory {
   readonly changes: Change[];
-  /** All revisions up to this one are delivered, abandoned or need no notification. The next one, if any, needs one. */
+  /**
+   * The notification cursor. Revisions up to it are delivered, abandoned or need no notification. The next revision, if any, is pending.
+   */
   told: number;
   readonly untold: Untold[];
 }

@@ -104,7 +104,7 @@ function bytesOf(states: readonly number[]): Uint8Array {
   return ALONE.get(only)!;
 }
 
-/** Encode the result immediately, because it shares its arrays with the order. */
+/** Returns the fields of the order's row. Serialize them immediately, because they share arrays with the mutable order. */
 export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   const { className, fromStop, toStop, createdMs, deadlineMs, passengers, seats, states, money, history } =
     order;
@@ -127,7 +127,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     tickets: [...tickets],
   }));
   row.told = history.told;
-  // The failure "nobody to tell" is omitted, because nearly every order has it where buyers give no address.
+  // The failure text `NO_CONTACT` is omitted to save space, because nearly every order has it if buyers give no address.
   row.untold = history.untold.map((each) => (isGivenUp(each) ? each : { revision: each.revision }));
   return row;
 }

@@ -148,8 +148,8 @@ export function describeOrder(
 }
 
 /**
- * The time zones and boarding rules at both ends of a journey. They are never stored in a recorded answer, because replicas on
- * older versions do not know them and must have the same rows.
+ * The time zones and boarding rules at both ends of a journey. They are left out of the response that is saved for retries, because
+ * replicas on older versions do not know these fields, and all replicas must store identical rows.
  */
 export function stopRulesOf(
   { fromStop, toStop }: { readonly fromStop: number; readonly toStop: number },
@@ -169,7 +169,7 @@ type StopRules = Required<
   Pick<pb.Order.$Properties, 'fromTimezone' | 'toTimezone' | 'boarding' | 'alighting'>
 >;
 
-/** The fields of an order that are stored in a recorded answer. */
+/** The fields of an order that are saved with a command's response, which is replayed if the command is retried. */
 export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties {
   const { fromTimezone, toTimezone, boarding, alighting, money, changes, told, untold, ...rest } = order;
   return rest;

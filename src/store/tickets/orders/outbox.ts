@@ -110,13 +110,13 @@ export function tallyOf(orders: readonly Order[]): Tally {
   return tallies.length === 0 ? NO_TASKS : sumOf(tallies);
 }
 
-/** The kinds of task that go to services. The others wait for a person. */
+/** The kinds of task that are dispatched to the payment and notification services. The other kinds wait for an operator. */
 const DISPATCHED = TASK_BITS.money | TASK_BITS.messages;
 
 export const hasDispatched = (tally: Tally): boolean =>
   countOf(tally, 'money') + countOf(tally, 'messages') > 0;
 
-/** What a queue and each of its entries take in memory. */
+/** The estimated memory use of a queue and of each of its entries. */
 const QUEUE_BYTES = 600;
 const OWING_BYTES = 250;
 
@@ -129,7 +129,7 @@ export interface OutboxEntry {
   readonly number: number;
   /** The order has not changed after this position of the log. */
   readonly index: LogIndex;
-  /** True once the order has no such task any more, or a newer entry stands for it. */
+  /** True if this entry is obsolete: the order has no task for a service any more, or a newer entry has replaced this one. */
   isOver: boolean;
 }
 
@@ -137,20 +137,21 @@ export interface OutboxEntry {
 export interface RunQueue {
   readonly orders: Map<RowKey, OutboxEntry>;
   readonly cached: CacheEntry;
-  /** False while the run may have orders from before the queue was made that it lacks. */
+  /** False while the queue may still lack orders whose tasks arose before the queue was created. */
   isComplete: boolean;
-  /** The last row whose orders were listed into the queue; empty before the first. */
+  /** The key of the last row that `listOwed` scanned to fill this queue. Empty before the first scan. */
   listedTo: RowKey;
 }
 
 /**
- * An order gets a new number with each change, and the dispatcher asks for the orders after the last number that it has seen. After a
- * restart or an eviction a queue is incomplete, and the dispatcher lists the run's older orders into it as it finds room for them.
+ * The group's queue of orders with pending tasks. An order gets a new sequence number with each change, and the dispatcher asks for the
+ * orders after the last number that it has seen. After a restart or an eviction, a run's queue is incomplete. The dispatcher then refills
+ * it from the run's rows as capacity allows.
  */
 export class GroupOutbox {
   /** The position of the entry that is being applied, or was applied last. */
   index: LogIndex = 0;
-  /** The tallies in the indexes of the lines. A run without a queue has no more dispatched tasks than its tally says. */
+  /** The task counts of each run, as stored in its line's index. For a run without a queue, they cover all its tasks for services. */
   readonly runs = new Map<BucketId, Tally>();
   readonly queues = new Map<BucketId, RunQueue>();
   #orders: OutboxEntry[] = [];
@@ -172,7 +173,7 @@ export class GroupOutbox {
     return true;
   }
 
-  /** An order has changed. @param owes as `pendingTasksOf` returns it */
+  /** Requeues a changed order, or dequeues it if it has no task for a service. @param owes the bit mask from `pendingTasksOf` */
   changed(run: BucketId, key: RowKey, owes: number): void {
     const isQueued = (owes & DISPATCHED) !== 0;
     if (!isQueued && !this.queues.has(run)) return;
@@ -228,7 +229,7 @@ export class GroupOutbox {
     this.#over = 0;
   }
 
-  /** The queued orders of a kind after a number, in order. */
+  /** Yields the queued orders that have a task of this kind and a sequence number above `number`, in ascending order. */
   *after(number: number, kind: OwedKind): Generator<OutboxEntry> {
     const orders = this.#orders;
     for (let at = partitionPoint(orders, (each) => each.number <= number); at < orders.length; at += 1) {

@@ -134,7 +134,7 @@ function findLegs(index: LineIndex, request: pb.QueryLineRequest.$Properties): L
   return legs.sort(byDeparture);
 }
 
-/** No daylight saving change is larger. Further than this from midnight, a stop in the run's time zone needs no zone lookup. */
+/** The largest daylight saving shift. In the run's time zone, a departure further than this from midnight needs no zone lookup. */
 const CLOCK_CHANGE_S_MAX = 3 * 3_600;
 
 /** The possible numbers of days between the run's date and the local date of the departure. There is one if the number is certain. */

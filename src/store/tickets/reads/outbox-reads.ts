@@ -4,8 +4,8 @@
  *    let after = 0; // from 0 again with every new machine: after a start, a split or a snapshot
  *    for (const owed of owedOrders(machine, 'messages', after, 100)) { after = owed.number; ... }
  *
- * That is cheap when nothing is new, and returns only queued orders. `runsToList` names the runs that have more, and `listOwed` queues
- * them. No order may be dispatched before the position of its last change (`index`) can be acknowledged to the buyer.
+ * This loop is cheap when nothing is new, and returns only queued orders. `runsToList` returns the runs with unqueued orders, and
+ * `listOwed` queues those orders. Dispatch an order only once the log entry of its last change (`index`) can be acknowledged to the buyer.
  */
 import { fail } from '../../../env/invariant.js';
 import { compareText } from '../../../env/sorted.js';
@@ -50,7 +50,7 @@ export function runsWithTasks({ state }: TicketMachine): ReadonlyMap<BucketId, T
 
 export const owedTally = (machine: TicketMachine): Tally => sumOf(runsWithTasks(machine).values());
 
-/** The runs that may have tasks of the kind which are not queued. `isBegun`: `listOwed` has queued some of them already. */
+/** Yields the runs that may have unqueued tasks of this kind. `isBegun` is true if `listOwed` has already scanned part of the run. */
 export function* runsToList(
   { state }: TicketMachine,
   kind: OwedKind,
@@ -76,7 +76,7 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
   queue.isComplete = rows.length <= LISTED_ROWS_MAX;
 }
 
-/** The oldest tasks of a kind in one run, which is open. They are all in the rows whose own oldest task is among the oldest. */
+/** The `max` oldest tasks of a kind in an open run. Only the `max` rows with the oldest tasks are read, because no other can hold one. */
 export function owedOfRun(run: Run, kind: OwedKind, max: number): readonly OwedTask[] {
   return run.requests
     .rowsWith(({ owes }) => countOf(owes, kind) > 0)
@@ -125,7 +125,7 @@ function describe({ state }: TicketMachine, kind: OwedKind, owing: OutboxEntry):
     return undefined;
   }
   const record = run.requests.get(key);
-  // An order that only waits for its notification is swept in the end.
+  // The record may be gone, because an ended order is eventually deleted even if its notification is still pending.
   return isOrder(record) ? { number, index, run: bucket, key, ...taskOf(run, kind, record) } : undefined;
 }
 

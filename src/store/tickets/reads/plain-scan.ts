@@ -13,7 +13,7 @@ import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../limits.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import { limitOf } from './reads.js';
 
-/** After every row of a plain key. */
+/** An upper bound for scans. It sorts after the rows of all plain keys, which start with 'k'. */
 const ROWS_END: RowKey = 'l';
 
 const SERVICE_ROWS: Stretch = { from: plainRow(SERVICE_KEYS.from), to: plainRow(SERVICE_KEYS.to) };
@@ -31,9 +31,9 @@ export function missingKvScan(
 }
 
 /**
- * The answer is that of the moment of the call, and has only keys of this group.
- * @param view takes a view of hash buckets, which is closed here
- * @param withServiceKeys otherwise the keys under `railkv/` are left out
+ * Returns one page of this group's keys, as of the moment of the call.
+ * @param view opens a snapshot of the given hash buckets. The scan closes it.
+ * @param withServiceKeys whether to include the reserved keys under `railkv/`
  * @throws RailkvError INVALID_REQUEST
  */
 export async function kvScan(
@@ -56,7 +56,7 @@ export async function kvScan(
   return { pairs: found.map(({ row, value }) => ({ key: plainKeyOfRow(row), value })), more };
 }
 
-/** The parts before and after the service keys. */
+/** Returns the parts of a key range before and after the reserved keys under `railkv/`. */
 function aroundServiceKeys({ from, to }: Stretch): readonly Stretch[] {
   return [
     { from, to: to < SERVICE_ROWS.from ? to : SERVICE_ROWS.from },
@@ -72,7 +72,7 @@ function scanTree(tree: KeyTree, stretches: readonly Stretch[], limit: number): 
       const end = componentEnd(entry.key, 0);
       const row = `k${entry.key.slice(0, end)}`;
       if (row >= to) break;
-      // A longer key is a request id of a key that has no value.
+      // A tree key with further components is a request record, which is skipped. The scan meets one only if its plain key has no value.
       if (end === entry.key.length) {
         if (found.length === limit || bytes >= SCAN_VALUE_BYTES) return { found, more: true };
         found.push({ row, value: bytesOf(entry.value) });
@@ -84,7 +84,10 @@ function scanTree(tree: KeyTree, stretches: readonly Stretch[], limit: number): 
   return { found, more: false };
 }
 
-/** During the migration each key is in one of two pages. Keys beyond the end of an incomplete page are left for the next scan. */
+/**
+ * Merges the scan results of the key tree and the hash buckets, which both hold keys during the migration. If either result is truncated,
+ * keys beyond its end are left for the next scan, so that no key is skipped.
+ */
 function merge(pages: readonly KeyPage[], limit: number): KeyPage {
   const ends = pages.flatMap(({ found, more }) => (more ? [found.at(-1)?.row ?? ''] : []));
   const all = pages.flatMap(({ found }) => found).sort((a, b) => (a.row < b.row ? -1 : 1));

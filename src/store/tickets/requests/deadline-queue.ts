@@ -38,7 +38,7 @@ export class DeadlineQueue {
     this.#records.push(due);
   }
 
-  /** The first entry. It is reliable only if it is earlier than `beforeMs`, because no later row is read. */
+  /** Returns the earliest entry. Ignore a result later than `beforeMs`, because rows with later deadlines are not read. */
   peek(beforeMs = Number.POSITIVE_INFINITY): Due | undefined {
     while (
       this.#unreadMs !== 0 &&

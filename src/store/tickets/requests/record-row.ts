@@ -18,7 +18,7 @@ import {
 } from './request-record.js';
 import { earlier, type IndexedRow, NO_SUMMARY, type Summary } from './run-index-page.js';
 
-/** Part of the format. A change of one order rewrites all of them, but each row costs as much as encoding ten orders. */
+/** Part of the row format. It is a trade-off: changing one order rewrites its whole row, but each row costs as much as encoding ten. */
 export const ORDERS_PER_ROW = 16;
 
 /** The tag of OrdersRow.orders: field 2, length-delimited. */
@@ -41,7 +41,7 @@ export class RecordRow {
   readonly records: RequestRecord[] = [];
   /** How many orders a shared row has ever had. Sweeping an order does not make room for another. */
   given = 0;
-  /** Whether a record was changed or removed since the row's terms were computed. */
+  /** Whether a record was changed or removed since the row's index terms (hashes of request and passenger ids) were computed. */
   hasOutdatedTerms = false;
 
   constructor(readonly indexed: IndexedRow) {}

@@ -34,7 +34,7 @@ export interface RequestLog {
   get(key: RowKey): RequestRecord | undefined;
   /** @param record its key must be new */
   add(record: RequestRecord): void;
-  /** A record that `get` returned has a later `untilMs`. */
+  /** Call it after raising the `untilMs` of a record that `get` returned, so that the change is stored. */
   changed(record: RequestRecord): void;
   /**
    * Deletes some records whose time has passed, before a command is applied.
@@ -102,8 +102,9 @@ export const encodeRecord = (record: RequestRecord): Uint8Array =>
 const ENDED_ORDER_KEPT_BEYOND_MS = ENDED_ORDER_KEPT_MS - NOT_AFTER_AHEAD_MS_MAX;
 
 /**
- * Keeps a record for a retry that may arrive until `notAfterMs`. A live order stays anyway.
- * @param counts whether the group tracks what it has forgotten, which `lastNotAfterMs` derives from the time of an ended order
+ * Extends a record's retention for a retry that may arrive until `notAfterMs`. A live order is kept anyway.
+ * @param counts whether the group tracks `TicketState.forgottenMs`. If so, an ended order is kept `ENDED_ORDER_KEPT_BEYOND_MS` longer,
+ * because `lastNotAfterMs` subtracts that margin when the record is deleted.
  */
 export function keepUntil(log: RequestLog, record: RequestRecord, notAfterMs: number, counts: boolean): void {
   const untilMs = notAfterMs + (counts && isOrder(record) ? ENDED_ORDER_KEPT_BEYOND_MS : 0);

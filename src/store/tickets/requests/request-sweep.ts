@@ -10,7 +10,7 @@ export interface SweptRecords {
 
 /** Has an entry for each record that can expire. An entry may be earlier than its record's `untilMs`, but never later. */
 export interface ExpiryQueue {
-  /** @param beforeMs an entry of this time or later is of no interest */
+  /** Returns the earliest entry. @param beforeMs the caller ignores entries at or after this time, so they need not be loaded */
   peek(beforeMs: number): Due | undefined;
   pop(): unknown;
   push(due: Due): void;
@@ -28,7 +28,7 @@ export function sweepExpired(records: SweptRecords, queue: ExpiryQueue, nowMs: n
     if (top === undefined || top.atMs >= nowMs) break;
     queue.pop();
     const record = records.get(top.key);
-    // It was swept through another entry, or it is an order that has to stay again.
+    // Skip a stale queue entry: the record is already deleted, or it is an order that must now be kept indefinitely.
     if (record === undefined || record.untilMs === 0) continue;
     if (record.untilMs > top.atMs) {
       queue.push({ atMs: record.untilMs, key: top.key });

@@ -21,11 +21,11 @@ import { sweepExpired } from './request-sweep.js';
 import type { IndexHead, RunIndex } from './run-index.js';
 import { type IndexedRow, NO_SUMMARY, type Summary } from './run-index-page.js';
 
-/** What a decoded record, and an entry of a deadline queue, take in memory. */
+/** The estimated memory use of a decoded record and of an entry in a deadline queue. */
 const RECORD_BYTES = 700;
 const DEADLINE_BYTES = 120;
 
-/** Unchanged rows of one run that stay decoded: enough for two thousand orders that are being paid. */
+/** The most unchanged rows of one run that stay decoded in memory. They hold about 2,000 orders, such as those awaiting payment. */
 const CLEAN_ROWS_MAX = 128;
 
 export type TableHead = IndexHead & Pick<pb.RunIndexHead, 'orderRows' | 'lastPage'>;
@@ -34,7 +34,7 @@ export class RequestTable implements RequestLog {
   /** In the order in which they were read. */
   readonly #decoded = new Map<IndexedRow, RecordRow>();
   readonly #dirty = new Set<RecordRow>();
-  /** Dirty rows that have got their last order. */
+  /** Shared order rows that have become full and are not written yet. */
   #filled: RecordRow[] = [];
   /** The newest row of orders. It is kept even when it is empty, because it gives the number of the next one. */
   #last: IndexedRow | undefined;
@@ -93,7 +93,7 @@ export class RequestTable implements RequestLog {
     return undefined;
   }
 
-  /** The rows whose summary passes a test, changes included. */
+  /** The rows whose summary (earliest deadlines and task counts) passes `test`. Unflushed changes are taken into account. */
   rowsWith(test: (summary: Summary) => boolean): IndexedRow[] {
     this.#summariseDirty();
     return [...this.index.rowsWith(test)];
@@ -103,7 +103,7 @@ export class RequestTable implements RequestLog {
     return this.#open(row).records.filter(isOrder);
   }
 
-  /** The outbox tasks of all orders, changes included. */
+  /** Counts the pending outbox tasks of all orders, including unflushed changes. */
   tally(): Tally {
     this.#summariseDirty();
     return this.index.summary.owes;
@@ -148,7 +148,7 @@ export class RequestTable implements RequestLog {
     const last = this.#last;
     let row = last === undefined || this.#isLastFull ? undefined : this.#open(last);
     if (row === undefined || row.given === ORDERS_PER_ROW) {
-      // A row without terms has no records. It was kept only because it was the last one.
+      // An empty row (one without index terms) was kept only because it was the newest. Mark it dirty, so that a flush deletes it.
       if (last?.terms.length === 0) this.#dirty.add(this.#open(last));
       this.#last = this.index.addRow(ordersRow(last === undefined ? 0 : ordersRowNumber(last.key) + 1));
       row = this.#keep(new RecordRow(this.#last));
@@ -186,7 +186,7 @@ export class RequestTable implements RequestLog {
     this.changed(record);
   }
 
-  /** The order is a new hold, or its hold ends at another time than before. */
+  /** Queues the deadline of a hold. Call it when a hold is created or its deadline changes. */
   noteHold(record: OrderRecord): void {
     this.#holds.push({ atMs: holdMsOf(record), key: record.key });
   }
@@ -197,7 +197,10 @@ export class RequestTable implements RequestLog {
 
   // --- rows ---
 
-  /** Writes the rows that have become full. A row of finished sales is dropped immediately, so that its objects die young. */
+  /**
+   * Writes the rows that have become full. A row without deadlines or tasks is dropped from memory immediately, so that its objects are
+   * garbage-collected while they are still in the young generation.
+   */
   flushFilled(): void {
     for (const row of this.#filled) {
       this.#write(row);
@@ -206,7 +209,7 @@ export class RequestTable implements RequestLog {
     this.#filled = [];
   }
 
-  /** @returns what the head of the run's index has to say about the table */
+  /** Writes all changed rows and index pages. @returns the table's fields for the stored header of the run's index */
   flush(): TableHead {
     this.flushFilled();
     for (const row of this.#dirty) this.#write(row);

@@ -8,13 +8,13 @@ import { hasTasks, NO_TASKS, sumOf, type Tally } from '../orders/outbox.js';
 /** Part of the index format. A page is rewritten whenever one of its rows changes, and each page costs one read when a run is loaded. */
 export const PAGE_ROWS_MAX = 32;
 
-/** What a page and an unpacked row take in memory beyond their terms. */
+/** The memory overhead of a page and of an unpacked row, without their terms (hashes of request and passenger ids). */
 const PAGE_BYTES = 500;
 const ROW_BYTES = 260;
 
-/** What has to be known about request records without reading them. A time of 0 means that there is none. */
+/** The earliest deadlines and the task counts of some request records, available without reading them. A time of 0 means none. */
 export interface Summary {
-  /** When the first of them may be swept. */
+  /** The earliest time at which one of the records may be deleted. */
   readonly sweepMs: number;
   /** When the first hold among them ends. */
   readonly holdMs: number;
@@ -105,13 +105,13 @@ export class IndexPage {
     return this.#rows;
   }
 
-  /** Adds the rows that have the term to `found`. The page is unpacked only if there is one. */
+  /** Adds the rows that contain `term` (the hash of a request or passenger id) to `found`. The page is unpacked only if a row matches. */
   find(term: number, found: IndexedRow[]): void {
     if (this.#packed?.terms.includes(term) === false) return;
     for (const row of this.rows) if (row.terms.includes(term)) found.push(row);
   }
 
-  /** All terms, in one or several lists. */
+  /** The terms (id hashes) of all rows: one list if the page is packed, and otherwise one list for each row. */
   termLists(): readonly ArrayLike<number>[] {
     return this.#packed === undefined ? this.#rows.map(({ terms }) => terms) : [this.#packed.terms];
   }

@@ -6,8 +6,8 @@
  * about ten bytes for each order, in pages that are rewritten only when one of their rows changes.
  *
  * The index is local to a node and outside the digest, so its layout never has to agree between replicas. It is written in the same
- * checkpoint as the rows, and its head (see `run.ts`) names the digest of the rows that it describes. An index that is missing, corrupt
- * or of other rows, as after a snapshot or a rollback to an older version, is rebuilt from the rows.
+ * checkpoint as the rows, and its header (see `run.ts`) stores the digest of the rows that it describes. An index that is missing,
+ * corrupt or outdated, as after a snapshot or a rollback to an older version, is rebuilt from the rows.
  */
 import type { pb } from '../../../proto/index.js';
 import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
@@ -93,7 +93,7 @@ export class RunIndex {
     return termOf(text, this.seed);
   }
 
-  /** Every row that has the text, and rarely another one whose term is the same. */
+  /** The rows that may contain this request key or passenger id. A hash collision can cause a false positive, but no row is missed. */
   candidates(text: string): readonly IndexedRow[] {
     const term = this.termOf(text);
     if (this.#table === undefined && this.#scans >= SCANS_MAX) this.#table = this.#buildTable();
@@ -141,7 +141,7 @@ export class RunIndex {
     return row;
   }
 
-  /** Makes a text of a row findable before the row is written. */
+  /** Indexes a request key or passenger id of a row, so that `candidates` finds the row even before it is written. */
   addText(row: IndexedRow, text: string): void {
     const term = this.termOf(text);
     row.terms.push(term);
@@ -155,7 +155,7 @@ export class RunIndex {
     row.page.summaryChanged();
   }
 
-  /** The row was written with this hash, or deleted. */
+  /** Records the hash of a row that was just written. An undefined hash means that the row was deleted. */
   rowWritten(row: IndexedRow, hash: Digest | undefined): void {
     const { page } = row;
     row.hash = hash;
@@ -168,7 +168,7 @@ export class RunIndex {
     this.#withRoom.add(page);
   }
 
-  /** Writes the pages that have changed. Every changed row must have been written. @returns what the head has to say about them */
+  /** Writes the changed pages. All changed rows must be written first. @returns the page list and digest for the index's stored header */
   flush(): IndexHead {
     for (const page of this.#dirty) {
       const value = page.rowCount === 0 ? undefined : page.encode();

@@ -27,7 +27,7 @@ export class TermTable {
   readonly #slots: Int32Array;
   #count = 0;
 
-  /** @param terms how many it gets at first. It has room for at least a quarter more. */
+  /** @param terms the number of terms that will be added initially. The table has room for at least a quarter more. */
   constructor(terms: number) {
     this.#slots = new Int32Array(2 * 2 ** Math.ceil(Math.log2(2 * terms + 32)));
   }
@@ -51,7 +51,7 @@ export class TermTable {
     this.#count += 1;
   }
 
-  /** Undefined if no page has the term, which is the usual case in a sale. */
+  /** The numbers of the pages that may contain the term. Undefined if there are none, as is usual for a new request or passenger id. */
   pagesOf(term: number): number[] | undefined {
     const slots = this.#slots;
     const mask = slots.length - 1;

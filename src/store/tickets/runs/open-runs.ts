@@ -13,7 +13,7 @@ import { openRun, openTable, type RunParts, rebuildRun } from './run-loading.js'
 export type RunDepth = 'seats' | 'orders';
 
 export interface OpenRunsParts extends RunParts {
-  /** Whether an entry that is waiting for other buckets needs this one too. */
+  /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
   isPinned(bucket: BucketId): boolean;
   /** Brings the outbox counts of the run in its line's index up to date. */
   noteOwes(run: Run): void;
@@ -28,9 +28,9 @@ export class OpenRuns {
   /** Runs in which orders were placed since their full rows were written. */
   readonly #selling = new Set<Run>();
   /**
-   * Half of the digest that each changed run had when it was evicted. If LevelDB lost a whole checkpoint, a run's digest row, index
-   * and rows would all be outdated and still agree with each other. A start detects that from the group's digest, and this does so
-   * while the node runs.
+   * The low 32 bits of each changed run's digest at its eviction, which are checked when the run is reopened. If LevelDB lost a whole
+   * checkpoint, a run's digest row, index and rows would all be outdated and still agree with each other. At startup, the group's digest
+   * reveals such a loss. This map reveals it while the node is running.
    */
   readonly #evicted = new Map<BucketId, number>();
 
@@ -65,7 +65,7 @@ export class OpenRuns {
 
   *adopt(bucket: BucketId, rows: Rows): Generator<number, void> {
     const run = yield* rebuildRun(this.parts, bucket, rows);
-    // The rows were read in earlier turns. They are of no use if the run could be opened, and perhaps changed, since then.
+    // The rows were loaded asynchronously. Discard them if the run has been opened or changed in the meantime.
     const known = this.#runs.get(bucket);
     if (known?.table !== undefined || !sameBucketDigest(run.rows.digest, this.parts.store.digestOf(bucket)))
       return;

@@ -41,7 +41,7 @@ export interface RunParts {
 
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
-/** Corruption that is found through the index may be in the index alone. Reading all rows decides that. */
+/** Returns undefined on corruption, because only the index may be corrupt. The caller then rebuilds it, which verifies all rows. */
 function unlessCorrupt<T>(open: () => T | undefined): T | undefined {
   try {
     return open();
@@ -51,7 +51,7 @@ function unlessCorrupt<T>(open: () => T | undefined): T | undefined {
   }
 }
 
-/** Undefined unless the head describes the rows as they are now. */
+/** Reads the stored header of a run's index. Returns undefined if it is missing, has another format or does not match the rows' digest. */
 function readHead(store: PagedStore, rows: PagedBucket): pb.RunIndexHead | undefined {
   const value = store.read(indexBucketOf(rows.id), ROW_INDEX_HEAD);
   const head = value && pb.RunIndexHead.decode(value);
@@ -152,7 +152,7 @@ export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Gene
   return run;
 }
 
-/** Each seat and segment has the one owner that the orders name, and the inventory rows say the same. */
+/** Checks that the stored inventory rows mark exactly the seats and segments that the orders occupy. */
 function checkInventory({ classes, train, date }: Run, rows: Rows): void {
   for (const [name, inventory] of classes) {
     const row = rows.get(inventoryRow(name));

@@ -32,7 +32,7 @@ import { RunPlan } from '../run-plan.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
 
-/** What a run, each of its stops and each of its coaches take in memory. */
+/** The estimated memory use of a run, of each of its stops and of each of its coaches. */
 const RUN_BYTES = 3_000;
 const STOP_BYTES = 300;
 const COACH_BYTES = 200;
@@ -118,7 +118,7 @@ export class Run {
     if (order.states[0] === HELD) this.#noteHeldMs(order);
   }
 
-  /** The order is a new hold, or its hold ends at another time than before. */
+  /** Tracks the deadline of a hold. Call it when a hold is created or its deadline changes. */
   noteHold(record: OrderRecord): void {
     this.#noteHeldMs(record.outcome.order);
     this.requests.noteHold(record);
@@ -134,8 +134,9 @@ export class Run {
   }
 
   /**
-   * Restarts the holds that were made later than now, which happens when the group's time was set back. Each lasts as long as it was
-   * given. @returns whether there were any
+   * Restarts the holds whose creation time is in the future, which happens when the group's time was set back. Each keeps its original
+   * duration.
+   * @returns whether any hold was restarted
    */
   restartFutureHolds(nowMs: number): boolean {
     if (this.lastHeldMs <= nowMs) return false;
@@ -196,7 +197,7 @@ export class Run {
     return encodeBucketDigest([...this.seatRows.values()].reduce(plusRow, EMPTY_BUCKET));
   }
 
-  /** Writes what has changed, and then the head of the index, which names the resulting digest. */
+  /** Writes the changed rows, and then the header of the run's index, which stores the resulting digest of the rows. */
   flush(store: PagedStore): void {
     if (this.#dirtyPlan) {
       const { publish } = this.plan ?? fail('a run without a plan was changed');

@@ -11,7 +11,7 @@ import { SegmentBits } from './segment-bits.js';
 
 export type Holding = 'held' | 'sold';
 
-/** What the objects of an inventory take in memory beyond the contents of their arrays. */
+/** The memory overhead of an inventory's objects, without the contents of their arrays. */
 const OBJECT_BYTES = 1_600;
 
 export class Inventory {

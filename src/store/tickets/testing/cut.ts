@@ -1,11 +1,11 @@
-/** A ticket group cut in two, for tests: both halves over the same rows, as a store opens them. */
+/** Splits a ticket group for tests. */
 import type { GroupRange } from '../../state/state-machine.js';
 import { groupBucket } from '../buckets.js';
 import { Replica } from './replica.js';
 
 export const CHILD = 8;
 
-/** Cuts, and opens both halves over the same rows, as a store does. */
+/** Splits the group at `key` and opens a replica of each half from the parent's rows, as the real store does. */
 export function cut(parent: Replica, key: Uint8Array): { left: Replica; right: Replica } {
   const { range } = parent.machine.state;
   const rangeVersion = range.rangeVersion + 1;

@@ -63,7 +63,7 @@ export class MemoryBuckets implements PagedStore {
     this.#digests.set(bucket, after);
   }
 
-  /** What `digestOf` has to be, computed from the rows. */
+  /** Recomputes a bucket's digest from its rows. `digestOf` must return the same value. */
   digestOfRows(bucket: BucketId): BucketDigest {
     const hashes = Array.from(this.#rows(bucket), ([row, value]) => rowHash(rowKey(bucket, row), value));
     return hashes.reduce(plusRow, EMPTY_BUCKET);

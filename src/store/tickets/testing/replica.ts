@@ -33,7 +33,7 @@ export function rethrow(error: unknown): never {
 
 export const newCache = (): RowCache => new RowCache(Number.POSITIVE_INFINITY, { monotonicMs: () => 0 });
 
-/** The indexes of its runs have the seed 0. */
+/** Creates a ticket machine whose run indexes use the fixed hash seed 0, so that tests are deterministic. */
 export function newMachine(
   group: number,
   store: PagedStore,
@@ -62,7 +62,7 @@ export class Replica {
     this.machine = newMachine(group, store, range, this.cache);
   }
 
-  /** Loads what is missing until nothing is. */
+  /** Loads the buckets that `missing` returns, and repeats until it returns none. */
   load(missing: () => readonly BucketId[]): void {
     for (let wanted = missing(); wanted.length > 0; wanted = missing())
       for (const bucket of wanted) Array.from(this.machine.adopt(bucket, this.store.loadNow(bucket)));
@@ -86,7 +86,7 @@ export class Replica {
     return this.send(timeMs, { command, caller })[0]!;
   }
 
-  /** Loads what a question needs. @returns the encoded response */
+  /** Loads the line index and runs that a query needs, and executes the query. @returns the encoded response */
   ask(question: Question): Uint8Array {
     question.check();
     const { state } = this.machine;
@@ -109,7 +109,7 @@ export class Replica {
     this.store.checkpoint();
   }
 
-  /** A checkpoint, then a new machine over the rows. */
+  /** Simulates a restart: takes a checkpoint, and creates a new machine from the stored rows. */
   restart(): void {
     this.checkpoint();
     this.store = this.store.reopened();
@@ -135,7 +135,7 @@ export function encodeEntry(
   return entry.encode({ timeMs, latestMs, nameDigest: false, notes });
 }
 
-/** What must be equal when a request id comes again: all of the answer but `repeated`. */
+/** Encodes an answer as hex without its `repeated` flag. A retry of the request must give the same bytes. */
 export function answerBytes(answer: pb.Answer.$Properties): string {
   return Buffer.from(pb.Answer.encode({ ...answer, repeated: false }).finish()).toString('hex');
 }
