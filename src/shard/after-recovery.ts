@@ -23,7 +23,10 @@ import {
   recoveriesToWire,
 } from './recoveries.js';
 
-/** Each recovery epoch has its own range of group ids, so that no id is assigned twice. Replica ids work the same way. */
+/**
+ * Each recovery of group 0 starts a new recovery epoch with its own range of group ids, so that no id is assigned twice. Replica
+ * ids work the same way.
+ */
 const IDS_PER_EPOCH = 2 ** 20;
 
 /**
@@ -86,8 +89,8 @@ export function adopted(
     leader: { replica: report.leaderReplicaId ?? 0, term: report.leaderTerm ?? 0 },
     // Use the configured number of replicas, not the number that survived.
     wantedReplicas: holder?.wantedReplicas ?? 0,
-    // As after any split, the child inherits the learners that the placement driver added to its parent. No operator of the child
-    // added them, so otherwise nothing would ever remove them.
+    // As after any split, the child inherits the learners that the placement driver added to its parent. The driver cleans up only
+    // the learners in this list, so without it they would stay forever.
     placementLearners: (holder?.placementLearners ?? []).filter((node) =>
       replicas.some((replica) => replica.node === node && replica.learner),
     ),
@@ -98,13 +101,16 @@ export function adopted(
   return [{ ...rest, range: { start: holder.range.start, end: range.start }, revision }, found];
 }
 
-/** The reason for refusing new groups after a recovery. It lists no nodes, because only the leader knows which ones it waits for. */
+/**
+ * The reason for refusing new groups after a recovery. It names no nodes, because only the leader of group 0 knows whose reports
+ * are missing.
+ */
 export const NOT_ALL_REPORTED =
   'the placement driver was recovered from a lost quorum and may have lost track of running groups: it creates no new group until every surviving node has reported its groups';
 
 /**
- * Applies a NoteRecoveries command: stores the recoveries that nodes reported, and whether all nodes have reported since group
- * 0's own.
+ * Applies a NoteRecoveries command: stores the recoveries that nodes reported, and whether all nodes have reported their groups
+ * since group 0 itself was recovered.
  */
 export function noteRecoveries(
   state: PlacementState,

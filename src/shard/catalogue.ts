@@ -32,7 +32,7 @@ export interface FoundStation {
   readonly wider: boolean;
 }
 
-/** What a call of `enter` changed: whether the line's row changed, and the codes of the stations whose rows changed. */
+/** The changes that a call of `enter` made: whether the line's row changed, and the codes of the stations whose rows changed. */
 export interface CatalogueChange {
   readonly line: boolean;
   readonly stations: readonly string[];

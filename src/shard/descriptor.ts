@@ -13,7 +13,7 @@ import type { KeyRange } from '../proto/range-map.js';
 import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
 
-/** The group that the bootstrap creates for all plain keys. */
+/** The group that the bootstrap creates for all plain keys, which are the keys of the general key-value API. */
 export const PLAIN_GROUP: GroupId = 1;
 /** The first group id that is assigned to a rail line. */
 export const FIRST_LINE_GROUP: GroupId = 2;
@@ -52,8 +52,8 @@ export interface PlacedReplica {
 }
 
 /**
- * A group id that is reserved for the child of a split. It is valid while the parent is at this rangeVersion. At most one split
- * per rangeVersion takes effect, so the id is used at most once.
+ * A group id that is reserved for the child of a split. It is valid while the parent is at this `rangeVersion`, a counter that
+ * every split increases. At most one split per rangeVersion takes effect, so the id is used at most once.
  */
 export interface SplitReservation {
   readonly key: Uint8Array;

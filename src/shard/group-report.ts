@@ -72,7 +72,8 @@ export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): 
 }
 
 /**
- * Applies a report: new members, a new leader, a completed split, or a request for a child's id.
+ * Applies a report: new members, a new leader, a completed split, or a request to reserve a group id for the child of a planned
+ * split.
  * @returns the changed groups, the reporting group first, and the next free group id; undefined if nothing changes
  */
 export function afterReport(

@@ -1,9 +1,9 @@
 /**
  * Remembers the ack quorum that a group had before it was recovered from a lost quorum, so that it can be restored later.
  *
- * A recovered group restarts with one voter and an ack quorum of one. The leader of group 0 detects the recovery from the replica
- * ids in the group's first report. The old ack quorum stays in group 0's state until the group reaches it again or an
- * administrator sets a different one. All functions are pure.
+ * A recovered group restarts with one voter and an ack quorum of one. The leader of group 0 detects the recovery from the group's
+ * first report, because each replica id encodes its recovery epoch. The old ack quorum stays in group 0's state until the group
+ * reaches it again or an administrator sets a different one. All functions are pure.
  */
 
 import type { pb } from '../proto/index.js';
@@ -30,8 +30,8 @@ export function ackQuorumToKeep(
 }
 
 /**
- * Returns the kept ack quorum after a report of a newer configuration. It is dropped once it is reached or the ack quorum is
- * changed.
+ * Returns the ack quorum that must still be restored after a report of a newer configuration. Returns an empty object once the
+ * group has reached that value, or an administrator has set a different ack quorum.
  */
 export function keptAfter(
   { ackQuorum, keptAckQuorum = 0 }: PlacedGroup,

@@ -1,7 +1,7 @@
 /** Suggests similar station names for one that does not exist. Suggestions are only shown to users and are never replicated. */
 import { compareText } from '../env/sorted.js';
 
-/** One folded name of a station. A station may have several. */
+/** One name of a station, folded (normalized to ignore case and accents). A station may have several. */
 export interface StationName {
   readonly code: string;
   readonly name: string;

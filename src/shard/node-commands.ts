@@ -1,9 +1,9 @@
 /**
- * Applies group 0's commands about nodes: join, labels, drain, decommission, removal and health marks. Each function either
- * changes the given state or returns a refusal and changes nothing. All are deterministic and accept any input.
+ * Applies group 0's commands about nodes: join, labels, drain, decommission, removal and health marks. Each function either changes
+ * the given state or returns a refusal and changes nothing. All are deterministic and accept any input.
  *
- * The messages with which operators are ended here are stored in rows. Do not reword them, because replicas that run different
- * versions compare the digests of their rows.
+ * The messages passed to `operators.end` in this file are stored in replicated rows. Do not reword them, because replicas that run
+ * different versions compare the digests of their rows.
  */
 
 import { compareText } from '../env/sorted.js';
@@ -80,9 +80,9 @@ export function joinNode(
 }
 
 /**
- * Refuses a join if another node already has one of the addresses. With `inPlace`, a node that has become unresponsive does not
- * count, because it may be the same machine before it lost its disk. If that node returns, it is identified by its id, not its
- * address.
+ * Refuses a join if another node already has one of the addresses. With `inPlace` (the new node replaces an old one at the same
+ * address), a node that has become unresponsive does not count, because it may be the same machine before it lost its disk. If that
+ * node returns, it is identified by its id, not its address.
  */
 function checkAddresses(
   fresh: PlacedNode,

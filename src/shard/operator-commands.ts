@@ -1,9 +1,9 @@
 /**
- * Applies group 0's commands about operators (see operator.ts) and settings. A plan is validated again when it is applied,
- * because the state may have changed since it was made. All functions are deterministic and accept any input.
+ * Applies group 0's commands about operators (see operator.ts) and settings. A plan (a proposed operator) is validated again when
+ * it is applied, because the state may have changed since it was made. All functions are deterministic and accept any input.
  *
- * The text of `describeStep` and the message with which a replaced operator is ended are stored in rows. Do not reword them, because
- * replicas that run different versions compare the digests of their rows.
+ * The text of `describeStep` and the message passed to `operators.end` for a replaced operator are stored in replicated rows. Do
+ * not reword them, because replicas that run different versions compare the digests of their rows.
  */
 
 import type { pb } from '../proto/index.js';

@@ -55,7 +55,7 @@ export class Loads {
   }
 }
 
-/** The fitness of a node that must not get a new group. */
+/** The rank that `fitness` returns for a node that must not get a new group. Lower ranks are better. */
 const UNFIT = 3;
 
 /**

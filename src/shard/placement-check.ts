@@ -1,6 +1,7 @@
 /**
- * Validates the commands of group 0. The functions are pure, so the leader runs them before it proposes and apply runs them
- * again. Every size has a limit, so that group 0's state stays small enough to send as a whole.
+ * Validates the commands of group 0. The functions are pure, so the leader runs them before it proposes a command, and the state
+ * machine runs them again when it applies the command. Every size has a limit, so that group 0's state stays small enough to send
+ * as a whole.
  */
 
 import type { Reason } from '../proto/errors.js';

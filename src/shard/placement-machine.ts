@@ -164,7 +164,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return checkNodeState(this.#state, asked);
   }
 
-  /** The newest recovery epoch of group 0 for which every node has reported its groups. */
+  /** The epoch of group 0's latest recovery from a lost quorum after which every node has reported its groups, or 0 if there is none. */
   get reconciledEpoch(): number {
     return this.#state.head.reconciledEpoch;
   }
@@ -299,8 +299,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /**
-   * Whether a learner that an operator has ordered may still be added. The group's leader can act on such an order until the
-   * group's members change, even after the operator has ended.
+   * Whether the group may still gain a learner that an operator requested. Even after the operator has ended, the group's leader
+   * may execute a delayed `addLearner` step, until the group's members change.
    */
   #mayGrow({ group, epoch }: PlacedGroup): boolean {
     if (this.operators.ofGroup(group) !== undefined) return true;
@@ -365,7 +365,10 @@ function linesOf(
   }));
 }
 
-/** Returns the driver's learners that still need tracking, because they are still learners or may still be added. */
+/**
+ * Returns the nodes in `placementLearners` (learners that the placement driver requested) that must stay in the list, because their
+ * replica is still a learner or may still be added.
+ */
 function pendingLearners(group: PlacedGroup, mayGrow: boolean): readonly string[] {
   return group.placementLearners.filter((node) => {
     const replica = group.replicas.find((each) => each.node === node);

@@ -1,6 +1,7 @@
 /**
- * Splits a placement delta into parts that each fit into a message, and reassembles them. The receiver must apply nothing until
- * it has all parts, because a key range that moved between two groups could otherwise belong to both.
+ * Splits a placement delta (an update of the routing table) into parts that each fit into a message, and reassembles them. The
+ * receiver must apply nothing until it has all parts, because a key range that moved between two groups could otherwise belong to
+ * both.
  */
 import { pb } from '../proto/index.js';
 

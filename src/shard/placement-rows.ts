@@ -1,4 +1,7 @@
-/** The row keys of group 0's bucket, and the encoding of its head row. A key is one letter for the kind of row, followed by an id. */
+/**
+ * The keys of the rows that store group 0's state, and the encoding of its head row, which holds the cluster-wide fields. A key is
+ * one letter for the kind of row, followed by an id.
+ */
 
 import { fail } from '../env/invariant.js';
 import { pb } from '../proto/index.js';
@@ -78,7 +81,7 @@ export interface PlacementHead {
   /** The cluster level (see cluster-level.ts). */
   readonly level: number;
   readonly recoveries: readonly Recovery[];
-  /** The newest recovery epoch of group 0 for which every node has reported its groups, or 0 if there is none. */
+  /** The epoch of group 0's latest recovery from a lost quorum after which every node has reported its groups, or 0 if there is none. */
   readonly reconciledEpoch: number;
 }
 
@@ -94,7 +97,7 @@ export function decodeHead(bytes: Uint8Array): PlacementHead {
   const { clusterId, revision, defaultReplicas, defaultAckQuorum, nextGroup, level } = wire;
   const defaults = { defaultReplicas, defaultAckQuorum };
   const recoveries = recoveriesFromWire(wire.recoveries);
-  // Read from the message itself: a value of 0 is on its prototype, which `...rest` does not copy.
+  // Read the field by name. A decoded protobuf message keeps the default of 0 on its prototype, so a spread would not copy it.
   const { reconciledEpoch } = wire;
   return {
     clusterId,

@@ -20,13 +20,16 @@ export interface PlacementSettings {
   readonly maintenance: Maintenance;
   readonly disconnectedAfterMs: number;
   readonly downAfterMs: number;
-  /** The maximum number of concurrent operators. The operators that drain or decommission a node are not counted. */
+  /**
+   * The maximum number of concurrent operators (scheduled changes to groups). The operators that drain or decommission a node are
+   * not counted.
+   */
   readonly operatorsMax: number;
   /** The maximum number of replicas that one node receives concurrently. Each needs a snapshot. */
   readonly arrivingMax: number;
   /** The maximum number of replicas that are moved off one node concurrently. */
   readonly leavingMax: number;
-  /** How many of `operatorsMax` are reserved for repairs. */
+  /** How many of the `operatorsMax` slots are reserved for repairs. */
   readonly repairsMax: number;
   /** The maximum number of concurrent leadership transfers to and from one node. */
   readonly transfersMax: number;

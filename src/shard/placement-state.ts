@@ -148,7 +148,10 @@ export class PlacementState {
     this.#dirty.add(HEAD_ROW);
   }
 
-  /** Takes note of the recovery epoch of the entry that is being applied, so that new revisions fall into that epoch's range. */
+  /**
+   * Records the recovery epoch of the entry that is being applied. Each recovery of group 0 from a lost quorum starts a new range
+   * of revisions, so that the revisions of lost entries are not reused.
+   */
   recoveredIn(epoch: number): void {
     this.#leastRevision = leastRevision(epoch);
   }

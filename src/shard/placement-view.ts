@@ -1,6 +1,7 @@
 /**
- * The routing table: the nodes, groups and key ranges as of one revision of group 0. The state machine of group 0 has one. A node
- * without a replica of group 0 also has one, which it updates from deltas. Line names and stations are in catalogue.ts instead.
+ * The routing table: the nodes, groups and key ranges as of one revision of group 0. The state machine of group 0 maintains it. A
+ * node without a replica of group 0 keeps its own table, which it updates from deltas. Line names and stations are in catalogue.ts
+ * instead.
  */
 
 import { fail } from '../env/invariant.js';
@@ -32,7 +33,10 @@ export interface ViewChanges {
   readonly nodes: Set<string>;
 }
 
-/** Each recovery epoch of group 0 has its own range of revisions, so that the revision of a lost entry is never used again. */
+/**
+ * Each recovery of group 0 from a lost quorum starts a new range of revisions, so that the revision of a lost entry is never used
+ * again.
+ */
 const REVISIONS_PER_EPOCH = 2 ** 32;
 
 export const leastRevision = (recoveryEpoch: number): number => recoveryEpoch * REVISIONS_PER_EPOCH;

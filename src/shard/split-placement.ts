@@ -87,8 +87,8 @@ export function afterSplit(
     createdAtMs: held.createdAtMs,
     leader: { replica: 0, term: 0 },
     wantedReplicas: held.wantedReplicas,
-    // The child inherits the learners that the placement driver added to the parent. No operator of the child added them, so
-    // otherwise nothing would ever remove them.
+    // The child inherits the learners that the placement driver added to the parent. The driver cleans up only the learners in this
+    // list, so without it they would stay forever.
     placementLearners: held.placementLearners.filter((node) =>
       born.replicas.some((replica) => replica.node === node && replica.learner),
     ),

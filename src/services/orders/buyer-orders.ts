@@ -1,9 +1,9 @@
 /**
- * The index of each buyer's orders, stored as JSON pages in the plain keys `railkv/orders/BUYER/N`.
+ * The index of each buyer's orders, stored as JSON pages in the key-value store under `railkv/orders/BUYER/N`.
  *
- * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on, so the limit checks
- * always find the newest orders on page 0. An order is added right after its seats are held, so every listed order did exist.
- * Only the order's row has its current state, and listings omit a reference whose row has been deleted.
+ * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on, so the limit checks always
+ * find the newest orders on page 0. An order is added right after its seats are held, so every listed order did exist. Only the
+ * order's row has its current state, and listings omit a reference whose row has been deleted.
  */
 import { z } from 'zod';
 import type { CallOptions, RailkvClient } from '../../client/index.js';
@@ -13,7 +13,7 @@ import { SERVICE_KEYS } from '../../proto/keys.js';
 export const PAGE_ORDERS = 50;
 /** The number of compare-and-set attempts. A buyer whose concurrent orders exhaust them gets SERVER_BUSY. */
 const TRIES = 10;
-/** How long a free refund is remembered. It is longer than any calendar day. */
+/** How long a refund without a fee is remembered. Such refunds are limited per calendar day, so this must exceed any day's length. */
 const FREE_KEPT_MS = 48 * 3_600_000;
 
 const pageSchema = z.object({
@@ -23,7 +23,10 @@ const pageSchema = z.object({
     z.object({
       reference: z.string(),
       placedMs: z.number(),
-      /** How the hold ended, cached once it was seen to have ended. `dropped` means cancelled or expired. */
+      /**
+       * The outcome of the order's seat hold, cached so that limit checks need not read the order again. `dropped` means cancelled
+       * or expired.
+       */
       end: z.enum(['bought', 'dropped']).optional(),
     }),
   ),

@@ -34,7 +34,7 @@ export interface Rate {
   readonly step: number;
 }
 
-/** The parsed fare files. Names are normalised with `foldName`, and the line '' stands for any line. */
+/** The parsed fare files. Names are normalised with `foldName`, and an entry with an empty line id applies to every rail line. */
 export interface FareTables {
   readonly currency: string;
   /** Fixed fares, keyed by `pairKey`. */

@@ -2,7 +2,7 @@
  * Places orders: it prices the seats and holds them until they are paid. The buyer's idempotency key is the order id, so a retry
  * with the same key returns the same order, whichever process handles it and even if the fares have changed.
  *
- * Nearly every key is unused, so an order is optimistically placed as a new one, and its key is looked up only if that is
+ * Nearly every key is unused, so an order is optimistically placed as a new one, and its key is looked up only if that attempt is
  * rejected.
  */
 import { formatAmount } from '../../client/currency.js';
@@ -202,8 +202,8 @@ export class Placing {
         soleAttempt: isSoleAttempt(intent),
         failIfRepeated: true,
       });
-      // The node returns the result that it stores for the key. That omits the payment state, which changes later, so add it
-      // here.
+      // The node returns the result that it stores for retries of the key. That result omits the payment state, because the state
+      // changes later. Add the initial payment state here.
       const { fares, currency } = terms;
       return { ...order, money: { fares, currency, state: 'due', paid: 0, debts: [] } };
     } catch (error) {
@@ -242,7 +242,10 @@ export class Placing {
   }
 }
 
-/** Whether no other attempt with the key can still take a seat. Only then may SOLD_OUT go unrecorded. */
+/**
+ * Whether no other attempt with the same idempotency key can still take a seat. Only then is it safe to return SOLD_OUT without
+ * storing that result under the key.
+ */
 const isSoleAttempt = ({ keyUse }: OrderIntent): boolean =>
   keyUse === KEY_USE_NEW || keyUse === KEY_USE_SETTLED;
 

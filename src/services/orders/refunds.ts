@@ -73,7 +73,10 @@ export class Refunds {
     return quoteRefund(order, asked, rules, nowMs, freeLeft);
   }
 
-  /** Reads the page that lists the buyer's recent free refunds. Returns undefined if this order does not qualify for one anyway. */
+  /**
+   * Reads the page that lists the buyer's recent free refunds. Returns undefined, without reading, if this order cannot get a free
+   * refund.
+   */
   async #freeOnes({ order, buyer, rules, call }: TicketReturn): Promise<Page | undefined> {
     const isLate = order.money === undefined || this.clock.wallMs() >= freeUntil(order, rules);
     return isLate ? undefined : await this.listed.newest(buyer, call);

@@ -29,8 +29,8 @@ export class RunPlans {
   ) {}
 
   /**
-   * Returns a run's plan. Any replica can return a plan, but only a linearizable read proves that the run does not exist: a
-   * replica may lag behind an acknowledged publish, and a shared read may have begun before it.
+   * Returns a run's plan. Any replica can return a plan, but only a linearizable read proves that the run does not exist: a replica
+   * may lag behind an acknowledged publish, and a cached read, which callers share, may have begun before the publish.
    * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND
    */
   async of(run: RunKey, call: CallOptions): Promise<Plan> {

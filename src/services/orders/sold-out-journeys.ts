@@ -36,7 +36,7 @@ export class SoldOutJourneys {
 
   constructor(private readonly tickets: Pick<RailkvClient['tickets'], 'run'>) {}
 
-  /** Records that a node refused this journey with SOLD_OUT. The journey is therefore a valid one. */
+  /** Records that a node refused this journey with SOLD_OUT. That also proves that the journey's run, class and stops are valid. */
   remember(journey: Journey): void {
     this.#journeys.add(journeyKey(journey));
     const [oldest] = this.#journeys;

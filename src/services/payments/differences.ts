@@ -1,7 +1,7 @@
 /**
  * Compares a provider's payment with its order, without side effects. It finds the updates that the order lacks, and the
- * discrepancies that no update can fix. The provider is the authority on what happened to the money, and the order on what it was
- * for.
+ * discrepancies that no update can fix. The provider is the source of truth for money received and refunded. The order is the
+ * source of truth for the tickets that the money bought.
  */
 import type { MoneyBack, Order, PaidMoney } from '../../client/index.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from './provider.js';

@@ -34,8 +34,8 @@ export interface PaymentClusters {
   /** The id of this cluster. */
   readonly own: string;
   /**
-   * The ids of the clusters that this one replaces. An operator must list them explicitly, because a restored cluster has their
-   * orders while the originals may still be running.
+   * The ids of the clusters that this cluster replaces. An administrator must list them explicitly, because a cluster restored from
+   * a backup has the same orders as the original, which may still be running and handling their payments.
    */
   readonly formerly: readonly string[];
 }
@@ -107,8 +107,11 @@ export class Payments {
     return order;
   }
 
-  /** Brings an order up to date with a payment that a webhook named. The usual case, money that came in, needs no read of the order,
-   *  because Paid is idempotent and the store decides what the money buys. Money without an order is left to reconciliation. */
+  /**
+   * Brings an order up to date with a payment that a webhook named. In the usual case, a successful payment, the order is not read
+   * first, because `ledger.paid` is idempotent and the store itself decides whether to sell the tickets or refund the money. Money
+   * without an order is left to reconciliation.
+   */
   async changed(payment: ProviderPayment): Promise<void> {
     const { reference, buyer } = payment.order;
     const paid = paidMoney(payment);

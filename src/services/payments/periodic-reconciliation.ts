@@ -1,4 +1,4 @@
-/** Reconciles this process's share of the payments every ten minutes, to find what no webhook reported. */
+/** Reconciles this process's share of the payments every ten minutes, to find changes that no webhook reported. */
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { Worker } from '../services.js';
@@ -25,7 +25,10 @@ export class PeriodicReconciliation implements Worker {
     private readonly env: Pick<Env, 'clock' | 'log'>,
   ) {}
 
-  /** The first heartbeat begins no pass, so that processes that start together know of each other first. */
+  /**
+   * Starts the heartbeats. The first heartbeat does not start a reconciliation pass, so that processes that start together see each
+   * other's heartbeats before they divide the payments.
+   */
   start(): void {
     this.#notBeforeMs = this.env.clock.monotonicMs() + 1.5 * HEARTBEAT_MS;
     this.#heartbeatLater();

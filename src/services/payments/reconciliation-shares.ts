@@ -1,9 +1,11 @@
-/** Divides periodic reconciliation among the payment service processes of a cluster, through one plain key.
+/**
+ * Divides periodic reconciliation among the payment service processes of a cluster, through one shared key in the key-value store.
  *
- *  Payments fall into slices by a hash of their id. The key lists the processes that have sent a heartbeat lately, and they take the
- *  slices in turn, by name. It also holds a checkpoint for each slice, the time up to which the slice is reconciled. A slice's next
- *  owner starts from that checkpoint, so no payment is skipped when a process dies or joins. Ownership is no lock: two processes may
- *  reconcile a slice at the same time, which is harmless because reconciliation is idempotent. */
+ * Payments fall into slices by a hash of their id. The key lists the processes that have sent a heartbeat lately, and the slices
+ * are assigned to them round-robin, in name order. It also holds a checkpoint for each slice, the time up to which the slice is
+ * reconciled. A slice's next owner starts from that checkpoint, so no payment is skipped when a process dies or joins. Ownership is
+ * not exclusive: two processes may reconcile a slice at the same time, which is harmless because reconciliation is idempotent.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
@@ -119,7 +121,7 @@ function currentState(stored: Uint8Array | undefined, nowMs: number): State {
   };
 }
 
-/** @returns undefined if the key holds something else, which is then replaced */
+/** @returns undefined if the stored value is not a valid state. The next write then replaces it. */
 function parsed(stored: Uint8Array): State | undefined {
   try {
     return stateSchema.parse(JSON.parse(new TextDecoder().decode(stored)));

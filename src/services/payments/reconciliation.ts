@@ -24,7 +24,7 @@ export interface ReconcileOptions {
   readonly sinceMs: number;
   /** What to repair. `nothing` is a dry run, `orders` updates orders, and `all` also refunds payments that have no order. */
   readonly mends: 'nothing' | 'orders' | 'all';
-  /** Selects payments by their id. Absent: all are compared. */
+  /** Selects the payments to compare by their id. If it is absent, all payments are compared. */
   readonly only?: (payment: string) => boolean;
 }
 
@@ -37,7 +37,7 @@ export interface Compared {
 
 /** The number of payments that are compared concurrently. */
 const CONCURRENCY = 32;
-/** A finished order stays in the store for at least this long, whatever was paid for it (docs/orders.md). */
+/** A finished order stays in the store for at least this long, whether or not it was paid (docs/orders.md). */
 const ENDED_KEPT_MS = 24 * 3_600_000;
 /**
  * Errors for one payment that no retry can fix. They are reported, but do not hold back the checkpoint of periodic
@@ -124,8 +124,8 @@ export class Reconciliation {
 
   /**
    * Handles money that was received for an order that does not exist. A finished order is deleted after a day at the earliest. If
-   * the payment is more recent, the store must have lost the order or never had it, so a refund is safe. An older one is only
-   * reported.
+   * the payment is more recent, the store must have lost the order or never had it, so a refund is safe. An older payment is only
+   * reported, because its order may have been deleted normally.
    */
   async #withoutOrder(
     payment: ProviderPayment,

@@ -29,7 +29,10 @@ interface Search {
   readonly movable: Movable;
   /** The mean number of leaders per eligible node, including the leaders that ineligible nodes still have to hand over. */
   readonly mean: number;
-  /** True while some replicas are still moving. Afterwards, a chain may reach nodes below the mean that none reaches now. */
+  /**
+   * True while some replicas are still moving. The search then accepts no fallback target, because a node below the mean may become
+   * reachable once the moves finish.
+   */
   readonly moving: boolean;
   /** Nodes from which a search has found no useful transfer, and all nodes that are reachable from them. */
   readonly done: Set<string>;

@@ -15,7 +15,7 @@ export function checkDrain(
 ): PlacementVerdict {
   const stateOf = (node: string): string => picture.node(node)?.node.state ?? '';
   const leaving = group.members.filter(({ node }) => stateOf(node) === 'decommissioning');
-  // If all replicas have to move, a follower must move first so that the leader has a replica to hand over to.
+  // If all replicas have to move, a follower must move first, so that leadership can be transferred to a replica that stays.
   const going =
     leaving.find(({ node }) => !leads(group, node)) ??
     leaving.find(({ node }) => ledElsewhere(group, node)) ??

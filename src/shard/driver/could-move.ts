@@ -1,4 +1,7 @@
-/** Decides whether an operator may start, given maintenance mode and the limits on concurrent operators. */
+/**
+ * Decides whether an operator (a scheduled change to a group, see ../operator.ts) may start, given maintenance mode and the limits
+ * on concurrent operators.
+ */
 import { isAllowedInMaintenance } from '../operator-commands.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import type { SchedulerView } from './scheduler-view.js';

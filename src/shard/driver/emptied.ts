@@ -1,9 +1,9 @@
 /**
  * Checks that a decommissioning node is really empty before it is removed.
  *
- * Group 0's routing table lags behind the groups' own logs, and a replica that it does not show would be lost with the node. So
- * the check also uses the reports of the node itself, of the group leaders and of all other nodes. Only the leader of group 0 has
- * those reports, in memory. Apply checks the routing table once more.
+ * Group 0's routing table lags behind the groups' own logs, and a replica that it does not show would be lost with the node. So the
+ * check also uses the reports of the node itself, of the group leaders and of all other nodes. Only the leader of group 0 has those
+ * reports, in memory. The state machine checks the routing table again when it applies the removal.
  */
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';

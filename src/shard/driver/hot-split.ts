@@ -1,7 +1,7 @@
 /**
  * Load-based splitting: splits a group that has been overloaded for a while, at a key that divides its load in half. The group's
- * leader suggests the key. It suggests none if a single run or plain key gets most of the commands, because a split would not
- * help.
+ * leader suggests the key. It suggests none if a single train run or a single key of the key-value API gets most of the commands,
+ * because a split would not help.
  */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -10,8 +10,10 @@ import { whyCannotStart } from './could-move.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
 
-/** The load that is compared with `splitCommandsPerSecond`. Linearizable reads of plain keys count as commands, because they all
- *  go to the leader too, and the services make several for each order. */
+/**
+ * The load that is compared with `splitCommandsPerSecond`. Linearizable reads through the key-value API count as commands, because
+ * they all go to the leader too, and the services make several for each order.
+ */
 export const splitLoad = (group: ViewGroup): number => group.commandsPerSecond + group.keyReadsPerSecond;
 
 /** @param hotForMs how long the group's load has been above the threshold */

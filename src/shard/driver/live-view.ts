@@ -1,6 +1,6 @@
 /**
- * Keeps the `SchedulerView` up to date with group 0's state and the nodes' reports, and marks the groups that the checkers must
- * examine again in the `Agenda`.
+ * Keeps the `SchedulerView` up to date with group 0's state and the nodes' reports, and adds changed groups to the `Agenda` (the
+ * scheduler's work lists), so that they are checked again.
  */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
@@ -24,7 +24,10 @@ export interface PlacementFacts {
   readonly defaultReplicas: number;
 }
 
-/** How long a decision counts as a running operator while it has not appeared in group 0's state. */
+/**
+ * How long a proposed operator (a scheduled change to a group) counts as running before it appears in group 0's state. This
+ * prevents the scheduler from proposing it twice.
+ */
 const DECIDED_MS = 15_000;
 
 export class LiveView {
@@ -47,12 +50,12 @@ export class LiveView {
     this.facts.operators.unwatch();
   }
 
-  /** Records a decision that is being proposed. */
+  /** Records an operator that is being proposed to group 0, so that it already counts as running. */
   decided(group: GroupId, operator: ViewOperator, nowMs: number): void {
     this.#decided.set(group, { operator, untilMs: nowMs + DECIDED_MS });
   }
 
-  /** Forgets a pending decision, because it has become an operator or was refused. */
+  /** Forgets a group's proposed operator, because group 0 has started or refused it. */
   settled(group: GroupId): void {
     if (this.#decided.delete(group)) this.#putGroup(group);
   }

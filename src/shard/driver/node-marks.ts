@@ -51,7 +51,10 @@ function newAddresses(
   };
 }
 
-/** Returns the ms since the node last reported. If the node is already marked, this includes the time counted by earlier leaders. */
+/**
+ * Returns the milliseconds since the node last reported. If the node is already marked as disconnected or down, this includes the
+ * time counted by earlier leaders.
+ */
 export function silenceOf(
   node: PlacedNode,
   hearing: Pick<LatestReports, 'node'>,

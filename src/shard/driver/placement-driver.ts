@@ -1,9 +1,10 @@
 /**
  * The scheduler that runs on the leader of group 0. In each turn it reads what has changed, and returns commands to propose to
- * group 0 and orders to send to group leaders.
+ * group 0 and orders to send to group leaders. An order tells a leader to execute one step of an operator, which is a scheduled
+ * change to its group (see ../operator.ts).
  *
- * It is deterministic and synchronous, and has no clock of its own. Everything that must survive a failover is in group 0's
- * state. The caller proposes the commands of a turn, passes each result to `answered`, and only then starts the next turn.
+ * It is deterministic and synchronous, and has no clock of its own. Everything that must survive a failover is in group 0's state.
+ * The caller proposes the commands of a turn, passes each result to `answered`, and only then starts the next turn.
  */
 
 import type { pb } from '../../proto/index.js';
@@ -30,7 +31,7 @@ export interface DriverParts {
 export interface DriverTurn {
   /** The caller proposes these in order, and passes each result to `answered`. */
   readonly commands: readonly pb.PlacementCommand.$Properties[];
-  /** Orders by the node that leads their groups. They may be lost, because they are sent again. */
+  /** The operator steps to execute, keyed by the node that leads the group. Delivery may fail, because they are resent periodically. */
   readonly orders: ReadonlyMap<string, readonly pb.StepOrder.$Properties[]>;
 }
 
@@ -72,7 +73,7 @@ export class PlacementDriver {
     this.#cancelled.clear();
   }
 
-  /** Whether there is something for `advance` to do. */
+  /** Whether any operator is running. If none is, `advance` need not be called. */
   get isOperating(): boolean {
     return (this.#facts?.operators.size ?? 0) > 0;
   }
@@ -88,8 +89,8 @@ export class PlacementDriver {
   }
 
   /**
-   * Marks nodes, advances the running operators and starts new ones. Call it a few times a second while this node is the leader
-   * of group 0 and has applied the first entry of its term.
+   * Records changes in node health, advances the running operators and starts new ones. Call it a few times a second while this
+   * node is the leader of group 0 and has applied the first entry of its term.
    * @param nowMs monotonic time
    */
   turn(nowMs: number, wallMs: number): DriverTurn {

@@ -47,7 +47,7 @@ export interface GroupImpact extends pb.GroupArithmetic.$Properties {
   readonly goesOn: boolean;
   /** The node that would take over the leadership or the replica, or '' if there is none. */
   readonly targetNodeId: string;
-  /** The number of replicas that remain if the node's replica needs no replacement, or 0 if the number stays the same. */
+  /** The group's reduced number of replicas if the node's replica is removed without a replacement, or 0 if the number is unchanged. */
   readonly wantedAfter: number;
 }
 

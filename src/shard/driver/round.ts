@@ -1,7 +1,7 @@
 /**
- * One scheduling round: the checkers examine the groups that have changed, hot groups are split, and then the balancers run. Each
- * decision is recorded in the `SchedulerView` immediately, so that the next one takes it into account. The same input always
- * gives the same decisions.
+ * One scheduling round: the checkers (placement rules, see check-group.ts) examine the groups that have changed, hot groups are
+ * split, and then the balancers run. Each decision is recorded in the `SchedulerView` immediately, so that the next one takes it
+ * into account. The same input always gives the same decisions.
  */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { describeStep } from '../../proto/operator-steps.js';
@@ -33,9 +33,9 @@ const BACKOFF_MS_MAX = 60_000;
 export class Agenda {
   /** Groups that the checkers must examine. */
   readonly dirty = new Set<GroupId>();
-  /** Groups whose plan has to wait, and why. */
+  /** Groups that need a change which cannot start yet, each with the reason. */
   readonly waiting = new Map<GroupId, string>();
-  /** Groups whose isolation is as good as the current nodes allow, but worse than desired. Only a change of nodes can improve it. */
+  /** Groups whose replicas share a zone or host because no better node exists. They are checked again when the nodes change. */
   readonly crowded = new Set<GroupId>();
   /** Groups above the threshold for a split, and since when. */
   readonly hot = new Map<GroupId, number>();

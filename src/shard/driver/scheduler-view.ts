@@ -3,7 +3,8 @@
  * reported.
  *
  * It is updated incrementally and maintains per-node totals, so that no decision has to scan all groups. The totals used for
- * scheduling assume that the running operators have completed, so that two decisions never claim the same capacity.
+ * scheduling assume that the running operators (scheduled changes to groups) have completed, so that two decisions never claim the
+ * same capacity.
  */
 
 import { compareText } from '../../env/sorted.js';
@@ -58,7 +59,7 @@ export interface ViewGroup {
   /** The nodes on which the placement driver has added a learner. */
   readonly placementLearners: readonly string[];
   readonly commandsPerSecond: number;
-  /** Linearizable reads of plain keys, which its leader serves. */
+  /** The rate of linearizable reads through the key-value API. The group's leader serves all of them. */
   readonly keyReadsPerSecond: number;
   /** The split key that the leader suggests. It is empty if there is none. */
   readonly splitKey: Uint8Array;
@@ -115,7 +116,7 @@ export class SchedulerView {
   #version = 0;
   #sorted: readonly NodeEntry[] | undefined;
 
-  /** A counter that increases with every change, except for `noteLoad`. */
+  /** A counter that increases with every change to the view, except for load updates through `noteLoad`. */
   get version(): number {
     return this.#version;
   }

@@ -64,7 +64,7 @@ export function leavingSteps(
 export const leads = (group: ViewGroup, node: string): boolean =>
   group.leader === node || group.preferred === node;
 
-/** Whether another node is known to lead. */
+/** Whether the group is known to have its leader on a node other than `node`. */
 export const ledElsewhere = (group: ViewGroup, node: string): boolean =>
   group.leader !== '' && group.leader !== node;
 

@@ -17,7 +17,7 @@ export type Target =
 type Limits = Pick<PlacementSettings, 'arrivingMax'>;
 
 /**
- * @param taken nodes to exclude, because they have a replica or had one that cannot be replaced in place
+ * @param taken the nodes to exclude, such as those that already have a replica of the group, whether it is healthy or not
  * @param staying the nodes of the replicas that remain, from which the new one should be isolated
  */
 export function chooseTarget(

@@ -1,5 +1,6 @@
 /**
- * The verdict of a checker or balancer about a group: nothing to do, a proposed operator, or the reason why there is none.
+ * The verdict of a checker or balancer about a group: nothing to do, a proposed change (an operator), or the reason why a needed
+ * change cannot start.
  *
  * Each verdict has a text for administrators. That text can end up in an operator's row, as its `reason` or `waitsFor`.
  */

@@ -19,7 +19,7 @@ export class MemoryQueue implements EventQueue {
   /** While true, no events are delivered. */
   holdsBack = false;
   #waiting: { readonly body: string; readonly times: number }[] = [];
-  /** When each id was last accepted, for deduplication. */
+  /** The time at which each event id was last accepted, for deduplication. */
   #known = new Map<string, number>();
   /** The consumers, which are served round-robin. */
   readonly #consumers: Take[] = [];

@@ -148,7 +148,10 @@ export class Bank {
     return this.nowMs;
   }
 
-  /** Records that the merchant accepted a line's webhook. The write is not awaited, because a crash would only repeat the webhook. */
+  /**
+   * Records that the merchant accepted the webhook for a ledger line. The write is not awaited, because a crash would only repeat
+   * the webhook.
+   */
   webhookDelivered(line: number): void {
     if (this.book.pendingWebhooks.has(line)) this.#write({ kind: 'told', line });
   }

@@ -73,7 +73,7 @@ interface Used {
   readonly atMs: number;
 }
 
-/** The entries that can change an order. A payment that is opened, declined or pending leaves its order waiting. */
+/** The kinds of entry that trigger a webhook, because they can change an order. An opened, declined or pending payment changes no order. */
 const HAS_WEBHOOK: ReadonlySet<Entry['kind']> = new Set(['paid', 'closed', 'refunded', 'refund failed']);
 
 export class Book {

@@ -45,7 +45,7 @@ export class WebhookSender {
       this.clock.after(delayMs, () => void this.#try(line, account, 0));
   }
 
-  /** A response with Retry-After does not count as a failure, because the service is only busy and has said when to come back. */
+  /** A response with Retry-After does not count as a failure, because the receiver is only busy and has specified when to retry. */
   async #try(line: number, account: Account, failures: number): Promise<void> {
     const webhook = signedWebhook(this.secret, `evt_${line}`, this.clock.wallMs(), account.id);
     let askedMs: number | undefined;

@@ -1,4 +1,4 @@
-/** An in-memory stand-in, for tests, for the plain keys that payment service processes share. */
+/** An in-memory fake, for tests, of the key-value store through which payment service processes divide reconciliation. */
 import type { KvInput } from '../../../client/kv/kv-types.js';
 import type { SharesStore } from '../reconciliation-shares.js';
 
