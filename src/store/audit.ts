@@ -49,7 +49,10 @@ export interface AuditedGroup {
   readonly rows: number;
   /** The digest of the rows at index `applied`, in hex. It is equal on all replicas that have applied up to that index. */
   readonly digest: string;
-  /** The log's chain checksum at index `applied`, in hex. It is equal on all replicas that have applied that entry. */
+  /**
+   * The log's running checksum (each entry's CRC is seeded with the previous one) at index `applied`, in hex. It is equal on all
+   * replicas that have applied that entry.
+   */
   readonly chain: string;
 }
 

@@ -46,7 +46,10 @@ export const metaAfter = (meta: GroupMeta, epoch: number, successor: ReplicaId):
   recoveryEpoch: epoch,
 });
 
-/** The replica must be stopped. @returns the index of the new entry, once everything is durable */
+/**
+ * Makes the local replica, which must be stopped, the only voter of its group.
+ * @returns the index of the new entry, once everything is durable
+ */
 export async function takeOver(
   log: LogStore,
   state: StateStore,
@@ -61,7 +64,7 @@ export async function takeOver(
   const { hardState, replica } = log.group(group);
   const end = logEnd(log, group);
   const index = end.index + 1;
-  // Above every term in which a replica of before could lead with this log.
+  // The new term is above every term in which a replica from before the recovery could have been leader with this log.
   const term = Math.max(hardState.term, end.term) + 1;
   const record: RecoveryRecord = { epoch, id, lostNodes, takeover: { from: replica, to: successor } };
   await new Promise<void>((done) =>

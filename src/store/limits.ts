@@ -1,15 +1,15 @@
 /** The size limits of the store. */
 
 export interface StoreLimits {
-  /** The log entries that all groups together keep in memory. Older entries are fetched from disk. */
+  /** The most bytes of log entries that all groups together keep in memory. Older entries are fetched from disk. */
   readonly logMemoryBytesMax: number;
   /** The most bytes of older entries that one fetch reads for a group. */
   readonly fetchedBytesMax: number;
   /** The size of one log batch, which bounds its latency and memory. A larger write gets a batch of its own. */
   readonly batchBytesMax: number;
-  /** Rows written or read at a time by snapshots, clearing and verification. */
+  /** The bytes of rows that snapshots, range deletion and verification read or write at a time. */
   readonly chunkBytes: number;
-  /** The snapshot rows written in one synced batch. Syncing every chunk would take minutes per GiB on a disk with slow syncs. */
+  /** The bytes of snapshot rows written in one synced batch. Syncing every chunk would take minutes per GiB on a disk with slow syncs. */
   readonly installBytes: number;
   /** The size of the reserve file, which lets a node start again after its disk filled up. 0 disables it. */
   readonly reserveBytes: number;

@@ -236,7 +236,7 @@ class Recovery {
     for (const { group, to } of leftovers) await log.cleanLeftover(group, to);
   }
 
-  /** Deletes staged snapshots that are installed or incomplete. That of a damaged replica with an unfinished install is kept. */
+  /** Deletes staged snapshots that are installed or incomplete. A damaged replica with an unfinished install keeps its snapshot. */
   async #dropStaged(): Promise<void> {
     for (const group of await stagedGroups(this.stateEngine)) {
       this.#staging.found(group);

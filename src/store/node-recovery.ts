@@ -41,7 +41,7 @@ export interface GroupFindings {
   readonly log: GroupLog | undefined;
   readonly meta: GroupMeta | undefined;
   readonly intent: SnapshotIntent | undefined;
-  /** The staged snapshot, if there is an intent to install one and it is complete. */
+  /** The staged snapshot, if it is complete and an `intent` record shows that its install has begun. */
   readonly staged: Staged | undefined;
   readonly leastReplica: ReplicaId;
   /** Why the replica is damaged, as detected now or recorded earlier. */
@@ -65,7 +65,7 @@ export async function judge(found: GroupFindings): Promise<Verdict> {
   const { group, record, meta, problem, intent } = found;
   const replica = record?.replica ?? intent?.replica ?? meta?.replica ?? 0;
   if (record === undefined) {
-    // This is the first install of a new replica. Even if all rows are in place, it is finished only by the log's first batch.
+    // An intent without a log record is a new replica's first snapshot install. It is unfinished until the log's first write.
     if (intent !== undefined && problem === undefined)
       return intent.replica < found.leastReplica ? { kind: 'finishRemoval' } : install(found, intent);
     if (meta !== undefined && meta.replica < found.leastReplica) return { kind: 'finishRemoval' };

@@ -253,7 +253,7 @@ export class NodeStore {
   }
 
   /**
-   * Carries out the split that the parent's log ordered at `applied`. Flush the state machine first, and do not write or load
+   * Carries out the split in the parent's log entry at `request.applied`. Flush the state machine first, and do not write or load
    * rows meanwhile. Afterwards all buckets of the parent are unloaded, so both groups need new state machines.
    * @returns the child's state. It is undefined, and the child's rows are deleted, if the child gets no replica here: its replica
    *   id is 0, tombstoned, or superseded by a newer one.

@@ -10,7 +10,7 @@ import type { Env } from '../env/env.js';
 import type { BoundedRange, Engine } from './engine.js';
 import { piecesOf } from './range-pieces.js';
 
-/** The key ranges of one owner, and the size of the live data in them. */
+/** The key ranges of one owner (such as a group, or all Raft logs), and the size of the live data in them. */
 export interface Holding {
   readonly owner: string;
   readonly ranges: readonly BoundedRange[];
@@ -20,7 +20,7 @@ export interface Holding {
 export interface ReclaimerParts {
   readonly env: Env;
   readonly engine: Engine;
-  /** Returns the holdings whose live size is currently known. */
+  /** Returns the key ranges of each owner for which the size of the live data is currently known. */
   readonly holdings: () => readonly Holding[];
   /** Nothing is compacted until at least this many bytes can be freed. */
   readonly worthBytes: number;
@@ -46,8 +46,8 @@ export class Reclaimer {
   /** The deleted bytes of each owner as last measured. They are kept because many small amounts together can justify a compaction. */
   readonly #deleted = new Map<string, { readonly ranges: readonly BoundedRange[]; readonly bytes: number }>();
   /**
-   * The size of each holding after its last compaction. It counts as live for `AGAIN_MS`, because it may belong to a damaged
-   * replica or be pinned by a snapshot, and compacting it again would be futile.
+   * The size on disk of each owner's ranges after their last compaction. It counts as live for `AGAIN_MS`, because it may belong to a
+   * damaged replica or be pinned by a snapshot, and compacting it again would be futile.
    */
   readonly #left = new Map<string, { readonly bytes: number; readonly atMs: number }>();
 

@@ -1,4 +1,7 @@
-/** Generates valid and invalid commands about nodes, settings and operators, for property tests of group 0. */
+/**
+ * Generates valid and invalid commands about nodes, settings and operators (placement operations), for property tests of the placement
+ * driver's group (group 0).
+ */
 import fc from 'fast-check';
 import type { pb } from '../../proto/index.js';
 import { ENVELOPE } from './machine.js';

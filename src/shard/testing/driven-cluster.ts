@@ -1,6 +1,6 @@
 /**
- * A test cluster with group 0's real state machine and scheduler, and fake nodes that carry out one ordered step per second. The
- * fake leaders send the same reports and statistics as real ones.
+ * A test cluster with the real state machine and scheduler of the placement driver (group 0), and fake nodes that carry out one ordered
+ * step per second. The fake leaders send the same reports and statistics as real ones.
  */
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
@@ -24,13 +24,13 @@ export class DrivenCluster implements LatestReports {
   /** Nodes that send no reports. */
   readonly silent = new Set<string>();
   readonly damaged = new Map<string, number[]>();
-  /** The groups with a replica that the routing table does not show, by node. */
+  /** For each node, the groups of which it has a replica that the routing table does not list. */
   readonly hidden = new Map<string, number[]>();
   /** Groups whose leader has a newer configuration than it reported. */
   readonly ahead = new Set<GroupId>();
   readonly load = new Map<GroupId, { rate: number; key: Uint8Array }>();
   readonly cancelledOrders: pb.StepOrder.$Properties[] = [];
-  /** Groups whose leader refuses its orders, with the reason that it gives. */
+  /** Groups whose leader rejects the operator steps that the scheduler sends it, with the reason that it gives. */
   readonly refusing = new Map<GroupId, string>();
   /** Nodes whose learners never catch up. */
   readonly stuck = new Set<string>();
@@ -68,7 +68,7 @@ export class DrivenCluster implements LatestReports {
     return applyBytes(this.machine, encodePlacementEntry(command, envelope))[0];
   }
 
-  /** Simulates some seconds. In each, the nodes report, the scheduler takes a turn, and its orders are carried out. */
+  /** Simulates some seconds. In each, the nodes report, the scheduler runs once, and the group leaders execute the steps that it sends. */
   run(seconds: number, until: () => boolean = () => false): void {
     for (let second = 0; second < seconds && !until(); second += 1) {
       this.nowMs += 1_000;

@@ -1,4 +1,4 @@
-/** Test helpers that run group 0's state machine on in-memory rows and apply entries to it. */
+/** Test helpers that run the state machine of the placement driver (group 0) on in-memory rows and apply entries to it. */
 
 import { fail } from '../../env/invariant.js';
 import type { pb } from '../../proto/index.js';

@@ -156,7 +156,7 @@ function leastTransfers(sim: SimCluster): number {
 /**
  * Returns a lower bound on the moves: nodes above the tolerance must lose their excess, and nodes below it must gain their
  * deficit.
- * @param homeless the number of items that have to move to these nodes in any case
+ * @param homeless the number of leaders on nodes that are being emptied, which must move to the nodes in `counts` in any case
  */
 function fewest(counts: readonly number[], percent: number, homeless = 0): number {
   const highest = Math.max(...counts) + homeless;

@@ -26,7 +26,7 @@ export interface NodeIdentity {
 /** How many boot ids are kept. */
 const LIVES_MAX = 64;
 
-/** JSON, so that a person and an older binary can read it. */
+/** The identity is stored as JSON, so that a person and an older binary can read it. */
 const encode = (identity: NodeIdentity): Uint8Array => Buffer.from(JSON.stringify(identity), 'utf8');
 
 function decode(payload: Uint8Array): NodeIdentity {
@@ -97,7 +97,10 @@ export function checkIdentity(
     );
 }
 
-/** Must be durable before this start writes anything else. @param life the new boot id: a random number above 0 */
+/**
+ * Increments the start counter and records the boot id. Await it before this process writes anything else.
+ * @param life the new boot id: a random number above 0
+ */
 export async function raiseIncarnation(
   file: SlotFile,
   identity: NodeIdentity,

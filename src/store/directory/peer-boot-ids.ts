@@ -23,7 +23,7 @@ export const PEERS_FILE = 'peers';
 /** The size of each of the file's two slots, which is enough for hundreds of nodes. */
 const SLOT_BYTES = 64 * 1024;
 
-/** Ordered by last handshake, oldest first. It is stored as JSON so that a person can read it. */
+/** The boot id of each peer, ordered by last handshake, oldest first. The table is stored as JSON so that a person can read it. */
 type Table = Map<string, PeerBootId>;
 
 const encode = (table: Table): Uint8Array =>
@@ -92,8 +92,8 @@ export class PeerBootIds {
   }
 
   /**
-   * Whether frames from this incarnation may be accepted. Before it is durable, a restart of this node could forget having seen
-   * it.
+   * Whether frames from this incarnation may be accepted. They may once the incarnation is on disk, because until then this node would
+   * forget it in a restart.
    */
   isDurable(node: string, incarnation: number): boolean {
     return (this.#durable.get(node)?.incarnation ?? 0) >= incarnation;

@@ -12,7 +12,8 @@ const PIECE_BYTES = 1 << 20;
 const CONCURRENCY = 32;
 
 /**
- * Changes nothing. It does not open the LOCK file, because closing any descriptor of that file would release this process's lock.
+ * Checks that the database's files exist and can be read, and changes nothing. It does not open the LOCK file, because closing any
+ * descriptor of that file would release this process's lock.
  * @throws StoreError NOT_FOUND if the directory does not exist, UNUSABLE if a file is missing or unreadable
  */
 export async function requireReadable(directory: string): Promise<void> {
@@ -45,7 +46,7 @@ function unlessGone(error: unknown): void {
   if (!isCausedBy(error, 'ENOENT')) throw error;
 }
 
-/** Reads the whole file, because LevelDB would also skip a disk error in the middle. @returns the first block read */
+/** Reads the whole file, because LevelDB would silently skip an unreadable part in the middle. @returns the first block read */
 async function contents(path: string): Promise<Buffer> {
   return await using(path, async (file) => {
     const piece = Buffer.allocUnsafe(PIECE_BYTES);

@@ -7,7 +7,7 @@ import { type LocalFile, openLocalFile } from './local-file.js';
 import { damagedTables } from './table-check.js';
 
 export class LevelDisk implements Disk {
-  /** Closed entries are not removed, because there are few and they never report a loss. */
+  /** The databases and files that `lost` checks. Closed ones stay in the list, because they are few and never report a loss. */
   readonly #opened: (LevelEngine | LocalFile)[] = [];
 
   constructor(readonly directory: string) {}
@@ -40,7 +40,7 @@ export class LevelDisk implements Disk {
     }
   }
 
-  /** Checks twice, because LevelDB creates and deletes files while it runs. */
+  /** Reports missing files only if two checks in a row fail, because LevelDB creates and deletes files while it runs. */
   async lost(): Promise<string | undefined> {
     return (await this.#check()) && (await this.#check());
   }

@@ -28,7 +28,7 @@ export class LevelView {
   /** Reads take turns, because they share the iterator. */
   #previous: Promise<unknown> = Promise.resolve();
 
-  /** @param bounds nothing outside them is read */
+  /** @param bounds the key range to which all reads of this view are limited */
   constructor(database: Database, bounds: Range = {}) {
     this.#iterator = pinnedIterator(database, bounds);
   }

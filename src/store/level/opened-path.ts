@@ -2,7 +2,10 @@
 import { access, constants, type FileHandle, stat } from 'node:fs/promises';
 import { isCausedBy, unusable } from './unusable.js';
 
-/** Other errors may be transient. If they are not, the next write fails. */
+/**
+ * The error codes that mean that the path is gone or read-only. Other errors are ignored because they may be transient. If such an
+ * error persists, the next write fails.
+ */
 const GONE = ['ENOENT', 'ENOTDIR', 'EROFS', 'ESTALE'];
 
 /** @returns a message if `path` no longer refers to the opened file or is not writable, otherwise undefined */

@@ -43,7 +43,7 @@ export class GroupPart {
   readonly steps: Step[] = [];
   /** Set if this batch finishes a snapshot install. It is called after the in-memory log has been updated. */
   completes: (() => void) | undefined;
-  /** The chain checksums that `prepare` has read for the next call of `compose`. */
+  /** The running checksums of the log, by index, that `prepare` has read for the next call of `compose`. */
   #read: Map<LogIndex, number | undefined> | undefined;
 
   constructor(
@@ -112,7 +112,8 @@ export class GroupPart {
   }
 
   #composeReset(reset: { index: LogIndex; term: number }, chain: number | undefined, ops: Op[]): void {
-    // Entries after the new end must be deleted in this batch, or recovery would take them for corruption. Older ones can wait.
+    // Entries after the new end must be deleted in this batch, or recovery would take them for corruption. Earlier entries are deleted
+    // later.
     this.#deleteBeyond(reset.index, ops);
     const start = { ...reset, chain: chain ?? firstChain(this.group, reset.index, reset.term) };
     this.record = { ...this.record, start, last: start.index, chain: start.chain };

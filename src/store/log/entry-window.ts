@@ -1,4 +1,7 @@
-/** A contiguous range of log entries in memory, with their chain checksums and their total size. */
+/**
+ * A contiguous range of log entries in memory, with their chain checksums (each entry's CRC is seeded with the previous one) and their
+ * total size.
+ */
 
 import { fail } from '../../env/invariant.js';
 import type { LogIndex } from '../../raft/ids.js';

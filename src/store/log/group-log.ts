@@ -25,7 +25,7 @@ export class GroupLog implements RaftStorage {
   #windows: EntryWindow[] = [];
   #sizes = new SizeMarks();
   #checkpoint: SnapshotMetadata | undefined;
-  /** As of the last durable batch. */
+  /** The replica's hard state and log bounds as of the last durable batch. */
   record: GroupRecord;
   /** Incremented when entries are overwritten, so that a fetch in progress can tell that its result is stale. */
   #generation = 0;
@@ -86,7 +86,7 @@ export class GroupLog implements RaftStorage {
       const found = window.slice(low, high, bytesMax);
       if (found !== undefined) return found;
     }
-    // Prefer the lowest range, so that applying is served first. The other reader will ask again.
+    // Fetch the lowest range first, so that applying entries does not wait for later ranges. Their readers will ask again.
     if (this.wantedRange === undefined || low < this.wantedRange.low) this.wantedRange = { low, high };
     return 'unavailable';
   }
@@ -102,7 +102,7 @@ export class GroupLog implements RaftStorage {
     return this.record.replica;
   }
 
-  /** As of the last durable batch. */
+  /** The term, vote and commit index as of the last durable batch. */
   get hardState(): HardState {
     return this.record.hardState;
   }

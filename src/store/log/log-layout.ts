@@ -140,7 +140,7 @@ export function entryKey(group: GroupId, index: LogIndex): Uint8Array {
 export const decodeEntryKey = (key: Uint8Array): { group: GroupId; index: LogIndex } | undefined =>
   key.length === ENTRY_KEY_BYTES ? { group: readU53(key, 1), index: readU53(key, 9) } : undefined;
 
-/** The initial chain checksum of a log that does not continue one from a snapshot. */
+/** The seed of the checksum chain of a new log. A log that starts from a snapshot uses the snapshot's checksum instead. */
 export function firstChain(group: GroupId, index: LogIndex, term: Term): number {
   const bytes = new Uint8Array(24);
   writeU53(bytes, 0, group, index, term);

@@ -118,14 +118,17 @@ export class LogStore {
   }
 
   /**
-   * How long the current batch has been running, in milliseconds, or 0 if there is none. A stalled node transfers its
-   * leaderships.
+   * How long the current batch has been running, in milliseconds, or 0 if there is none. A node whose disk has stalled transfers its
+   * leaderships to other nodes.
    */
   get stalledMs(): number {
     return this.#batchSince === undefined ? 0 : this.parts.env.clock.monotonicMs() - this.#batchSince;
   }
 
-  /** The key range of the entries and the approximate size of the live ones, for the `Reclaimer`. */
+  /**
+   * The key range of all log entries and the approximate size of those not yet deleted. The `Reclaimer` uses it to decide when to
+   * compact.
+   */
   holdings(): readonly Holding[] {
     let liveBytes = 0;
     for (const log of this.#logs.values()) liveBytes += log.bytes;
@@ -169,7 +172,10 @@ export class LogStore {
     return this.#chore({ kind: 'record', group, records });
   }
 
-  /** Makes the next reset to the snapshot's index continue its checksum chain and delete the install's intent record. */
+  /**
+   * Registers a snapshot whose rows are in place. The next reset of the log to the snapshot's index then continues the snapshot's
+   * checksum chain, and deletes the `intent` record that marks the install as unfinished.
+   */
   setInstalled(group: GroupId, installed: Installed): void {
     this.#installed.set(group, installed);
   }
@@ -180,8 +186,8 @@ export class LogStore {
   }
 
   /**
-   * Records the recovered head in the slot file. That batch is durable, because LevelDB rewrites the data that it replays on
-   * opening.
+   * Records the newest batch found at start-up in the slot file. That batch is durable, because LevelDB rewrites the data that it
+   * replays on opening.
    */
   async confirmHead(): Promise<void> {
     this.#recordSlot();

@@ -1,6 +1,6 @@
 /**
  * Tracks the hashes and the digest of all records in the `log` database, as of the last composed batch. Every batch stores the
- * digest in the head, which lets recovery detect that LevelDB lost a record.
+ * digest in the database's head row, which lets recovery detect that LevelDB lost a record.
  */
 import type { GroupId } from '../../raft/ids.js';
 import { withChecksum } from '../checksum.js';

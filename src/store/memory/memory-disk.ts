@@ -192,7 +192,7 @@ export class MemoryDisk implements Disk {
     return this.#engines.get(name)?.loseBlock(later, count) ?? 0;
   }
 
-  /** Makes the next suitable read of a database return an outdated value for one key. */
+  /** Makes the next read of a recently changed key return the key's older value. `tell` is called with that key. */
   readStaleOnce(name: 'log' | 'state', tell: ((key: Uint8Array) => void) | undefined): void {
     const data = this.#engines.get(name);
     if (data !== undefined) data.staleOnce = tell && ((key) => tell(fromLatin1(key)));

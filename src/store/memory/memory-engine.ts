@@ -63,7 +63,7 @@ export class EngineData {
     this.#unsynced = this.#unsynced.slice(0, kept);
     const more = this.underWay.splice(0).slice(0, Math.max(0, kept - this.#unsynced.length));
     for (const ops of more) this.apply(ops, false);
-    // What survived the crash is what the disk holds from now on.
+    // The writes that survived the crash count as synced from now on.
     this.#synced = [...this.#synced, ...this.#unsynced].slice(-SYNCED_UNDO_MAX);
     this.#unsynced = [];
   }
@@ -82,7 +82,7 @@ export class EngineData {
     return lost.length;
   }
 
-  /** What a key held before one of the last synced writes, where that differs from now. */
+  /** The value that a key had before a recent synced write changed it. Undefined if no recent write changed the key. */
   #older(key: string): { readonly value: Uint8Array | undefined } | undefined {
     const now = this.table.get(key);
     for (const undo of this.#synced)
@@ -92,7 +92,7 @@ export class EngineData {
     return undefined;
   }
 
-  /** If set, the next suitable read returns an outdated value for one key and reports that key here. */
+  /** If set, the next read of a recently changed key returns its older value and calls this function with the key. */
   staleOnce: ((key: string) => void) | undefined;
 
   /** @returns the outdated value, if this read is the one chosen to be stale */
@@ -144,7 +144,7 @@ export interface Perform {
   readonly perform: <T>(operation: DiskOperation, effect: () => T) => Promise<T>;
   /** Throws the error, if any, with which a blocking operation fails. */
   readonly check: (operation: DiskOperation) => void;
-  /** Whether the process that opened this still lives. */
+  /** Whether the process that opened this handle is still running, and has not crashed. */
   readonly isAlive: () => boolean;
 }
 
@@ -203,7 +203,7 @@ export class MemoryEngine implements Engine {
   }
 
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    // The values are those of the moment of the call.
+    // Read the values now, so that writes that complete before this read does are not visible.
     const found = keys.map((key) => this.#get(key));
     return this.life.perform(this.#operation('read', 0, false), () => found);
   }

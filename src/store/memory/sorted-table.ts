@@ -81,7 +81,7 @@ export class SortedTable<V> {
     if (leaf.keys.length === 0) this.#leaves.splice(position, 1);
   }
 
-  /** From the first key not below `from`, in order. Do not change the table meanwhile. */
+  /** Yields the entries in key order, starting at the first key not below `from`. Do not change the table meanwhile. */
   *entriesFrom(from: string): Generator<[string, V]> {
     for (let position = this.#leafOf(from); position < this.#leaves.length; position += 1) {
       const leaf = this.#leaves[position]!;

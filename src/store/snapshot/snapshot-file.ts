@@ -13,7 +13,7 @@ import { metaOfHeader } from './snapshot-install.js';
 
 export const SNAPSHOT_FILE_MARK = Buffer.from('RAILKVS1', 'latin1');
 const FRAME_HEAD_BYTES = 8;
-/** A chunk has a few hundred KiB, so a length above this limit means that the frame is corrupt. */
+/** A valid chunk has a few hundred KiB, so a length above this limit means that the frame is corrupt. */
 const FRAME_BYTES_MAX = 256 << 20;
 
 export function encodeFrame(chunk: pb.SnapshotChunk.$Properties): Uint8Array {

@@ -40,7 +40,7 @@ export function decodeIntent(bytes: Uint8Array): SnapshotIntent {
   };
 }
 
-/** Whether the staged snapshot is the one that the intent refers to. */
+/** Whether the staged snapshot has the replica id and log index of the install in progress (`intent`). */
 export const matchesIntent = (intent: SnapshotIntent, staged: Staged | undefined): staged is Staged =>
   staged?.meta.replica === intent.replica && staged.meta.applied.index === intent.index;
 

@@ -1,7 +1,7 @@
 /**
  * The staging area for incoming snapshots. A snapshot is received beside the group's current rows, which stay in use, so a failed
  * transfer loses nothing. Rows are written as they arrive. The metadata row is written last and marks the snapshot as complete.
- * At start-up, staged data without an intent to install it is deleted.
+ * At start-up, staged data is deleted unless an `intent` record shows that its install has begun.
  */
 import { crc32c } from '@node-rs/crc32';
 import { die } from '../../env/end-process.js';
@@ -218,12 +218,12 @@ export class Staging {
     if (batch.length > 0) yield batch;
   }
 
-  /** Offers the staging table to the `Reclaimer`, but only while no snapshot is staged. */
+  /** Returns the staging key range, so that the `Reclaimer` can free its disk space. Returns nothing while a snapshot is staged. */
   holdings(): readonly Holding[] {
     return this.#used.size > 0 ? [] : [{ owner: 'staging', ranges: [STAGED], liveBytes: 0 }];
   }
 
-  /** See readRows. */
+  /** Yields the verified rows of a staged snapshot. See `readRows`. */
   rows(staged: Staged): AsyncGenerator<readonly Pair[], void> {
     this.#used.add(staged.meta.group);
     return readRows(this.parts.engine, staged, this.parts.limits.chunkBytes);

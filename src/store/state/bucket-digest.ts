@@ -8,7 +8,7 @@ export interface BucketDigest {
   readonly rows: number;
 }
 
-/** The two parts of a bucket that a split cuts. */
+/** The digests of a bucket that a split divides: the part that stays in the parent group, and the part that moves to the child. */
 export interface CutDigests {
   readonly stays: BucketDigest;
   readonly moves: BucketDigest;

@@ -3,7 +3,8 @@
  * Changes stay in memory until a checkpoint writes them.
  *
  * Small buckets (a group's own rows, the index of a line, the placement table) are loaded whole and verified before their first use.
- * Buckets that grow with sales (a run, a key tree) are paged: their rows are read one at a time, when they are needed.
+ * Buckets that grow with sales (a train run, or the tree of plain key-value pairs) are paged: their rows are read one at a time, when
+ * they are needed.
  */
 import type { BucketDigest } from './bucket-digest.js';
 
@@ -38,9 +39,9 @@ export interface BucketStore {
  * one. The caller does that with hashes that lead back to the bucket's digest: see `PagedBucket`.
  */
 export interface PagedStore extends BucketStore {
-  /** The digest as of now, changes included. @throws StoreError DAMAGED */
+  /** The bucket's current digest, including changes not yet on disk. @throws StoreError DAMAGED */
   digestOf(bucket: BucketId): BucketDigest;
-  /** The row as of now, changes included. Do not keep the bytes. @throws StoreError DAMAGED */
+  /** The row's current value, including changes not yet on disk. Do not keep the bytes. @throws StoreError DAMAGED */
   read(bucket: BucketId, row: RowKey): Uint8Array | undefined;
   /** Sets or deletes a row, which changes the bucket's digest from `before` to `after`. The bytes are copied. */
   write(

@@ -31,7 +31,7 @@ export interface GroupMeta {
   readonly applied: { readonly index: LogIndex; readonly term: Term };
   /** The digest of the rows as of `applied`. The store computes it and ignores a value that a caller passes. */
   readonly digest: Digest;
-  /** The log's chain checksum at `applied`, set by the store. Recovery uses it to check that the log and the rows belong together. */
+  /** The log's running checksum at `applied`, set by the store. Recovery uses it to check that the log and the rows belong together. */
   readonly chain: number;
   /** The format version of the rows. */
   readonly format: number;

@@ -46,9 +46,12 @@ export interface SplitRequest {
   readonly parent: Partial<GroupMeta> & Pick<GroupMeta, 'range' | 'epoch'>;
   /** The child's metadata. Its `applied` is ignored, because the child starts at the position of the split. */
   readonly child: GroupSeed;
-  /** The child's own first rows (of its group bucket). */
+  /** The initial rows of the child's group bucket, which holds group-wide state such as its clock. */
   readonly rows: readonly FirstRow[];
-  /** If the split cuts the key tree: the digests of its two parts, which the state machine has already written. */
+  /**
+   * Set if the split divides the tree of plain keys. It holds the digests of the two parts, whose rows the state machine has already
+   * written.
+   */
   readonly keys?: CutDigests | undefined;
 }
 

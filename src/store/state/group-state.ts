@@ -1,6 +1,6 @@
 /**
- * One group's rows. Changes are kept in an overlay in memory and reach the disk only as atomic checkpoints. Digests follow every
- * change, so that nothing is ever scanned to compute them.
+ * One group's rows. Changes are kept in an overlay in memory and reach the disk only as atomic checkpoints. Digests are updated with
+ * every change, so that no scan is needed to compute them.
  */
 
 import { die } from '../../env/end-process.js';
@@ -88,7 +88,7 @@ export class GroupState implements PagedStore {
     return this.#current.group;
   }
 
-  /** As of the last finished checkpoint. */
+  /** The group's metadata as of the last finished checkpoint. */
   get meta(): GroupMeta {
     return this.#current;
   }
@@ -146,7 +146,7 @@ export class GroupState implements PagedStore {
     this.#sum = addDigest(subtractDigest(this.#sum, before), into.summary.digest);
   }
 
-  /** The bucket's overlay, which is about to take this change. */
+  /** Returns the bucket's in-memory changes, creating them if needed, and adds the size of this change to the dirty bytes. */
   #overlayOf(bucket: BucketId, row: RowKey, value: Uint8Array | undefined): LoadedBucket {
     if (this.#closed) fail(`group ${this.group} is closed`);
     this.#dirty += ROW_BYTES + bucket.length + row.length + (value?.length ?? 0);
@@ -214,7 +214,7 @@ export class GroupState implements PagedStore {
     return this.#sum;
   }
 
-  /** Bytes of changes that no finished checkpoint holds. */
+  /** The size of the changes that are not yet on disk, including those of a running checkpoint. */
   get dirtyBytes(): number {
     return this.#dirty + this.#writing;
   }

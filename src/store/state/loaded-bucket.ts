@@ -1,4 +1,4 @@
-/** A bucket in use: its digest, the changes that no finished checkpoint holds and, if it was loaded whole, the hash of each row. */
+/** A bucket in use: its digest, its changes that are not yet on disk and, if it was loaded whole, the hash of each row. */
 
 import { fail } from '../../env/invariant.js';
 import { withChecksum } from '../checksum.js';
@@ -13,11 +13,14 @@ export class LoadedBucket {
   readonly #hashes = new Map<RowKey, Digest>();
   summary: BucketDigest = EMPTY_BUCKET;
   #dirty = new ChangedRows();
-  /** What the running checkpoint writes. */
+  /** The changes that the running checkpoint is writing. */
   #writing: ChangedRows | undefined;
   readonly #isUndigested: boolean;
 
-  /** @param isWhole all its rows were loaded. Otherwise it only collects changes, and is dropped when a checkpoint has them. */
+  /**
+   * @param isWhole whether all rows of the bucket were loaded. If not, this object only collects changes, and is dropped once a
+   * checkpoint has written them.
+   */
   constructor(
     readonly id: BucketId,
     readonly isWhole = true,
@@ -54,13 +57,13 @@ export class LoadedBucket {
     this.summary = plusRow(this.summary, hash);
   }
 
-  /** Changes a row of a paged bucket, whose user keeps track of the hashes. */
+  /** Changes a row of a bucket that is not loaded whole. The caller tracks the row hashes and passes the new digest. */
   write(row: RowKey, value: Uint8Array | undefined, summary: BucketDigest): void {
     this.#dirty.set(row, value);
     this.summary = summary;
   }
 
-  /** The changes that have the newest version of the row; undefined if that version is on disk. */
+  /** Returns the set of pending changes that holds the row's newest value, or undefined if that value is on disk. */
   changesOf(row: RowKey): ChangedRows | undefined {
     if (this.#dirty.rows.has(row)) return this.#dirty;
     return this.#writing?.rows.has(row) ? this.#writing : undefined;

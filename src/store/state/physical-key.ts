@@ -28,7 +28,7 @@ export const TABLE_ROWS = 3;
 const TABLE_STAGED = 4;
 export const TABLE_INDEXES = 5;
 
-/** The key spaces of buckets. Those that are keyed by group instead of by routed key are listed only here. */
+/** The key spaces of buckets. Those that are keyed by group id, and not by the key that routes a request, are listed only here. */
 const SPACE_GROUP = 0x01;
 const SPACE_PLACEMENT = 0x02;
 const SPACE_RUNS = SPACE_LINES;
@@ -46,10 +46,16 @@ const PLACEMENT_GROUP: GroupId = 0;
 /** Whether the bucket holds events. They are written without loading the bucket, deleted oldest first, and not part of the digest. */
 export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_EVENTS;
 
-/** The one bucket of a group's key tree. Its rows are stored under the plain keys that they cover, so a split cuts it in two. */
+/**
+ * The one bucket of the tree that holds a group's plain keys. Its rows are stored under the plain keys that they cover, so a split cuts
+ * it in two.
+ */
 export const KEY_TREE_BUCKET: BucketId = byteOf(SPACE_KEY_TREE);
 
-/** The bucket of a run's index. Its first byte selects the table, and the run's bucket follows, so the run's owner owns it too. */
+/**
+ * The bucket of a run's index. Its first byte selects the table, and the run's bucket follows, so the group that owns the run owns its
+ * index too.
+ */
 export const indexBucketOf = (run: BucketId): BucketId => byteOf(TABLE_INDEXES) + run;
 
 const isIndex = (bucket: BucketId): boolean => bucket.charCodeAt(0) === TABLE_INDEXES;
@@ -174,7 +180,7 @@ export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey }
   return { bucket, row: isLineIndex(bucket) ? place.slice(-1) + place.slice(0, -1) : place };
 }
 
-/** The first byte of the row keys that hold several orders of a run each. */
+/** The first byte of the row keys of shared order rows, each of which holds several orders of one run. */
 const ROW_ORDERS = 0x6f;
 
 /** Whether the key is that of a row with several orders, in place or staged. */
@@ -198,10 +204,10 @@ function isGroupRow(key: Uint8Array, kind: number): boolean {
   return key.length === table + 11 && key[table + 10] === kind;
 }
 
-/** The row of a group whose orders have a price or notifications. */
+/** Whether the key is that of the row that marks a group as having orders with a price or notifications. */
 export const isLedgerRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6d);
 
-/** The row of a group that keeps its plain keys in a key tree. */
+/** Whether the key is that of the row that marks a group as keeping its plain keys in a key tree. */
 export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
 
 /**
@@ -229,7 +235,7 @@ export interface Span {
   readonly to: string;
 }
 
-/** Maps the routed key at which a range starts to the matching position in the line indexes or key trees. */
+/** Maps the first key of a group's range to the matching database key (without table byte) in a line's index or the key tree. */
 function cutAt(start: Uint8Array): string {
   const rest = toLatin1(start).slice(1);
   if (start[0] === SPACE_LINES) return byteOf(SPACE_LINE_INDEX) + rest;
@@ -255,7 +261,7 @@ const prefixSpan = (prefix: string): Span => ({
   to: toLatin1(prefixEnd(fromLatin1(prefix))),
 });
 
-/** Clips the range to the routed key space `routedSpace`, and maps the result into the bucket key space `space`. */
+/** Clips the range to the keys whose first byte is `routedSpace`, and replaces that byte with `space` to get database keys. */
 function spanOf(range: KeyRange, routedSpace: number, space: number): Span | undefined {
   const low = byteOf(routedSpace);
   const high = byteOf(routedSpace + 1);
@@ -268,7 +274,10 @@ function spanOf(range: KeyRange, routedSpace: number, space: number): Span | und
   return { from: moved(from), to: moved(to) };
 }
 
-/** Everything a group owns, in key order. Hash buckets cover all plain keys, so they belong to the group that has the first one. */
+/**
+ * The database key ranges that a group owns, in key order. Hash buckets mix plain keys from the whole key space, so they all belong to
+ * the group whose range includes the start of the plain keys.
+ */
 export function ownedSpans(group: GroupId, range: KeyRange): readonly Span[] {
   const spans = [prefixSpan(groupBytes(SPACE_GROUP, group))];
   if (group === PLACEMENT_GROUP) spans.push(prefixSpan(byteOf(SPACE_PLACEMENT)));

@@ -51,7 +51,7 @@ export function storedDigest(
   return digest;
 }
 
-/** The rows are those of the moment of the call. @throws StoreError DAMAGED */
+/** Reads and verifies the bucket as of the time of the call, pending changes included. @throws StoreError DAMAGED */
 export async function readBucket(
   engine: Engine,
   chunkBytes: number,

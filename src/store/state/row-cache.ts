@@ -1,15 +1,15 @@
 /**
  * The node's cache of decoded rows: runs, nodes of key trees and outbox queues of all replicas, evicted by recency across the node.
  *
- * The cache holds no data itself. It only orders the items that state machines hold, adds up their weights, and asks the least
- * recently used ones to leave. Eviction happens only in `trim`, which the node calls between entries, so an item never disappears
- * in the middle of a state transition. Between two calls the cache may therefore exceed its limit.
+ * The cache holds no data itself. It only orders the items that state machines hold, adds up their weights, and tells the least
+ * recently used ones to drop their decoded data. Eviction happens only in `trim`, which the node calls between entries, so an item
+ * never disappears in the middle of a state transition. Between two calls the cache may therefore exceed its limit.
  */
 import type { Clock } from '../../env/env.js';
 
 /** Something that a state machine has decoded and can decode again. */
 export interface CacheItem {
-  /** The approximate size in memory. It is asked again at the first `trim` after each use. */
+  /** The approximate size in memory. The cache calls it again at the first `trim` after each use. */
   weigh(): number;
   /** Encodes pending changes and drops the decoded form. @returns false if the item has to stay for now */
   evict(): boolean;
@@ -29,7 +29,7 @@ export class CacheEntry {
   older: CacheEntry | undefined;
   newer: CacheEntry | undefined;
   bytes = 0;
-  /** True if the item was used after `bytes` was taken. */
+  /** True if the item was used after `bytes` was last measured. */
   isStale = true;
   isRemoved = false;
 

@@ -16,7 +16,7 @@ export interface ApplyContext {
   readonly defersWork?: boolean;
 }
 
-/** The part of a group's range and epoch that commands are checked against again at apply. */
+/** A group's key range and epoch. Commands are checked against them again when they are applied. */
 export interface GroupRange {
   readonly start: Uint8Array;
   /** Empty: to the end of the key space. */
@@ -33,7 +33,7 @@ export interface StateMachine<Answer> {
    */
   adopt(bucket: BucketId, rows: Rows): Iterable<number>;
 
-  /** Buckets that have to be adopted before this entry can be applied; empty when it can. Asked again after loading.
+  /** The buckets to load and pass to `adopt` before this entry can be applied. Call it again after loading, until it is empty.
    *  @throws StoreError DAMAGED, as `apply` may too, because both read single rows */
   missing(data: Uint8Array): readonly BucketId[];
 
@@ -48,14 +48,17 @@ export interface StateMachine<Answer> {
    */
   doDeferredWork?(next: Uint8Array | undefined): void;
 
-  /** Whether the last applied entry asks for a digest. The host must then take it before applying the next entry. */
+  /**
+   * Whether the last applied entry asks all replicas to compare state digests. The host must then compute the digest before applying
+   * the next entry.
+   */
   readonly digestNamed: boolean;
 
-  /** The split that the last applied entry orders. The host carries it out before the next entry and creates a new state machine. */
+  /** The split that the last applied entry requests. The host carries it out before the next entry and creates a new state machine. */
   readonly splitOrdered: pb.SplitOrder.$Properties | undefined;
 
   /** Encodes everything changed since the last flush into rows (`BucketStore.put`). Called before a checkpoint and before a
-   *  digest is taken, so that a hot row is encoded once a checkpoint and not once an entry. */
+   *  digest is taken, so that a hot row is encoded once per checkpoint and not once per entry. */
   flush(): void;
 
   /** Removes the machine's decoded data from the node's cache. The machine is not used afterwards. */
@@ -69,7 +72,10 @@ export interface StateMachine<Answer> {
   /** The group's time as of the last entry, which deadlines are compared with. It is 0 if there is none or it is not loaded yet. */
   readonly timeMs: number;
 
-  /** Encodes an entry without commands that expires whatever is due. With `nameDigest`, it also asks the replicas for a digest. */
+  /**
+   * Encodes an entry without commands that processes the deadlines that have passed, such as those of holds. With `nameDigest`, it also
+   * asks all replicas to compare state digests.
+   */
   expireEntry(timeMs: number, nameDigest?: boolean): Uint8Array;
 }
 

@@ -73,7 +73,10 @@ export class StateStore {
 
   // --- used by the node store ---
 
-  /** For the `Reclaimer`: the ranges of the groups scrubbed since the last call, and the ranges that no local group owns. */
+  /**
+   * Returns the key ranges whose live size is known, so that the `Reclaimer` can decide whether to compact them: the ranges of groups
+   * that a scrub has measured since the last call, and the ranges that no local group owns.
+   */
   holdings(): readonly Holding[] {
     const holdings: Holding[] = [];
     const rowsIn = (spans: readonly Span[]) => spans.map((span) => tableRange(TABLE_ROWS, span));
@@ -201,7 +204,10 @@ export class StateStore {
     this.adopt({ ...meta, digest: ZERO_DIGEST });
   }
 
-  /** Deletes a replica's rows and then its metadata, so that a crash in between leaves the removal to be finished. */
+  /**
+   * Deletes a replica's rows and then its metadata, so that after a crash in between the next start finds the metadata and finishes the
+   * removal.
+   */
   async remove(group: GroupId): Promise<void> {
     this.closeGroup(group);
     await this.clear(group, [...this.claimed(group), NO_RANGE]);

@@ -36,7 +36,7 @@ export async function scrubbed(state: GroupState): Promise<number> {
   return rows;
 }
 
-/** Another node with group 2 at `index`. */
+/** Creates a separate node with group 2 applied up to `index`, as the source of a snapshot. */
 export async function sender(index: number, trains = ['G1', 'G2', 'G3']): Promise<GroupState> {
   const store = await openNode(await newDisk());
   const state = await newGroup(store, metaOf(2, 'jinghu', { host: value('host row') }));

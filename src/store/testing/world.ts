@@ -1,4 +1,4 @@
-/** What the store's tests share: an environment without time, and shorthand for groups, entries and rows. */
+/** Shared helpers of the store's tests: an environment whose clock stands still, and shorthand for groups, entries and rows. */
 import { type Env, silentLogger } from '../../env/env.js';
 import { lineKey, prefixEnd, runKey } from '../../proto/keys.js';
 import type { Entry, HardState } from '../../raft/message.js';
@@ -70,7 +70,7 @@ export const entries = (first: number, last: number, term: number): Entry[] =>
 
 export const hard = (term: number, vote = 0, commit = 1): HardState => ({ term, vote, commit });
 
-/** A group over one line. */
+/** The metadata of a group whose key range is one railway line. */
 export const metaOf = (group: number, line: string, change: Partial<GroupMeta> = {}): GroupMeta => ({
   group,
   replica: 1,

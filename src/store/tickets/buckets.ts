@@ -60,7 +60,7 @@ const groupBytes = (kind: number, group: GroupId): BucketId => byteOf(kind) + ei
 export const groupBucket = (group: GroupId): BucketId => groupBytes(BUCKET_GROUP, group);
 export const eventsBucket = (group: GroupId): BucketId => groupBytes(BUCKET_EVENTS, group);
 export const lineBucket = (line: string): BucketId => byteOf(BUCKET_LINE) + component(line);
-/** A run's bucket id equals its routed key. */
+/** A run's bucket id equals the key by which requests for the run are routed to a group. */
 export const runBucket = memoiseLastRun(
   (line, train, date): BucketId => byteOf(SPACE_LINES) + component(line) + component(train) + component(date),
 );
@@ -69,14 +69,14 @@ export function runBuckets(line: string, runs: readonly (readonly [string, strin
   const prefix = byteOf(SPACE_LINES) + component(line);
   return runs.map(([train, date]) => prefix + component(train) + component(date));
 }
-/** The routed keys of a line: from (inclusive) to (exclusive), as latin1 strings. */
+/** The range [from, to) of the routing keys of a line, as latin1 strings. */
 export function lineRouteSpan(line: string): [string, string] {
   const prefix = byteOf(SPACE_LINES) + component(line);
   return [prefix, `${prefix.slice(0, -1)}\x01`];
 }
 export const trainRouteKey = (line: string, train: string): string =>
   byteOf(SPACE_LINES) + component(line) + component(train);
-/** The routed key of a plain key, as a latin1 string. */
+/** The key by which requests for a plain key are routed to a group, as a latin1 string. */
 export const plainRouteKey = (key: string): string => byteOf(SPACE_PLAIN) + component(key);
 
 export const plainBucketOf = (number: number): BucketId =>
@@ -110,18 +110,18 @@ export const dueRow = (train: string, date: string): RowKey => `d${component(tra
 
 export const ROW_RUN: RowKey = 'p';
 export const inventoryRow = (className: string): RowKey => `i${component(className)}`;
-/** The row of a request id in a run's bucket. */
+/** The key of the row, in a run's bucket, that records the answer to a request. */
 export const requestRow = (caller: string, requestId: string): RowKey =>
   `r${component(caller)}${component(requestId)}`;
 
-/** The n-th shared row of orders in a run's bucket. */
+/** The key of the n-th order row in a run's bucket. Each such row holds several orders. */
 export const ordersRow = (number: number): RowKey => `o${fourBytes(number)}`;
 export const ordersRowNumber = (key: RowKey): number => Buffer.from(key, 'latin1').readUInt32BE(1);
 export const isOrdersRow = (key: RowKey): boolean => key.startsWith('o');
 /** Whether a row of a run holds request records, rather than the plan or an inventory. */
 export const isRecordRow = (key: RowKey): boolean => isOrdersRow(key) || key.startsWith('r');
 
-/** In the index of a run. */
+/** The key of the header row in the index of a run. */
 export const ROW_INDEX_HEAD: RowKey = 'h';
 export const indexPageRow = (number: number): RowKey => `p${fourBytes(number)}`;
 
@@ -129,9 +129,9 @@ export const plainRow = (key: string): RowKey => `k${component(key)}`;
 /** The inverse of `plainRow`. Unlike `rowComponents` it keeps a leading byte order mark, which is part of the key. */
 export const plainKeyOfRow = (row: RowKey): string =>
   Buffer.from(row.slice(1, -2).replaceAll('\0\xff', '\0'), 'latin1').toString('utf8');
-/** The row of a request id of a command on this key, in a hash bucket. */
+/** The key of the row, in a hash bucket, that records the answer to a request on this plain key. */
 export const plainRequestRow = (key: string, caller: string, requestId: string): RowKey =>
   `r${component(key)}${component(caller)}${component(requestId)}`;
 
-/** Log index as eight bytes, so that rows are in log order. */
+/** The key of an entry's event row: its log index as eight big-endian bytes, so that the rows sort in log order. */
 export const eventRow = (index: number): RowKey => eightBytes(index);

@@ -1,6 +1,7 @@
 /**
- * Event rows: what one entry changed. Nothing reads them, and entries of format 10 and later write none. Older entries still do, because
- * the group's clock row says which event rows exist, and that row has to be the same on replicas that run an older version.
+ * An event row lists the changes that one log entry made. No code reads these rows, and entries of format 10 and later write none.
+ * Older entries still do, because the group's clock row says which event rows exist, and that row has to be the same on replicas that
+ * run an older version.
  */
 import { pb } from '../../proto/index.js';
 import type { BucketId, BucketStore } from '../state/bucket.js';

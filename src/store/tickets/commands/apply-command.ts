@@ -107,7 +107,7 @@ function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Pr
 }
 
 /**
- * Whether the command may already have run and had its record swept, which is possible only after the group's time was set back
+ * Whether the command may already have run and had its record deleted, which is possible only after the group's time was set back
  * (see `TicketState.forgottenMs`).
  *
  * Normally the command's own `notAfterMs` decides. If it was sent before (`maybeDone`), the earlier attempt may have had another

@@ -10,11 +10,11 @@ export interface Applying {
   readonly nowMs: number;
   readonly group: number;
   readonly index: number;
-  /** Undefined from format 10 on. */
+  /** Collects the entry's changes for its event row. Undefined from entry format 10 on, which writes no event rows. */
   readonly events: EntryEvents | undefined;
   /** Whether GetOutcome extends the lifetime of the record that it returns. In entries of older formats it does not. */
   readonly keepsOutcomes: boolean;
-  /** Whether new orders of a run share rows. In entries of older formats each order gets its own row. */
+  /** Whether several new orders of a run are stored in one row. In entries of older formats each order gets its own row. */
   readonly sharesRows: boolean;
   /** Whether a caller on this node waits for the answers. */
   readonly needsAnswers: boolean;
@@ -26,6 +26,6 @@ export interface ApplyingCommand extends Applying {
   readonly requestId: string;
   readonly notAfterMs: number;
   readonly hash: CommandHash;
-  /** The row key of its request id. */
+  /** The key of the row that records the answer to this request id. */
   readonly rowKey: string;
 }

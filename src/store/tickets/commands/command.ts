@@ -219,7 +219,7 @@ export function commandPlainKey(command: pb.Command.$Properties): string | undef
 
 const sharedRunKey = memoiseLastRun(runKey);
 
-/** The routed key of a valid command, which determines its group. */
+/** The key by which a valid command is routed to its group. */
 export function commandKey(command: pb.Command.$Properties): Uint8Array {
   const run = commandRun(command);
   if (run !== undefined) return sharedRunKey(run.line ?? '', run.train ?? '', run.date ?? '');

@@ -24,8 +24,9 @@ export function expireHold(at: Applying, run: Run, record: OrderRecord): boolean
 }
 
 /**
- * Expires the holds that are due, before the entry's commands run, in the order of (deadline, run, id). The number of runs and
- * holds is bounded. The rest waits for the next entry, which the leader proposes because `nextDeadlineMs` stays in the past.
+ * Expires the holds that are due, before the entry's commands run, in the order of (deadline, run, id). One entry handles a limited
+ * number of runs and holds. The remaining holds wait for the next entry, which the leader proposes because `nextDeadlineMs` stays in
+ * the past.
  */
 export function expireDue(at: Applying): void {
   const { state } = at;

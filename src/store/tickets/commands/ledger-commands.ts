@@ -59,8 +59,8 @@ function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string):
 }
 
 /**
- * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too
- * many of those. An amount already recorded for this payment is not counted again, but any excess over it is.
+ * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too many
+ * refund records. An amount already recorded for this payment is not counted again, but any excess over it is.
  */
 function notePaid(
   at: Applying,

@@ -64,7 +64,7 @@ function moveMoney({ money, states }: Order, to: MoneyState, nowMs: number): voi
   else if (money.lateMs === 0) money.lateMs = nowMs;
 }
 
-/** Must be called after every change to an order. */
+/** Checks the order's amounts, adds `change` to its history, and marks its run as modified. Call it after every change to an order. */
 export function changed(
   at: Applying,
   run: Run,

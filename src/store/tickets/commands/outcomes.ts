@@ -79,13 +79,13 @@ export function getOutcome(
     if (at.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);
     return { asked: recordedAnswer(found, run) };
   }
-  // The request has expired and can never run, so no record is needed. If it did run, its record may have been swept.
+  // The request has expired and can never run, so no record is needed. If it did run, its record may have been deleted.
   const expired = { requestId, position: { group, index }, refusal: refusal('REQUEST_EXPIRED') };
   if (cannotCome) {
     at.state.forget(askedNotAfterMs);
     return { asked: expired };
   }
-  // After the group's time was set back, the record may have been swept early, so it is unknown whether the request ran.
+  // After the group's time was set back, the record may have been deleted early, so it is unknown whether the request ran.
   const isForgotten = at.nowMs <= at.state.forgottenMs;
   const record: RequestRecord = {
     key: rowKey,

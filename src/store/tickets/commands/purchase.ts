@@ -71,7 +71,10 @@ const NO_DETAILS: Result = {};
 const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
   preference === 'window' || preference === 'aisle' ? preference : undefined;
 
-/** If the caller gave only one of a train's numbers, the refusal includes the train's published name. */
+/**
+ * Returns RUN_NOT_FOUND. A train may be published under a name that combines several train numbers. If the caller gave only one of
+ * them, the refusal includes the full name.
+ */
 export function runNotFound(at: Applying, run: Run): Result {
   const published = at.state.line(run.line).resolve(run.train, run.date);
   return refuse('RUN_NOT_FOUND', published === undefined ? {} : { published });

@@ -1,6 +1,7 @@
 /**
- * A scan of hash buckets, for a group whose keys are not all migrated. The buckets are merged from a view of the database without being
- * loaded, so memory holds only a few keys of each bucket and the page. Checksums are verified, but a lost row is not noticed here.
+ * Scans plain keys in key order, for a group that has not yet migrated all of them from hash buckets to its key tree. The buckets are
+ * merged from a view of the database without being loaded, so memory holds only a few keys of each bucket and the page of results.
+ * Checksums are verified, but a lost row is not noticed here.
  */
 import type { BucketId, RowKey } from '../../state/bucket.js';
 import type { RowsView } from '../../state/rows-view.js';
@@ -8,7 +9,7 @@ import { Heap } from '../heap.js';
 import { SCAN_VALUE_BYTES } from '../limits.js';
 import { decodePlain } from './hash-bucket.js';
 
-/** Concurrent reads of one scan. There are few, so that sales go on between them. */
+/** The most concurrent reads of one scan. It is small, so that a scan does not hold up sales. */
 const READ_CONCURRENCY = 4;
 const VALUE_BATCH_ROWS = 32;
 
@@ -30,13 +31,13 @@ export interface KeyPage {
 
 interface Names {
   readonly bucket: BucketId;
-  /** Ascending; the first is next. */
+  /** The row keys read from the bucket but not yet merged, in ascending order. */
   rows: RowKey[];
   /** Whether the bucket has more rows after these. */
   more: boolean;
 }
 
-/** Closes the view. */
+/** Returns up to `limit` plain keys from the key ranges in `stretches`, with their values. It closes `view` when it is done. */
 export async function scanHashBuckets(
   view: RowsView,
   buckets: readonly BucketId[],
