@@ -9,9 +9,9 @@ import { wrap } from './output/table.js';
 export interface Cli {
   readonly host: CliHost;
   /**
-   * Runs the work of `command` and records its exit code.
-   * @param kind Whether the command may change the cluster. A command of kind `serves` suggests other commands only when it
-   *   fails, so their code is loaded only then.
+   * Calls `work`, which implements `command`, and records the exit code.
+   * @param kind `changes` if the command may change the cluster, or `serves` if it runs a node. `run` loads the other commands to build
+   *   next-step hints. For `serves` it loads them only after a failure, because that kind prints no hints otherwise.
    */
   run(
     command: Command,
@@ -22,7 +22,10 @@ export interface Cli {
   finish(code: ExitCode): void;
 }
 
-/** @param addOthers Loads the commands other than the one being run. Suggestions need them to know which options they accept. */
+/**
+ * @param addOthers Loads the definitions of all other commands. A next-step hint repeats the user's connection options (such as
+ *   --cluster), so the CLI must know which of those options the suggested command accepts.
+ */
 export function makeCli(
   host: CliHost,
   finish: (code: ExitCode) => void,
@@ -38,7 +41,7 @@ export function makeCli(
         try {
           return await work(invocation);
         } catch (error) {
-          if (needsOthers) await addOthers().catch(() => {}); // an upgrade may have replaced the files since this process started
+          if (needsOthers) await addOthers().catch(() => {}); // loading can fail if an upgrade replaced the files; keep the original error
           throw error;
         }
       };

@@ -25,7 +25,10 @@ import { parsePassengers } from '../passengers.js';
 import { findOffer, orderResult, settled } from '../purchase.js';
 import { cardOption, checkCard, payOrder } from './payments/pay.js';
 
-/** The store's limit. It is also checked here, so that the error can quote the duration as it was typed. */
+/**
+ * The longest seat hold that the server accepts. The CLI also checks this limit, so that the error can quote the duration as it was
+ * typed.
+ */
 const HOLD_MAX_MS = 24 * 3_600_000;
 const DEFAULT_HOLD = '10m';
 
@@ -158,7 +161,7 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
 
 /**
  * Places the order through the order service.
- * @param holdMs Undefined means the railway's payment deadline.
+ * @param holdMs How long to hold the seats. If undefined, they are held until the railway's payment deadline.
  * @returns Undefined if the ticket needs no payment: there is no order service, or the ticket has no fare and the sales mode is
  *   not `paid`.
  */
@@ -170,7 +173,7 @@ async function placeOrder(
 ): Promise<Order | undefined> {
   if (!(await hasOrderService(client, call))) return undefined;
   const asked = {
-    // An earlier run with this id may have ended with exit code 3, and this process cannot know that.
+    // Always mark the request as a retry, because an earlier command may have sent the same id and received no response.
     ...(requestId !== undefined && { key: requestId, retry: true }),
     ...(holdMs !== undefined && { holdMs }),
   };

@@ -1,4 +1,4 @@
-/** `railkv kv`: reads and writes plain keys, which are stored separately from tickets. */
+/** `railkv kv`: reads and writes plain keys, which are general-purpose key-value pairs stored separately from tickets. */
 import type { Command } from 'commander';
 import type { KvScanOptions, KvSettlement, ReadLevel } from '../../client/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../proto/keys.js';
@@ -168,7 +168,7 @@ function scanRange(
 /** Compares keys by their UTF-8 bytes, as the store does. */
 const byKey = (a = '', b = ''): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** Returns the end of a prefix scan. U+10FFFF is the highest code point. */
+/** Returns the exclusive end key of a prefix scan, by appending the highest Unicode code point. */
 const endOfPrefix = (prefix: string): string => `${prefix}\u{10FFFF}`;
 
 async function scan(

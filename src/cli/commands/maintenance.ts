@@ -14,7 +14,10 @@ interface OnValues {
   readonly wait: boolean;
 }
 
-/** The kinds of operators that may continue during maintenance, so that `maintenance on` does not wait for them. */
+/**
+ * The kinds of operators (multi-step changes run by the placement driver) that may continue during maintenance. `maintenance on` does
+ * not wait for them.
+ */
 const GOES_ON: ReadonlySet<string> = new Set(['admin', 'drain', 'repair']);
 
 export function addMaintenance(parent: Command, cli: Cli): void {

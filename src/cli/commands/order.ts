@@ -100,7 +100,10 @@ async function showWithHistory(
   return { ...shown, human: `${String(shown.human)}${story}` };
 }
 
-/** Reads the order again, because the stored response shows it as it was then. It may have been cancelled or refunded since. */
+/**
+ * Replaces the order in `settlement` (the stored outcome of an earlier request) with its current state, because the order may have been
+ * cancelled or refunded since that request.
+ */
 async function asOfNow(
   settlement: Settlement,
   look: (reference: string) => Promise<Order>,
@@ -157,7 +160,7 @@ interface StepValues {
   readonly buyer?: string;
 }
 
-/** Adds a command that does one thing to one order. */
+/** Adds a command, such as `confirm` or `cancel`, that calls `step` on one order and prints the updated order. */
 function addStep(
   parent: Command,
   cli: Cli,

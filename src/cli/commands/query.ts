@@ -89,7 +89,7 @@ interface Answer {
   readonly to: string;
   readonly date: string;
   readonly read: ReadLevel;
-  /** The filters other than stations and date, which may hide some trains. */
+  /** The --train and --class filters that were given. They are mentioned if no train is found, because they may have hidden some. */
   readonly only: readonly string[];
   /** The fares of each offer. A string explains why they are missing. Undefined means that there is no order service. */
   readonly fares: readonly TripFares[] | string | undefined;
@@ -140,7 +140,10 @@ function offerJson(offer: Offer, fares: TripFares | undefined) {
   };
 }
 
-/** Builds the remarks below the table: the age of the data, missing lines, and request stops. */
+/**
+ * Builds the remarks below the table: the age of the data, rail lines that did not respond, and stations where the train stops only on
+ * request.
+ */
 function sayBeside(answer: Answer, colours: Colours): string {
   const { found, from, to, date, read, only } = answer;
   const silent = found.unanswered
@@ -234,7 +237,7 @@ function offerRow(
   ];
 }
 
-/** The number left, `-` where the train has no such class, `closed` where nothing is on sale. */
+/** Formats the number of free seats in a class. Returns `-` if the train has no such class, or `closed` if the train is not on sale. */
 function seatsLeft(offer: Offer, name: string, colours: Colours): string {
   const found = offer.classes.find((each) => each.class === name);
   if (found === undefined) return colours.dim('-');

@@ -77,7 +77,8 @@ async function refundPaid(
   } catch (error) {
     const isDone = error instanceof RailkvError && error.reason === 'ALREADY_REFUNDED';
     if (!isDone || values.requestId === undefined) throw error;
-    // The store answered QUOTE_REQUIRED for this id, as it did the first time. So this is a retry of a refund that succeeded.
+    // Treat this as a retry of a successful refund. The store answered this request id with QUOTE_REQUIRED, as it did the first time, so
+    // a retry gets here although the tickets are already refunded.
     invocation.note('already refunded: no further amount is due\n');
     return result(await client.tickets.order(reference, which));
   }

@@ -1,4 +1,4 @@
-/** `railkv sale open|close`: puts a run on sale or takes it off sale. */
+/** `railkv sale open|close`: starts or stops ticket sales for a run (one train on one date). */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';

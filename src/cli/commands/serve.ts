@@ -121,7 +121,7 @@ function checkJoin(values: ServeValues): { kind: 'join'; request: JoinRequest; f
  */
 async function runAgain(): Promise<ExitCode> {
   const code = await runAgainWithThreadPool({ [PARENT_PIPE_ENV]: '1' });
-  if (code !== 0) process.exit(code); // the child has printed the error, and the code may stand for a signal
+  if (code !== 0) process.exit(code); // The child has printed any error. Pass its code on unchanged, because it may be 128 + a signal.
   return EXIT.ok;
 }
 
@@ -247,7 +247,7 @@ async function checkNeighbours(
   for (const { id } of config.nodes) {
     if (id === nodeId) continue;
     const directory = places.directoryOf(id);
-    const neighbour = await NodeStore.identityOf(new LevelDisk(directory)).catch(() => undefined); // that node reports it when it starts
+    const neighbour = await NodeStore.identityOf(new LevelDisk(directory)).catch(() => undefined); // that node reports its own errors
     if (neighbour === undefined || neighbour.cluster === cluster) continue;
     throw new CommandFailed(
       'WRONG_CLUSTER',

@@ -104,7 +104,10 @@ function present(
   };
 }
 
-/** Replaces the advice to start an unreachable node if that node is being decommissioned. */
+/**
+ * Returns the next step for an unreachable node that is being decommissioned, where the usual advice to restart it does not apply.
+ * Returns undefined for any other problem.
+ */
 function nextOfLeaving(
   { kind, subject }: Problem,
   placement: PlacementStatus | undefined,
@@ -139,14 +142,20 @@ function renderProblems(problems: readonly Problem[], colours: Colours, width: n
   return `${shown.join('')}\n`;
 }
 
-/** Names the version only if all nodes run the same one. Otherwise the node table has a column for it. */
+/**
+ * Formats the cluster's feature level, and the software version if all nodes run the same version. If the versions differ, the node
+ * table shows them instead.
+ */
 function versionsOf(nodes: readonly NodeView[]): string {
   const [version, ...others] = new Set(nodes.flatMap(({ status }) => status?.version ?? []));
   const one = version !== undefined && others.length === 0 ? `, version ${version}` : '';
   return `level ${clusterLevel(nodes) ?? 'unknown'}${one}`;
 }
 
-/** Mentions an unreachable placement driver, maintenance, and operators in progress. */
+/**
+ * Formats a warning if the placement driver is unreachable. Otherwise reports maintenance mode, if it is on, and the number of
+ * operators (placement changes, such as replica moves) in progress.
+ */
 function renderPlacement(
   placement: PlacementStatus | PlacementUnavailable,
   colours: Colours,

@@ -85,7 +85,7 @@ export function makeNode(
 
 /**
  * Issues a caller's client certificate.
- * @param hosts For a caller that is also a server, as the services are: the addresses at which buyers reach it.
+ * @param hosts The addresses at which buyers reach the caller. Set only for a caller that is also a server, such as the order service.
  */
 export function makeCaller(
   directory: string,

@@ -37,7 +37,7 @@ export function writeNewFiles(files: readonly NewFile[], force: boolean): void {
   for (const { path, text, secret } of files) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     const temporary = `${path}.new`;
-    rmSync(temporary, { force: true }); // A leftover file would keep its mode, and might be a link.
+    rmSync(temporary, { force: true }); // Never reuse a leftover file: it may have wider permissions or be a symlink.
     const file = openSync(temporary, 'wx', secret ? 0o600 : 0o644);
     writeSync(file, text);
     fsyncSync(file);

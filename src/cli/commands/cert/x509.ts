@@ -121,7 +121,7 @@ const keyId = (spki: Buffer): Buffer => createHash('sha256').update(spki).digest
 function subjectOf(certificate: X509Certificate): Buffer {
   const [whole] = values(certificate.raw);
   const [body] = values(whole?.content ?? Buffer.alloc(0));
-  const subject = values(body?.content ?? Buffer.alloc(0))[5]; // It follows version, serial, algorithm, issuer and validity.
+  const subject = values(body?.content ?? Buffer.alloc(0))[5]; // Fields 0-4: version, serial, algorithm, issuer, validity.
   if (subject === undefined) throw new RangeError('the certificate has no subject');
   return subject.whole;
 }

@@ -13,7 +13,7 @@ export interface Difference {
   /** The value in the file, or '-' if it has none. */
   readonly file: string;
   readonly cluster: string;
-  /** Which of them to change, and how. */
+  /** Advice on whether to change the file or the cluster, and how. */
   readonly next: string;
 }
 
@@ -37,7 +37,8 @@ export function differencesOf(
   compareNumber('cluster.replicas', config.cluster.replicas, cluster.defaultReplicas);
   compareNumber('cluster.ackQuorum', config.cluster.ackQuorum, cluster.defaultAckQuorum);
   const { sales } = config.cluster;
-  // `open` is the default of a file that omits the setting, and `railkv start` turns notifications on in such a cluster.
+  // Do not report a difference if the file has the default sales mode, `open` (no payments, no notifications), because `railkv start`
+  // turns notifications on in such a cluster.
   if (sales !== 'open' && sales !== cluster.sales)
     found.push({
       where: 'cluster.sales',

@@ -30,9 +30,9 @@ export interface AckQuorumValues extends ChangeValues {
   readonly onlyRaise?: true;
 }
 
-/** Each change is a joint configuration change, which replicates two log entries. */
+/** How many groups are checked or changed concurrently. Each change uses Raft joint consensus, so it replicates two log entries. */
 const CONCURRENCY = 8;
-/** Long enough for an election. A group that still has no leader is reported as refused. */
+/** The timeout of one group's dry run. It is long enough for an election. A group that still has no leader is reported as refused. */
 const PLAN_TIMEOUT_MS = 8_000;
 const SHOWN = 10;
 
@@ -247,7 +247,10 @@ async function ask(
   }
 }
 
-/** Converts a group's refusal, so that the other groups can continue. Any other error is a bug and is rethrown. */
+/**
+ * Turns a group's RailkvError into a report instead of throwing it, so that the other groups can continue. Any other error is a bug and
+ * is rethrown.
+ */
 function complaintFor(error: unknown, changes: boolean): ErrorReport {
   if (!(error instanceof RailkvError)) throw error;
   const complaint = errorReportOf(error, changes);

@@ -1,16 +1,22 @@
-/** Computes and describes a group's fault tolerance from its voters and ack quorum. It is printed before either is changed. */
+/**
+ * Computes and describes a group's fault tolerance from its voters and ack quorum. Commands print this description before they change
+ * the voters or the ack quorum (the number of replicas that must have a write on disk before it is acknowledged).
+ */
 import type { VoteCounts } from '../../../client/index.js';
 
 export interface Survival {
-  /** Nodes that may be down while the group sells. */
+  /** How many voters may be down while the group can still acknowledge sales. */
   readonly selling: number;
-  /** Nodes that may be down while a leader is elected. */
+  /** How many voters may be down while the group can still elect a leader. */
   readonly electing: number;
-  /** Disks that may be lost permanently without losing an acknowledged sale. */
+  /** How many disks may be lost permanently without losing an acknowledged sale. */
   readonly disks: number;
 }
 
-/** An election needs max(floor(n/2)+1, n-d+1) of n voters with an ack quorum of d. */
+/**
+ * With n voters and an ack quorum of d, an election needs max(floor(n/2)+1, n-d+1) votes. The votes must be a majority, and must also
+ * include at least one of any d replicas that acknowledged a write.
+ */
 export function survivalOf({ voters, ackQuorum }: VoteCounts): Survival {
   const majority = Math.floor(voters / 2) + 1;
   const elect = Math.max(majority, voters - ackQuorum + 1);

@@ -1,4 +1,4 @@
-/** Extracts a route's leader, voters and nodes for display. */
+/** Extracts the leader, voters and nodes from a route (the routing entry of a Raft group) for display. */
 
 import type { Route } from '../../../client/index.js';
 import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd } from '../../../proto/keys.js';

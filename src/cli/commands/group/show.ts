@@ -119,7 +119,7 @@ function copies(view: GroupView, { colours }: Invocation): string {
   );
 }
 
-/** @param plain Whether `key` is a plain key. Otherwise it is a line, or a path that starts with one. */
+/** @param plain Whether `key` is a key of `railkv kv`. Otherwise it is a rail line, or a path such as LINE/TRAIN/DATE/ID. */
 export async function locateKey(invocation: Invocation, key: string, plain: boolean): Promise<Result> {
   const client = await invocation.client();
   const encoded = plain ? plainKey(key) : lineKey(lineOf(key));

@@ -126,13 +126,16 @@ async function requireTrain(invocation: Invocation, line: string, train: string)
   });
 }
 
-/** Today at the station where the train begins its journey. */
+/**
+ * Returns today's date at the train's first station, or in the command's time zone if the user named a zone or the station's is
+ * unknown.
+ */
 function todayOf(run: RunSummary | undefined, { isZoneNamed, today, terminal }: Invocation): string {
   const zone = isZoneNamed ? undefined : run?.fromTimezone;
   return zone === undefined ? today : dateIn(zone, terminal.now());
 }
 
-/** The line that the group holds, if it holds only one. */
+/** Returns the rail line that the group stores. Throws unless the group stores exactly one line. */
 async function lineOf(invocation: Invocation, group: number): Promise<string> {
   const client = await invocation.client();
   const [route] = await client.cluster.routes({ groups: [group] }, invocation.call);

@@ -9,7 +9,7 @@ import { describeVotes } from './fault-tolerance.js';
 
 type Explained = Awaited<ReturnType<OperationsApi['explainGroup']>>;
 
-/** In the order of their numbers in placement.proto. */
+/** The possible results of a placement check, indexed by their enum numbers in placement.proto. */
 const VERDICTS = ['?', 'fine', 'wants', 'waits', 'blocked'] as const;
 type Verdict = (typeof VERDICTS)[number];
 const verdictOf = (wire: number | null | undefined): Verdict => VERDICTS[wire ?? 0] ?? '?';

@@ -103,7 +103,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinResult> {
       throw error;
     });
     const directory = storeOf(parts.data, node);
-    rmSync(directory, { recursive: true, force: true }); // Left by an interrupted attempt. It has never served.
+    rmSync(directory, { recursive: true, force: true }); // A store left by an interrupted join never served, so deleting it is safe.
     await parts.makeStore(node, directory, peers);
     const made: JoinedNode = { ...node, phase: 'made' };
     writeJoinedNode(parts.data, made);
@@ -215,7 +215,10 @@ async function freeId(client: RailkvClient, taken: ReadonlySet<string>): Promise
   return nextId([...nodes.map(({ nodeId }) => nodeId), ...taken]);
 }
 
-/** Rejects options that contradict those that the node joined with. Its addresses may change after the join, but its identity may not. */
+/**
+ * Rejects options that contradict the settings saved in node.json (`held`). A node's addresses may change after the join, but its
+ * identity may not.
+ */
 function checkOptions({ data, settings }: JoinParts, held: JoinedNode): void {
   if (held.clusterFile !== undefined && settings.clusterFile === undefined)
     throw new UsageError(

@@ -60,7 +60,7 @@ export async function changeNode(
       return present(id, { state: 'removed', changed: false, human: `nothing to do: ${id} was removed\n` });
     throw error;
   }
-  // --lost may be added to a decommission that is in progress.
+  // --lost may be added to a decommission in progress. That counts as a new change unless the node is already marked as down.
   const already =
     stateOf(plan.node) === STATE[verb] && (values.lost !== true || healthOf(plan.node) === 'down');
   const running = plan.operatorId;
@@ -187,7 +187,7 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
   if (verb === 'decommission') await sayZones(invocation, id, sums);
 }
 
-/** Whether the replica can move to another node, or the group needs fewer replicas afterwards. */
+/** True if another node can take over this node's replica or leadership, or if the group shrinks and needs no replacement replica. */
 const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
   (targetNodeId ?? '') !== '' || (wantedAfter ?? 0) > 0;
 

@@ -1,4 +1,7 @@
-/** `railkv node label`: sets a node's location. The replicas of a group are spread across zones first, then across hosts. */
+/**
+ * `railkv node label`: sets or removes a node's labels, such as its zone and host. The replicas of a group are spread across zones
+ * first, then across hosts.
+ */
 import { compareText } from '../../../env/sorted.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';

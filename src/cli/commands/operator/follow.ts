@@ -21,7 +21,7 @@ export interface Watch<T> {
   readonly ended: (seen: T) => boolean;
   /** Describes the progress. The text is printed whenever it changes. */
   readonly say: (seen: T) => string;
-  /** What is watched, such as `operator 12`. */
+  /** The name of the watched operation in messages, such as `operator 12`. */
   readonly what: string;
   /** The command that resumes watching. */
   readonly again: string;
@@ -72,16 +72,16 @@ export async function watch<T>(
 }
 
 const isRetryable = ({ retry, reason }: RailkvError): boolean =>
-  retry !== 'never' || reason === 'DEADLINE_EXCEEDED'; // only one poll timed out
+  retry !== 'never' || reason === 'DEADLINE_EXCEEDED'; // a timeout of a single poll does not end the watch
 
 interface Seen {
   readonly operator: PlacementOperator;
-  /** For a drain or decommission: the operators that move the node's groups. */
+  /** If `operator` drains or decommissions a node: the per-group operations that move leaders or replicas off that node. */
   readonly parts: readonly PlacementOperator[];
 }
 
 /**
- * Waits until the operator finishes, and returns it.
+ * Waits until the operator `id` (a multi-step change run by the placement driver) finishes, and returns its final state.
  * @param again The command that resumes watching.
  */
 export async function follow(invocation: Invocation, id: number, again: string): Promise<PlacementOperator> {

@@ -1,4 +1,4 @@
-/** Describes the placement driver's operators as text and JSON: their kind, progress and result. */
+/** Formats the kind, progress and result of operators (multi-step changes run by the placement driver) as text and JSON. */
 import type { PlacementOperator } from '../../../client/index.js';
 import { describeStep, stepFromWire } from '../../../proto/operator-steps.js';
 import { OPERATOR_KINDS, OPERATOR_RESULTS } from '../../../proto/placement-names.js';

@@ -93,7 +93,7 @@ async function requireKnown(
   if (!routes.some((route) => route.group === number)) throw unknownGroup(number);
 }
 
-/** Repeats which group and node were asked for, so that a mistyped name is noticed. */
+/** Formats the --group and --node filters for the "no operator" message, so that the user notices a mistyped filter. */
 const ofWhom = ({ group, node }: ListValues): string =>
   [group === undefined ? '' : ` of group ${group}`, node === undefined ? '' : ` on ${node}`].join('');
 

@@ -1,7 +1,10 @@
 /** Submits a card to the sandbox bank's payment page, so that the CLI can pay. Any other provider's page needs a browser. */
 import { RailkvError } from '../../../proto/errors.js';
 
-/** The timeout of a request to the page. A slow card or a lost response is not an error, because the order records the outcome. */
+/**
+ * The timeout of a request to the page. A timeout or lost response while submitting the card is not an error, because the caller then
+ * reads the outcome of the payment from the order.
+ */
 const ANSWER_MS = 15_000;
 
 export type PagePaymentResult =

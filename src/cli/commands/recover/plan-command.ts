@@ -1,4 +1,7 @@
-/** `railkv recover plan`: surveys every node and writes a recovery plan to a file. It changes nothing in the cluster. */
+/**
+ * `railkv recover plan`: asks every node for the state of its replicas, and writes a recovery plan to a file. It changes nothing in the
+ * cluster.
+ */
 
 import { EXIT } from '../../../proto/exit-codes.js';
 import { cryptoRandom } from '../../../server/main/real-env.js';

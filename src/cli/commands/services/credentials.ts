@@ -68,8 +68,8 @@ export function credentialsOfServices(
 }
 
 /**
- * Returns a getter for the current TLS options, which follows reloads of the files. Services that use a token are identified by
- * it and send no client certificate, so their certificate may then be any that buyers trust.
+ * Returns a getter for the current TLS options, which follows reloads of the files. If the services authenticate with a token,
+ * `withCertificate` is false and they send no client certificate to nodes. They may then use any certificate that buyers trust.
  */
 function presentTls({ client }: CredentialFiles, withCertificate: boolean): () => TlsOptions {
   const read = (): TlsOptions => {

@@ -15,7 +15,10 @@ export interface Sandbox {
   stop(): Promise<void>;
 }
 
-/** If another process already runs a bank on this ledger, returns that bank with a `stop` that does nothing. Otherwise rethrows. */
+/**
+ * Handles a failure to start the sandbox bank. If another process already runs a bank on the same ledger file, returns that bank's
+ * address with a `stop` that does nothing. Rethrows any other error.
+ */
 function runningBank(error: unknown): RunningBank {
   if (error instanceof LedgerInUse) return { address: error.address, stop: async () => {} };
   throw error;

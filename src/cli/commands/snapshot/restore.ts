@@ -73,7 +73,7 @@ export async function restoreSnapshot(
   await markInitialising(data, 'restore', nodes);
   for (const id of halfMade) emptyDirectory(directoryOf(id));
   markRestored(data, snapshot.manifest.clusterId, clusterId);
-  unmarkSamplePending(data); // An earlier cluster in this directory may have left the marker.
+  unmarkSamplePending(data); // A marker left by an earlier cluster would make `railkv start` publish the sample timetable.
   const total = config.nodes.reduce((sum, { id }) => sum + groupsOn(plan, id).length, 0);
   const progress = startProgress(invocation.terminal, 'restoring replicas', total);
   let done = 0;

@@ -56,7 +56,7 @@ export interface StartMachine {
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly signals: Omit<StopSignals, 'release'>;
-  /** The services and the sandbox bank. If absent, only the nodes run. */
+  /** Runs the order, payment and notification services and the sandbox bank beside the nodes. If absent, only the nodes run. */
   readonly sidecars?: SidecarRunner | undefined;
 }
 
@@ -165,7 +165,10 @@ class Start {
 
   #quietSinceMs = 0;
 
-  /** Returns why the cluster cannot become ready, if that is certain. A new cluster needs all its nodes, and any cluster needs one. */
+  /**
+   * Returns why the cluster cannot become ready, if that is certain. A first start fails if any node has exited permanently. A later
+   * start fails only if no node is left running.
+   */
   #reasonToGiveUp(): string | undefined {
     const dead = this.#deaths.filter((death) => !death.willRestart).map((death) => death.node.id);
     if (dead.length === 0) return undefined;

@@ -26,7 +26,7 @@ export interface SampleOptions {
 
 /**
  * @returns a one-line summary
- * @throws CommandFailed if any run was not published
+ * @throws CommandFailed if any run (one train on one date) was not published
  */
 export async function publishSample({
   client,

@@ -118,7 +118,7 @@ function sidecarsOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): S
   return new Sidecars({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
 }
 
-/** Returns the export that other commands need in order to connect to a secure cluster. */
+/** Returns the shell `export` line that other commands need in order to connect to a secure cluster. */
 function preludeOf(file: ClusterFile): string[] {
   const certificate = operatorCertificate(file);
   if (certificate === undefined) return [];
@@ -129,7 +129,7 @@ function preludeOf(file: ClusterFile): string[] {
   ];
 }
 
-/** A sleep that does not keep the process alive. The child processes and the signal listeners do that. */
+/** A sleep that does not keep the process alive. The child processes and the signal listeners keep it alive instead. */
 const wait = (ms: number): Promise<void> => sleep(ms, undefined, { ref: false });
 
 /** Returns how the user can invoke this CLI: `railkv` if it is on the PATH, otherwise through npx or node. */

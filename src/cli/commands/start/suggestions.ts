@@ -5,7 +5,7 @@ import type { Line, Offer, RailkvClient, RunSummary } from '../../../client/inde
 import { shellWord } from '../../../text/shell-word.js';
 
 const STATUS = 'status';
-/** Limits both the lines and the runs per line that are examined to find an example. */
+/** The search for an example train examines at most this many rail lines, and this many trains on each line. */
 const CANDIDATES_MAX = 20;
 
 /**
@@ -26,7 +26,7 @@ export async function suggestCommands(
   return [...suggested, STATUS].map((each) => `${command} ${each}`);
 }
 
-/** Returns the export that points other commands to this cluster, unless they find it through ./cluster.yaml anyway. */
+/** Returns the shell `export` line that points other commands to this cluster, or nothing if they can find it through ./cluster.yaml. */
 export function clusterExport(
   config: string | undefined,
   nodes: readonly { readonly client: string }[],

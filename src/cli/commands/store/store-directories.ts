@@ -10,7 +10,8 @@ const KNOWN_CLUSTER_FILE = /\.cluster\.json(\.new)?$/;
 
 /**
  * Drops the nodes' `NODE.cluster.json` files and resolves the other paths with `storeDirectory`. Every other path is kept, because
- * a mistyped directory must fail the command instead of going unchecked. If only such files were passed, they are kept too.
+ * a mistyped directory must fail the command instead of going unchecked. If every path is a cluster.json file, none is dropped, so that
+ * the command fails instead of checking nothing.
  */
 export function storeDirectories(paths: readonly string[]): readonly string[] {
   const directories = paths.filter((path) => !isKnownClusterFile(path));

@@ -72,7 +72,10 @@ async function auditNode(directory: string): Promise<AuditedNode> {
   return { directory, findings };
 }
 
-/** Checks that the directory belongs to a node, because LevelDB's own error would be unclear. Then switches to its owner. */
+/**
+ * Checks that the directory belongs to a node, because LevelDB's own error would be unclear. If the process runs as root, it then
+ * switches to the directory's owner, so that LevelDB creates no root-owned files.
+ */
 async function requireNode(directory: string): Promise<void> {
   await access(join(directory, IDENTITY_FILE)).catch((cause: unknown) => {
     throw new CommandFailed('NOT_FOUND', `${directory} is not a node's directory: ${whyUnreadable(cause)}`, {

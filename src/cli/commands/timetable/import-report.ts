@@ -65,7 +65,10 @@ const closeSales = (runs: readonly RunKey[]): string =>
       ),
   ].join('\n');
 
-/** Returns the warnings and the next step for runs that differ, were cancelled, or remain to be published. */
+/**
+ * Returns the warnings and the next step for runs (trains on a date) that are already published with a different plan, are on sale but
+ * missing from the imported timetable, or remain to be published.
+ */
 export function unpublishedAdvice({ otherPlan, cancelled, left, leftBecause }: Tally): {
   readonly aside: string;
   readonly next?: string;

@@ -1,4 +1,4 @@
-/** `railkv timetable import`: registers the lines of a GTFS feed and puts its runs on sale. */
+/** `railkv timetable import`: registers the rail lines of a GTFS feed and puts its runs (one for each train and date) on sale. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';

@@ -34,7 +34,7 @@ export function renderOutline(plan: TimetablePlan): string {
   ].join('');
 }
 
-/** Returns the error and the next step for a feed whose runs were all rejected. */
+/** Returns the error and the next step for a GTFS feed whose runs (trains on a date) were all rejected. */
 export function nothingToPublish(plan: TimetablePlan): Pick<Result, 'aside' | 'next'> {
   const [most] = plan.refused;
   const next =
