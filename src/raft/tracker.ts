@@ -10,7 +10,7 @@ import type { Configuration } from './message.js';
 import { Progress } from './progress.js';
 import { Quorum } from './quorum.js';
 
-/** Other modules hold it as a `Readonly<Tracker>`, so only its own methods assign the public fields. */
+/** Other modules see this class as `Readonly<Tracker>`, so only its own methods assign the public fields. */
 export class Tracker {
   configuration: Configuration;
   quorum: Quorum;

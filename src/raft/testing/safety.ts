@@ -74,8 +74,8 @@ export class Safety {
   }
 
   /**
-   * Called after each step and before a configuration change is applied, because a commit is judged by the configuration of its
-   * time.
+   * Records newly committed entries and, on a leader, checks that a commit quorum has them on disk. Called after each step and before
+   * a configuration change is applied, because a commit must be checked against the configuration under which it happened.
    */
   commits(replica: TestReplica, all: readonly TestReplica[]): void {
     const { commit } = replica.node;
@@ -125,7 +125,7 @@ export class Safety {
     }
   }
 
-  /** Records a vote once it is durable and announced. A vote that was lost in a crash before that does not count as a first vote. */
+  /** Records a vote once it is durable and announced. If a crash loses a vote before that, the replica may vote again in that term. */
   voted(replica: ReplicaId, term: Term, candidate: ReplicaId): void {
     const key = `${replica}/${term}`;
     const known = this.#votes.get(key);

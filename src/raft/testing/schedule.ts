@@ -17,7 +17,7 @@ export interface Schedule {
   readonly voters: number;
   readonly ackQuorum: number;
   readonly changesMembers: boolean;
-  /** Options that differ from those of a real node. */
+  /** Overrides for the Raft options of the replicas. */
   readonly options?: ReplicaOptions;
 }
 
@@ -275,7 +275,7 @@ class Run {
     const { leader } = this.#network;
     if (leader === undefined) return false;
     const { configuration } = leader.node;
-    // An explicit joint configuration may remain, because only its proposer would leave it.
+    // The core leaves a joint configuration by itself only if `autoLeave` is set. Otherwise the test proposes leaving it.
     if (configuration.votersOutgoing.length > 0 && configuration.autoLeave) return false;
     if (configuration.votersOutgoing.length > 0) {
       leader.node.proposeConfChange({

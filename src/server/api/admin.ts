@@ -121,7 +121,10 @@ export class NodeAdminService implements AdminService {
     return changeGroup(this.node.core, caller, request);
   }
 
-  /** Only one call runs at a time, because the replicas must not change while they are compared with the recovery plan. */
+  /**
+   * Applies a plan for recovery from lost quorum. Only one call runs at a time, because the replicas must not change while they are
+   * compared with the recovery plan.
+   */
   async recover(request: pb.RecoverRequest.$Properties): Promise<pb.RecoverResponse.$Properties> {
     if (this.#recovering)
       throw new RailkvError(

@@ -87,7 +87,10 @@ export class NodeOperationsService implements OperationsService {
     throw new RailkvError('NO_SUCH_GROUP', `the cluster has no group ${group}: railkv group list shows them`);
   }
 
-  /** Whether the cluster level allows a node to come back with a new disk or at a new address. */
+  /**
+   * Whether the cluster level (the feature version that all nodes support) allows a node to come back with a new disk or at a new
+   * address.
+   */
   get #nodesMove(): boolean {
     return this.node.core.view.level >= LEVEL_OF.moves;
   }

@@ -12,7 +12,7 @@ import type { NodeRef } from '../host/node/node-core.js';
 import { haltIfUnreadable } from '../host/replica/unreadable.js';
 import type { OutboxService, OutboxStream } from '../node-api.js';
 
-/** For each task kind on the wire: the kind for tasks that wait for a service, and the kind for tasks that were given up. */
+/** Maps each task kind of the API (`wire`) to two stored kinds: tasks that still wait for a service, and tasks that were given up. */
 const KINDS: readonly { readonly wire: number; readonly waits: OwedKind; readonly givenUp: OwedKind }[] = [
   { wire: 1, waits: 'money', givenUp: 'failedMoney' },
   { wire: 2, waits: 'messages', givenUp: 'untold' },

@@ -120,7 +120,7 @@ export class ResponseCache {
   }
 }
 
-/** The name counts towards the size, because callers control its length. */
+/** Estimates an entry's memory use. The cache key (`name`) is included, because clients control its length. */
 const weightOf = (name: string, kept: Kept | undefined): number =>
   kept === undefined ? 0 : WEIGHT_MIN + CHARACTER_BYTES * name.length + WEIGHT * kept.answer.encoded.length;
 

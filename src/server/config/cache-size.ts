@@ -1,8 +1,8 @@
 /**
- * Chooses the size of a node's cache from `limits.cache` and from the memory that the node may use. Pure.
+ * Chooses the size of a node's cache from `limits.cache` and from the memory that the node may use. It has no side effects.
  *
- * A cache of size C costs up to 1.5 C of live heap, because changed rows wait for a checkpoint beside it. The process takes up to 3 C
- * for it, because V8 lets the heap grow to twice its live size between collections (`main/garbage-collector.ts`).
+ * A cache of size C costs up to 1.5 C of live heap, because changed rows also stay in memory until the next checkpoint. That takes up
+ * to 3 C of process memory, because V8 lets the heap grow to twice its live size between collections (`main/garbage-collector.ts`).
  */
 import { isLoopback, parseAddress } from '../../edge/address.js';
 import { formatSize } from '../../text/quantities.js';
@@ -20,20 +20,20 @@ export interface Memory {
 
 export interface CacheSize {
   readonly bytes: number;
-  /** Which bound decided the size. Stable, for programs. */
+  /** The limit that determined the size. The values are stable, so programs may depend on them. */
   readonly bound: 'setting' | 'heap' | 'container' | 'machine' | 'minimum';
-  /** The same as a sentence. */
+  /** A human-readable explanation of how the size was chosen. */
   readonly reason: string;
-  /** Present if the setting does not fit. Includes the next step. */
+  /** Present if `limits.cache` is too large for the available memory. The text includes the remedy. */
   readonly warning?: string;
 }
 
 const MIB = 2 ** 20;
-/** The part of the heap that is not the cache's: the young generation, log tails, queued commands and encoded answers. */
+/** The heap reserved for uses other than the cache: V8's young generation, recent log entries, queued commands and encoded responses. */
 const HEAP_RESERVE_BYTES = 128 * MIB;
-/** What a node takes with an empty cache: code, the listener's heap and LevelDB's buffers. */
+/** The memory that a node uses with an empty cache: code, the heap of the listener thread and LevelDB's buffers. */
 const PROCESS_RESERVE_BYTES = 256 * MIB;
-/** The automatic size is never smaller, because a smaller cache would save little beside the reserves. */
+/** The minimum automatic cache size. A smaller cache would save little memory compared with the two fixed reserves above. */
 const AUTO_BYTES_MIN = 16 * MIB;
 
 const wholeMib = (bytes: number): number => Math.floor(bytes / MIB) * MIB;
@@ -45,13 +45,15 @@ export function cacheSizeOf(
   memory: Memory,
 ): CacheSize {
   const share = shareOf(memory, nodesOnMachine(config.nodes, nodeId));
-  // At this size the live rows fill three quarters of the heap that is left. Above it, V8 does little but collect, and then aborts.
+  // The largest cache that fits the heap: its rows (1.5 times the cache size) fill three quarters of the unreserved heap. With a
+  // larger cache, V8 spends most of its time on garbage collection, and then aborts.
   const heapFitsBytes = Math.max(AUTO_BYTES_MIN, wholeMib((memory.heapBytes - HEAP_RESERVE_BYTES) / 2));
   const heap = `V8's heap limit of ${shown(memory.heapBytes)}`;
   const setting = config.limits.cache;
   if (setting === AUTO) {
     const byHeap = wholeMib(heapFitsBytes / 2);
-    // The process then stays below half of its share. The rest is for the page cache, from which orders and evicted rows are read.
+    // Dividing by 8 keeps the process below about half of the memory available to this node. The rest is left for the operating
+    // system's page cache, from which orders and evicted rows are read.
     const byShare = wholeMib((share.bytes - PROCESS_RESERVE_BYTES) / 8);
     const reason = `sized from ${byHeap < byShare ? heap : share.text}`;
     const bytes = Math.min(byHeap, byShare);
@@ -76,7 +78,7 @@ export function cacheSizeOf(
   };
 }
 
-/** The memory that one of `nodes` equal nodes may use. */
+/** Returns one node's share of the memory of the machine or container, if `nodes` nodes divide it equally. */
 function shareOf({ machineBytes, containerBytes = machineBytes }: Memory, nodes: number) {
   const bound = containerBytes < machineBytes ? 'container' : 'machine';
   const totalBytes = Math.min(containerBytes, machineBytes);
@@ -88,7 +90,10 @@ function shareOf({ machineBytes, containerBytes = machineBytes }: Memory, nodes:
   } as const;
 }
 
-/** Counts the node itself, and the nodes that have its `host` label or its peer host. All loopback addresses are one host. */
+/**
+ * Counts the nodes on this node's machine, including itself: those with the same `host` label or the same host in their peer address.
+ * All loopback addresses count as one host.
+ */
 function nodesOnMachine(nodes: readonly ConfiguredNode[], nodeId: string): number {
   const own = nodes.find(({ id }) => id === nodeId);
   if (own === undefined) return 1;

@@ -87,7 +87,7 @@ function duplicateChecks({ nodes }: RawCluster): CrossComplaint[] {
     else ids.set(node.id, index);
     for (const key of ['peer', 'client', 'http'] as const) {
       const owner = addresses.get(node[key]);
-      const isAnyPort = node[key].endsWith(':0'); // the system picks one
+      const isAnyPort = node[key].endsWith(':0'); // the operating system picks a free port
       if (owner !== undefined)
         found.push({
           path: ['nodes', index, key],
@@ -107,7 +107,7 @@ function placementChecks({ nodes }: RawCluster): CrossComplaint[] {
   return [{ path: ['nodes'], message }];
 }
 
-/** The first of each pair must not be above the second. */
+/** Each row has two limits, of which the first must not exceed the second, and the reason for the error message. */
 const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
   ['inFlightMin', 'inFlightMax', 'the minimum number of requests in progress cannot exceed the maximum'],
   ['deadlineDefault', 'deadlineMax', 'a call without a deadline gets the default, which must be allowed'],

@@ -108,7 +108,7 @@ class CommandsOfStream {
     }
   }
 
-  /** Rejects the sales that exceed the caller's capacity (`room`), and returns a message with the remaining commands. */
+  /** Accepts at most `room` sales from the encoded batch and rejects the other sales. Returns a batch with the accepted commands. */
   #refuseBeyond(room: number, bytes: Buffer): Buffer {
     const { admission, audit } = this.parts;
     const { caller, from } = this.stream;

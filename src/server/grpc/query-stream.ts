@@ -1,12 +1,14 @@
-/** QueryStream: the unary queries of a node over a batching stream, relayed to the node's thread. */
+/** QueryStream: carries batches of queries, which are otherwise unary calls, over one stream and relays them to the node's thread. */
 import type { BatchStream, TakeBatch } from '../../edge/grpc/batch-streams.js';
 import { type StreamedMethod, takeCalls } from '../../edge/grpc/call-stream.js';
 import type { HandlerParts } from '../../edge/grpc/method-handlers.js';
 import { QUERIES, TICKETS } from '../../proto/services.js';
 import type { Relay } from '../relay/relay.js';
 
-/** With this many queries unanswered, the stream is read only as fast as the node takes them. A burst of cheap queries then waits in
- *  the connection and is not refused. */
+/**
+ * With this many queries unanswered, the stream is read only as fast as the node's thread accepts them. A burst of cheap queries
+ * then waits in the connection instead of being rejected by admission control.
+ */
 const READ_AHEAD = 256;
 
 export function takeQueries(parts: HandlerParts, relay: Relay): (stream: BatchStream) => TakeBatch {

@@ -29,7 +29,7 @@ export interface Refusing {
 /**
  * Splits a batch into accepted and rejected commands. A malformed message is accepted whole, so that the decoder reports the
  * error.
- * @param room How many sales to accept. Commands that settle an existing order are never rejected.
+ * @param room How many sales to accept. Commands that settle an existing order (see `settles`) do not count and are never rejected.
  */
 export function refuseBeyond(room: number, message: Buffer): Refusing {
   const taken: { readonly from: number; to: number }[] = [];

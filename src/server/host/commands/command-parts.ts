@@ -64,7 +64,10 @@ export class Share {
     return this.#open;
   }
 
-  /** Releases the commands, which the entry now contains, so that the garbage collector need not copy them while it is in flight. */
+  /**
+   * Drops the references to the commands once a proposed log entry contains them, so that the garbage collector need not copy them
+   * while the entry is being replicated.
+   */
   proposed(): void {
     this.part.commands.fill(undefined, this.from, this.to);
     this.part.purchases.fill(undefined, this.from, this.to);

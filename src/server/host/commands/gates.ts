@@ -70,9 +70,9 @@ export class Gates {
   }
 
   /**
-   * Returns the reason why GetOutcome cannot be served now, if any. After a restart, the cluster level is unknown until the node
-   * has received the state of group 0. Until then it writes entries in the first format, whose reported outcomes could still
-   * change.
+   * Returns the reason why GetOutcome cannot be served now, if any. After a restart, the cluster level is unknown until the node has
+   * received the state of group 0. Until then it writes log entries in the oldest format, with which an outcome could still change
+   * after GetOutcome has reported it.
    */
   outcomeBlocker(): RailkvError | undefined {
     return this.node.view.revision > 0 ? undefined : this.#placementUnknown('report outcomes');
@@ -85,13 +85,13 @@ export class Gates {
   }
 
   /**
-   * Rejects a command that uses a feature above the cluster's level, because replicas would apply it differently. For example, an
-   * older node would store a run without its stop rules and sell forbidden journeys, or reject a long run that the others
-   * publish.
+   * Rejects a command that uses a feature above the cluster's level (the feature version that all nodes support), because replicas
+   * would apply it differently. For example, an older node would store a run without its stop rules and sell forbidden journeys, or
+   * reject a long run that the others publish.
    */
   levelBlocker(command: pb.Command.$Properties): RailkvError | undefined {
     const { level, revision } = this.node.view;
-    if (level >= LEVEL_OF.ledger) return undefined; // the highest of the levels below
+    if (level >= LEVEL_OF.ledger) return undefined; // no check below needs a higher level
     const needed = [
       isOfLedger(command)
         ? { level: LEVEL_OF.ledger, why: 'the command involves payments or notifications' }
@@ -123,8 +123,8 @@ export class Gates {
   }
 
   /**
-   * Rejects a buyer's direct purchase or confirmation if sales are paid, because buyers must then use the order service. Without
-   * TLS every caller has the operator role, so an operator who gives no fares and acts for no other user counts as a buyer.
+   * Rejects a buyer's direct purchase or confirmation if the sales mode is `paid`, because buyers must then use the order service.
+   * Without TLS every caller has the operator role, so an operator who gives no fares and acts for no other user counts as a buyer.
    * @param notes whether the group's orders record their changes. After a restart, this is the only hint of the sales mode until
    *   the node has received the state of group 0.
    */

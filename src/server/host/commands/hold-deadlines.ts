@@ -1,6 +1,7 @@
 /**
- * Expires holds in groups that receive no commands. Holds expire only when a log entry is applied, so the leader of an idle group
- * has to propose an entry for that purpose. One heap tracks the next deadline of every group, including quiesced ones.
+ * Expires holds (temporary seat reservations) in groups that receive no commands. Holds expire only when a log entry is applied, so
+ * the leader of an idle group has to propose an entry for that purpose. One heap tracks the next deadline of every group, including
+ * quiesced ones.
  */
 import type { GroupId } from '../../../raft/ids.js';
 import type { NodeView } from '../node-view.js';
@@ -9,8 +10,8 @@ import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './proposals.js';
 
 /**
- * The delay before a retry if the wall clock was suspect or the group could not accept an entry. It is measured on the monotonic
- * clock, because a suspect wall clock may be an hour ahead at that moment.
+ * The delay before a retry if the wall clock was suspect (too far from the peers' clocks) or the group could not accept an entry. It
+ * is measured on the monotonic clock, because a suspect wall clock may be an hour ahead at that moment.
  */
 const RETRY_MS = 1_000;
 

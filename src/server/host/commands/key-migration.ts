@@ -1,6 +1,7 @@
 /**
- * Drives the migration of plain keys from hash buckets to the key tree, once the cluster's level allows it. The leader of the group
- * proposes one bounded step in each tick, so commands on the keys go on between the steps.
+ * Migrates plain keys (those of the key-value API) from hash buckets, the old storage format, to the key tree, which can be split by
+ * key. It starts once the cluster's level shows that every node supports the key tree. The leader of the group proposes one bounded
+ * step in each tick, so commands on the keys go on between the steps.
  */
 import { LEVEL_OF } from '../../../proto/versions.js';
 import type { NodeView } from '../node-view.js';
@@ -13,7 +14,7 @@ export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
 }
 
 export class KeyMigration {
-  /** Only one group has hash buckets. */
+  /** The replica that is being migrated. One field is enough, because only one group stores keys in hash buckets. */
   #replica: TicketReplica | undefined;
   #isStepPending = false;
 

@@ -108,7 +108,7 @@ export class GroupChanges {
     return inRange(change.key, range.start, range.end) ? change.key : undefined;
   }
 
-  /** Whether a split at `key` would be ordered without waiting for an upgrade or a migration. */
+  /** Whether the group can be split at `key` without first waiting for a cluster upgrade or for the migration of its plain keys. */
   canSplitAt(group: GroupId, key: Uint8Array): boolean {
     return !isPlainSpace(key) || (this.node.view.level >= LEVEL_OF.keyRanges && !this.#isMigrating(group));
   }

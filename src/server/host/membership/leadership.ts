@@ -21,7 +21,7 @@ export interface LeadingNode extends Pick<NodeView, 'config' | 'env' | 'host' | 
 const TRANSFER_CONCURRENCY = 16;
 /** The initial backoff before a group is transferred back again. On a busy machine, elections move leaders repeatedly. */
 const BACKOFF_MS = 60_000;
-/** The delay before retrying a transfer that failed, which shows in this node still leading in the same term. */
+/** The delay before retrying a failed transfer. A transfer has failed if this node still leads the group in the same term. */
 const RETRY_MS = 5_000;
 /** How long a transfer waits for a moment without commands in flight. After that it proceeds, and the next leader answers them. */
 const IDLE_WAIT_MS = 10_000;
@@ -40,8 +40,8 @@ interface LastTransfer {
 
 export class Leadership {
   /**
-   * The last transfer of each group, with the target's node and incarnation. The backoff keeps two nodes from passing it to and
-   * fro.
+   * The last transfer of each group, with the target's node and incarnation. It determines the backoff that keeps two nodes from
+   * passing the leadership back and forth.
    */
   readonly #lastTransfers = new Map<GroupId, LastTransfer>();
   /** The groups led here whose preferred leader is another node, with the time when that was first noticed. */

@@ -89,7 +89,8 @@ export class Membership {
     const here = Math.max(host.get(group)?.id ?? 0, this.#damaged.get(group) ?? 0);
     if (here >= to) return;
     // A node has at most one replica of a group, so a message for a newer id means that the older replica was removed. Only a
-    // leader is trusted for that. A candidate need not be, because a replica without a leader asks about its membership anyway.
+    // leader's message triggers the deletion. A candidate's message can be ignored, because a replica without a leader asks other
+    // nodes whether it is still a member anyway.
     if (here > 0) {
       if (leads) this.remove(group, to - 1);
       return;
@@ -225,7 +226,10 @@ export class Membership {
     this.#discard(group, last);
   }
 
-  /** Deletes a replica that has no state here, because it never got its first snapshot. Not for one whose log a recovery keeps. */
+  /**
+   * Deletes a replica that has no state here, because it never got its first snapshot. Do not call it for a replica whose log is
+   * being kept by a recovery from lost quorum.
+   */
   #discard(group: GroupId, replica: ReplicaId): void {
     if (this.node.host.get(group) !== undefined || this.#removing.has(group) || this.#damaged.has(group))
       return;

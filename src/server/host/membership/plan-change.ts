@@ -33,7 +33,7 @@ export interface LeaderView {
   readonly heard: ReadonlySet<string>;
   /** The nodes that report their replica of this group as corrupt. */
   readonly damaged: ReadonlySet<string>;
-  /** The nodes that the cluster does not know. `removed` has those that were removed from it. */
+  /** `unknown` has the nodes that the cluster has no record of. `removed` has the nodes that were removed from the cluster. */
   readonly unknown: ReadonlySet<string>;
   readonly removed: ReadonlySet<string>;
   /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */

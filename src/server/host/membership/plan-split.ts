@@ -2,8 +2,8 @@
  * Plans the next step of a split, or explains why the split is impossible. Like plan-change.ts it keeps no state, so a new leader
  * can continue the split.
  *
- * Only one split of an epoch takes effect. A split does not begin until the placement driver knows of the previous one, because
- * its routing table would otherwise have no owner for the keys between the two split points.
+ * Only one split takes effect for each version (epoch) of a group's key range. A split does not begin until the placement driver
+ * knows of the previous one, because its routing table would otherwise have no owner for the keys between the two split points.
  */
 import { boundaryOf, describeKey } from '../../../proto/boundary.js';
 import { compareKeys, inRange } from '../../../proto/keys.js';
@@ -24,7 +24,10 @@ export interface SplitView {
   readonly isLeaderless: (start: Uint8Array) => boolean;
   /** The error message if nodes of an older version prevent the split. */
   readonly tooOld: string | undefined;
-  /** The group's plain keys are still being migrated from hash buckets, which cannot be divided by key. */
+  /**
+   * True if the group's plain keys (those of the key-value API) are still being migrated from hash buckets, which cannot be divided
+   * by key.
+   */
   readonly migrating: boolean;
   /** The number of other groups that this node is splitting. */
   readonly splitting: number;

@@ -1,5 +1,5 @@
 /**
- * Measures whether the cache is too small: the part of the last minute that the node spent loading rows while it evicted others.
+ * Detects a cache that is too small, by measuring the fraction of the last minute spent loading rows while evicting other rows.
  *
  * Evictions alone do not show that, because a full LRU cache evicts whenever anything new is read. Load time alone does not either,
  * because a node that has just started loads everything once.
@@ -16,7 +16,7 @@ export class CachePressure {
 
   constructor(private readonly cache: Pick<RowCache, 'evictions' | 'loadMs'>) {}
 
-  /** Ends an interval. The node calls it once a second. */
+  /** Records the load time since the last call, if the cache evicted rows in that interval. The node calls it once a second. */
   sample(nowMs: number): void {
     const { evictions, loadMs } = this.cache;
     if (evictions > this.#evictions) this.#intervals.push({ endMs: nowMs, loadMs: loadMs - this.#loadMs });

@@ -114,7 +114,7 @@ function takeFrame(
 const acceptsFramesFrom = ({ view }: NodeCore, node: string): boolean =>
   view.node(node)?.state !== 'removed' && lostIn(view.recoveries, node) === undefined;
 
-/** Handles the exit of a peer's process, which shows in its connections closing and its machine refusing new ones. */
+/** Handles the exit of a peer's process. An exit is detected when its connections close and its machine refuses new ones. */
 function peerEnded({ env, host, liveness }: NodeCore, node: string): void {
   if (!liveness.ended(node)) return;
   env.log.warn({ peer: node }, 'peer process exited');

@@ -1,6 +1,7 @@
 /**
- * The outbox consumers that are subscribed to this node, each with its credit and its tasks in flight. A consumer is a payment or
- * notification service. The API calls it a "follower", which is unrelated to the Raft role.
+ * The outbox consumers that are subscribed to this node, each with its tasks in flight and its credit (the number of further tasks
+ * that it will accept). A consumer is a payment or notification service. The API calls it a "follower", which is unrelated to the
+ * Raft role.
  *
  * The consumer for an order is chosen by rendezvous hashing of the consumer's name and the order's name. Every node therefore
  * makes the same choice, and an order stays with its consumer when the group's leader changes.
@@ -49,7 +50,10 @@ export class Consumer {
     return this.credit > 0 && this.subscribesTo(kind);
   }
 
-  /** True if the unused credit is at least the number of tasks in flight. Retries require this, so half is left for new tasks. */
+  /**
+   * True if the unused credit is at least the number of tasks in flight. Retries are sent only then, so that half of the consumer's
+   * capacity is left for new tasks.
+   */
   get isHalfFree(): boolean {
     return this.credit >= this.#inFlight.size;
   }

@@ -66,7 +66,7 @@ export class GroupDispatcher {
   readonly #inFlight = new Map<string, Delivery>();
   #returned: Returned[] = [];
   #isListing = false;
-  /** When the listing of each run began, oldest first. */
+  /** When `#list` began to load each train run's pending tasks from disk, oldest first. */
   readonly #listedMs = new Map<BucketId, number>();
 
   constructor(
@@ -96,7 +96,8 @@ export class GroupDispatcher {
       this.end();
       return 'nothing to do';
     }
-    // During a split the rows of the child may already be gone. The next machine lists what is left.
+    // During a split, the rows that move to the new group may already be gone. The split replaces the state machine, and dispatching
+    // then restarts with the remaining tasks.
     if (replica.machine.splitOrdered !== undefined) return 'nothing to do';
     if (this.#machine !== replica.machine) this.#reset(replica.machine);
     const { answerable } = replica.raft;
@@ -239,8 +240,9 @@ export class GroupDispatcher {
   }
 
   /**
-   * Loads pending tasks that are only on disk, after a restart or because their queue was evicted from the cache. They all count
-   * as new tasks. A run is therefore listed from its beginning at most once in each retry interval.
+   * Loads pending tasks that are only on disk, after a restart or because their queue was evicted from the cache. Every loaded task
+   * is dispatched as if it were new. To limit duplicate deliveries, loading restarts from a run's first task at most once in each
+   * retry interval.
    */
   #list(): void {
     const machine = this.#machine;
@@ -268,7 +270,7 @@ export class GroupDispatcher {
         for (const run of runs) listOwed(machine, run);
       this.schedule(this);
     } catch (error) {
-      // Any other error means that the replica has closed or was split, and its next machine begins again.
+      // Any other error means that the replica has closed or was split, and dispatching restarts with its next state machine.
       haltIfUnreadable(replica, error);
     } finally {
       this.#isListing = false;

@@ -28,7 +28,10 @@ export interface NeighbouringNode extends NodeView {
   readonly agent: { readonly asks: boolean; nudge(first?: string): void };
 }
 
-/** More than the number of nodes that join at one time. A stranger that is dropped from the list sends its Hello again anyway. */
+/**
+ * The most unknown nodes to remember in `#strangers`. It exceeds the number of nodes that join at one time, and a node that is
+ * dropped from the list sends its Hello again anyway.
+ */
 const STRANGERS_MAX = 8;
 
 export class Neighbours {

@@ -17,7 +17,7 @@ interface Peer {
   /** The highest incarnation from which a frame has arrived. */
   incarnation: number;
   silent: boolean;
-  /** True if `lasting` has already reported the current silence. */
+  /** True if the method `lasting()` has already returned this peer since it became unresponsive. */
   lasting: boolean;
   /**
    * The peer's monotonic time in its last heartbeat. That clock restarts with each process. The value is 0 for an older version
@@ -69,13 +69,13 @@ export interface BootHistory extends PeerBootId {
 }
 
 const SAMPLES = 8;
-/** From this timeout factor on, a peer counts as slow and may be silent for longer before it counts as unresponsive. */
+/** A peer counts as slow once its timeouts are stretched by this factor. Above it, the peer's liveness timeout grows too. */
 const SLOW = 2;
 /** A node transfers its leaderships away after being the only slow node for this many election timeouts. */
 const SLOW_ALONE_TIMEOUTS = 5;
 /**
- * The election timeouts of silence after which `lost` reports a peer. This is far longer than an election, even on a busy
- * machine.
+ * The method `lost()` reports a peer that has been silent for this many election timeouts. This is far longer than an election, even
+ * on a busy machine.
  */
 const LOST_TIMEOUTS = 10;
 
@@ -215,8 +215,8 @@ export class PeerLiveness {
   /**
    * Marks peers whose timeout has expired as unresponsive. Called at every tick.
    *
-   * The first late call marks no peer, because this node was stalled and frames may still be unread. Otherwise a stall would wake
-   * all quiesced groups on a node that is already overloaded.
+   * If a call comes late, this node was stalled and the peers' frames may still be unread, so the first late call marks no peer.
+   * Otherwise a stall would wake all quiesced groups on a node that is already overloaded.
    * @returns the newly unresponsive peers, sorted by name
    */
   sweep(): string[] {

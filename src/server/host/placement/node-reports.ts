@@ -90,7 +90,7 @@ export class NodeReports {
     if (whole) this.#nextFullReportMs = nowMs + FULL_REPORT_MS;
     if (due || whole) {
       this.#nextSampleMs = nowMs + SAMPLE_MS;
-      this.#send(listeners, { nodeReport: nodeReport(this.node) }); // also serves as a sign of life
+      this.#send(listeners, { nodeReport: nodeReport(this.node) }); // also shows the placement driver that this node is up
     }
     if (reports.length > 0) this.#send(listeners, { reports });
     for (let at = 0; at < figures.length; at += FIGURES_PER_FRAME)

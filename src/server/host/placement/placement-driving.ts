@@ -74,7 +74,10 @@ export class PlacementDriving {
     else this.node.versions.send(node, { orders: [...orders] });
   }
 
-  /** Raising the cluster level takes a turn of its own. Nothing else is scheduled until the level supports operators. */
+  /**
+   * Makes one round of scheduling decisions. If the cluster level (the feature version that all nodes support) can be raised, the
+   * round does only that. Nothing else is scheduled until the level supports placement operators.
+   */
   #turn({ machine, meta }: PlacementReplica, nowMs: number): DriverTurn {
     const { versions, liveness } = this.node;
     const raise = versions.raise(machine.view, liveness);

@@ -1,6 +1,6 @@
 /**
- * Runs at each turn of the local replica of group 0. It passes the applied state to the placement agent, which creates this
- * node's replicas. On the cluster's first leader, it also proposes the bootstrap command.
+ * Called each time the local replica of group 0 processes its pending Raft work. It passes the applied state to the placement agent,
+ * which creates this node's replicas. On the cluster's first leader, it also proposes the bootstrap command.
  */
 import { describe } from '../../../env/describe.js';
 import { bootstrapOf } from '../new-group.js';

@@ -84,8 +84,9 @@ export class StepOrders {
   }
 
   /**
-   * Fails the current order, even a completed one, if an administrator's change undoes it. This ends the driver's operator.
-   * Otherwise both would be repeated forever, and the driver would restore what the administrator removed.
+   * Fails the current order, even a completed one, if an administrator's change undoes it. The failure ends the placement operator
+   * (the driver's multi-step plan) that the order belongs to. Otherwise both changes would be repeated forever, and the driver would
+   * restore what the administrator removed.
    */
   overrule(group: GroupId, person: GroupChange): void {
     const taken = this.#taken.get(group);

@@ -1,5 +1,6 @@
 /**
- * Decides when a follower applies committed entries. During a sale it defers them until its next turn, unless a read needs them.
+ * Decides when a follower applies committed entries. Under load it defers them and applies them in one batch every few ticks (its
+ * turn), unless a read needs them earlier.
  *
  * Applying dozens of entries in a row costs far less than applying each on arrival, because the group's rows stay in the CPU
  * cache. Deferring also leaves the follower more time to acknowledge appends. The first entries after an idle period are applied
@@ -11,8 +12,8 @@ import type { Entry } from '../../../raft/message.js';
 /** The number of ticks between two turns. */
 export const TURN_TICKS = 5;
 /**
- * The most that may be deferred. With the rows in memory, this much takes only milliseconds to apply. That matters because a new
- * leader has to apply it before it can sell, and all other groups wait meanwhile.
+ * The most entries and bytes that may be deferred. With the rows in memory, they take only milliseconds to apply. That matters
+ * because a new leader has to apply them before it can sell, and all other groups wait meanwhile.
  */
 export const DEFERRED_MAX = { entries: 32, bytes: 128 * 1_024 } as const;
 

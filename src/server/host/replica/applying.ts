@@ -1,6 +1,6 @@
 /**
- * Applies committed entries to one replica's state machine, in order and exactly once. If an entry needs buckets that are not
- * loaded, it and all later entries wait for them while other groups continue. An error halts only this replica.
+ * Applies committed entries to one replica's state machine, in order and exactly once. If an entry needs buckets (sets of stored
+ * rows) that are not loaded, it and all later entries wait for them while other groups continue. An error halts only this replica.
  */
 
 import { describe } from '../../../env/describe.js';

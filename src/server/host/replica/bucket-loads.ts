@@ -1,7 +1,7 @@
 /**
- * Loads one replica's buckets from its store into its state machine. Concurrent requests for a bucket share one load, and loading
- * is suspended during a split. A large bucket is decoded in slices over several turns of the event loop. That is safe because the
- * state machine cannot see or change the bucket until it is complete.
+ * Loads one replica's buckets (sets of rows that are read together) from its store into its state machine. Concurrent requests for a
+ * bucket share one load, and loading is suspended during a split. A large bucket is decoded in slices over several turns of the event
+ * loop. That is safe because the state machine cannot see or change the bucket until it is complete.
  */
 
 import { describe } from '../../../env/describe.js';
@@ -60,8 +60,8 @@ export class BucketLoads<Answer> {
   }
 
   /**
-   * Suspends loading, and resolves when the loads in progress have finished. Only one caller may hold at a time, because the first
-   * release would resume loading for both.
+   * Suspends loading, and resolves when the loads in progress have finished. Only one caller may suspend loading at a time, because
+   * the first release would resume loading for both.
    * @returns a function that resumes loading
    */
   async hold(): Promise<() => void> {
