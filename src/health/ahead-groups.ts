@@ -1,6 +1,7 @@
 /**
- * Finds groups whose time is ahead of the nodes' clocks, because the clocks were wrong when the group last applied a command. The
- * next command corrects it, so `status` mentions this but does not count it as a problem.
+ * Finds Raft groups whose replicated time (taken from the timestamps of log entries) is ahead of the nodes' clocks, because the
+ * clocks were wrong when the group last applied a command. The next command corrects it, so `status` mentions this but does not
+ * count it as a problem.
  */
 import type { ClusterView } from './cluster-view.js';
 
@@ -11,7 +12,7 @@ export interface AheadGroup {
   readonly aheadMs: number;
 }
 
-/** This is more than the skew between synchronised clocks could cause. */
+/** A group is reported only if it is further ahead than this. Skew between synchronised clocks is far smaller. */
 const AHEAD_MS = 60_000;
 
 export function aheadGroups({ nodes, groups }: Pick<ClusterView, 'nodes' | 'groups'>): AheadGroup[] {

@@ -14,7 +14,7 @@ import { contentOf } from './group-content.js';
 
 export interface NodeView {
   readonly node: ClusterNode;
-  /** Absent when it did not answer. */
+  /** Undefined if the node did not respond. `silence` then holds the error. */
   readonly status: NodeStatus | undefined;
   readonly silence: RailkvError | undefined;
 }
@@ -26,7 +26,7 @@ export interface ReplicaView {
 
 export interface GroupView {
   readonly group: number;
-  /** A description of the group's data: `placement`, `plain keys`, a line, or part of a line. */
+  /** A description of the group's data: `placement` (cluster metadata), `plain keys` (key-value data), or all or part of a railway line. */
   readonly holds: string;
   /** The replicas on the nodes that responded. */
   readonly replicas: readonly ReplicaView[];
@@ -94,13 +94,16 @@ function newestContentOf(group: number, replicas: readonly ReplicaView[]): strin
   return contentOf(group, newest?.range);
 }
 
-/** Returns the cluster level, which decides the enabled features, or undefined if no node responded. */
+/** Returns the cluster level (the cluster-wide version number that enables features), or undefined if no node responded. */
 export function clusterLevel(nodes: readonly NodeView[]): number | undefined {
   const known = nodes.flatMap(({ status }) => (status === undefined ? [] : [status.clusterLevel]));
   return known.length === 0 ? undefined : Math.max(...known);
 }
 
-/** Returns the days left by the node's own clock. The value is negative after expiry, and undefined for a node without TLS. */
+/**
+ * Returns the days until the node's certificate expires, by the node's own clock. The value is negative after expiry, and undefined
+ * for a node without TLS.
+ */
 export function certificateDaysLeft({ certificateUntilMs, wallClockMs }: NodeStatus): number | undefined {
   return certificateUntilMs === 0 ? undefined : Math.floor((certificateUntilMs - wallClockMs) / DAY_MS);
 }

@@ -26,8 +26,8 @@ export function nextForDiverged(group: GroupView, unreachable: ReadonlySet<strin
 }
 
 /**
- * Returns the voters that would need a snapshot to catch up, because they have no rows or are behind the start of the leader's
- * log.
+ * Returns the nodes of the voters that would need a snapshot to catch up, because they reported no replica or need entries that the
+ * leader has already compacted.
  */
 function withoutRows({ leader, replicas }: GroupView): string[] {
   if (leader === undefined) return [];

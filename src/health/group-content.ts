@@ -1,9 +1,12 @@
-/** Describes the data of a group: `placement`, or all or part of a line or of the plain keys. */
+/**
+ * Describes the data that a Raft group stores: `placement` (cluster metadata), or all or part of a railway line or of the plain
+ * keys (key-value data).
+ */
 import { describeRange } from '../proto/boundary.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import type { KeyRange } from '../proto/range-map.js';
 
-/** This group always holds the first plain keys, so it can be described even when its range is unknown. */
+/** Group 1 always holds the lowest range of plain keys (key-value data), so it can be described even when its range is unknown. */
 const PLAIN_GROUP = 1;
 
 export function contentOf(group: number, range: KeyRange | undefined): string {

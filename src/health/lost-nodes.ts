@@ -1,4 +1,7 @@
-/** Finds the nodes that a recovery from lost quorum declared permanently lost, so that no next step suggests starting them again. */
+/**
+ * Finds the nodes that were declared permanently lost during a recovery from quorum loss, so that the advice in `status` and
+ * `doctor` never suggests starting them again.
+ */
 
 import { shellWord } from '../text/shell-word.js';
 import type { ClusterView } from './cluster-view.js';
@@ -13,7 +16,7 @@ export function declaredLost({ nodes }: Pick<ClusterView, 'nodes'>): ReadonlyMap
 }
 
 /**
- * Returns the next step for unreachable members.
+ * Returns advice for a group's unreachable nodes (`away`): start them, or run a recovery if they were declared lost.
  * @param start Builds the advice for the nodes that may be started again.
  */
 export function nextForUnreachable(

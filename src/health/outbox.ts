@@ -13,9 +13,9 @@ import type { Problem } from './problem.js';
 export const tryServices = (clusterId: string): string =>
   `railkv services --cluster-id ${shellWord(clusterId)} --sandbox`;
 
-/** A running service picks up a task within seconds. */
+/** A task that waits this long with no service connected is a problem, because a running service picks it up within seconds. */
 const UNATTENDED_MS = 60_000;
-/** Providers close payments and issue refunds within minutes. */
+/** A payment or refund that is pending for this long is a problem, because payment providers finish them within minutes. */
 const MONEY_LATE_MS = 15 * 60_000;
 
 /** Adds up the outbox statistics. Each node reports those of the groups that it leads. */

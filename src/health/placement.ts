@@ -1,12 +1,13 @@
 /**
- * Fetches the node states, the number of running operators and the maintenance setting from the placement driver. If the driver
- * does not respond, `railkv status` still shows everything else, so it works while group 0 has no leader.
+ * Fetches the node states, the number of running operators (multi-step changes such as replica moves) and the maintenance setting
+ * from the placement driver. If the driver does not respond, `railkv status` still shows everything else, so it works while group 0
+ * has no leader.
  */
 import { type NodePicture, type RailkvClient, RailkvError } from '../client/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
 
 export interface PlacementStatus {
-  /** By node id. */
+  /** The placement driver's view of each node, by node id. */
   readonly nodes: ReadonlyMap<string, NodePicture>;
   readonly maintenance: {
     readonly on: boolean;
@@ -14,9 +15,9 @@ export interface PlacementStatus {
     readonly reason: string;
     readonly caller: string;
   };
-  /** The number of operators in progress, including drains and decommissions. */
+  /** The number of operators (multi-step placement changes) in progress, including node drains and decommissions. */
   readonly operators: number;
-  /** There are more than were counted. */
+  /** True if more operators are in progress than `operators` says, because counting stops at OPERATORS_COUNTED. */
   readonly more: boolean;
 }
 

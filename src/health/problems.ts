@@ -15,13 +15,16 @@ import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { orderProblems } from './outbox.js';
 import type { Problem } from './problem.js';
 
-/** This much clock skew makes holds expire late and timestamps confusing. Nodes stop proposing only at a much larger skew. */
+/**
+ * Clock skew above this is reported, because it makes seat holds expire late and timestamps confusing. Nodes stop proposing log
+ * entries only at a much larger skew.
+ */
 const CLOCK_OFFSET_MS = 1_000;
 
-/** Expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
+/** A certificate's expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
 const CERTIFICATE_DAYS = 14;
 
-/** A full cache that evicts is normal. It is too small once reloading takes this part of a node's time. */
+/** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
 
 /**
@@ -32,7 +35,7 @@ export const needsAttention = ({ kind }: Problem): boolean => kind !== 'versions
 
 export const problemsOf = (view: ClusterView): Problem[] => [...nodeProblems(view), ...orderProblems(view)];
 
-/** Returns the problems of nodes and groups, without those of orders. */
+/** Returns the problems of nodes and groups. `orderProblems` covers pending payments, refunds and notifications. */
 export function nodeProblems(view: ClusterView): Problem[] {
   const unreachable = new Set(
     view.nodes.filter((each) => each.status === undefined).map((each) => each.node.nodeId),
@@ -178,7 +181,7 @@ function clocks({ node, status }: NodeView): Problem[] {
   const offsets = (status?.peers ?? []).filter(
     (peer) => peer.heard && Math.abs(peer.clockOffsetMs) > CLOCK_OFFSET_MS,
   );
-  // A wrong clock differs from most of the others, not only from one.
+  // Report this node only if its clock differs from most of its peers. Otherwise the wrong clock is probably a peer's.
   if (offsets.length === 0 || offsets.length * 2 <= (status?.peers.length ?? 0)) return [];
   return [
     {

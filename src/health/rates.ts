@@ -18,7 +18,7 @@ export interface NodeRates {
   readonly commandP50: number | undefined;
   readonly commandP99: number | undefined;
   readonly queryP99: number | undefined;
-  /** Share of one core: 1 is a whole core. */
+  /** CPU usage in cores: 1 means that one core is fully busy. */
   readonly cpu: number;
   readonly groupsLed: number;
   readonly groupsHosted: number;
@@ -83,7 +83,10 @@ interface Span {
   readonly refusals: readonly HotName[];
 }
 
-/** Subtracts a node's counters. If the node was unreachable or has restarted, there is no earlier sample and its rates are 0. */
+/**
+ * Returns the change in a node's counters between two samples. If the node was unreachable or has restarted, there is no earlier
+ * sample and its rates are 0.
+ */
 function spanOf(before: NodeTraffic | undefined, now: NodeTraffic): Span {
   const from = before?.incarnation === now.incarnation ? before : undefined;
   const seconds = Math.max(0.001, (now.monotonicMs - (from?.monotonicMs ?? now.monotonicMs - 1_000)) / 1_000);
@@ -129,7 +132,7 @@ function addAll(counts: readonly (readonly number[])[]): number[] {
   return total;
 }
 
-/** The upper bound of the bucket in which the quantile lies: at most 1.5 times the true value. */
+/** Estimates a latency quantile in ms as the upper bound of its histogram bucket, which is at most 1.5 times the true value. */
 function quantile(buckets: readonly number[], q: number): number | undefined {
   const total = buckets.reduce((sum, count) => sum + count, 0);
   if (total <= 0) return undefined;

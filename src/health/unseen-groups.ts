@@ -19,7 +19,7 @@ export function withUnseen(view: ClusterView, routes: readonly Route[]): Cluster
   return { ...view, groups: [...view.groups, ...unseen].sort((a, b) => a.group - b.group) };
 }
 
-/** Adds those groups to the view. The routing table is read only if some node did not respond. */
+/** Adds to the view the groups whose replicas are all on unreachable nodes. The routing table is read only if some node did not respond. */
 export async function askUnseen(
   client: RailkvClient,
   view: ClusterView,

@@ -14,7 +14,10 @@ export interface WeakerGroup {
   readonly ackQuorum: number;
 }
 
-/** Uses each leader's configuration. The placement group is skipped, because it always uses a majority. */
+/**
+ * Compares each group's configuration, as its leader reports it, with the cluster's defaults. The placement group is skipped,
+ * because its ack quorum is always a majority.
+ */
 export function weakerGroups({ cluster, groups }: Pick<ClusterView, 'cluster' | 'groups'>): WeakerGroup[] {
   return groups.flatMap((group) => weaker(group, cluster));
 }

@@ -31,7 +31,10 @@ export async function unfinishedIn(data: string): Promise<ReadonlyMap<string, In
   return found;
 }
 
-/** Adds markers durably. Call it before creating any directory, so that a partial directory is never taken for a complete one. */
+/**
+ * Durably lists the nodes in the marker file as unfinished. Call it before creating any directory, so that a partial directory is
+ * never taken for a complete one.
+ */
 export async function markInitialising(
   data: string,
   by: InitOperation,
@@ -41,7 +44,7 @@ export async function markInitialising(
   await writeMarks(data, [...marks, ...nodes.map((node) => [node, by] as const)]);
 }
 
-/** Removes markers durably. Call it before any of the nodes serves. */
+/** Durably removes the nodes from the marker file. Call it before starting them, because a listed node refuses to serve. */
 export async function unmarkInitialising(data: string, nodes: readonly string[]): Promise<void> {
   const marks = await unfinishedIn(data);
   await writeMarks(
@@ -69,12 +72,13 @@ const storesIn = (data: string): readonly string[] =>
 async function hasServed(directory: string): Promise<boolean> {
   try {
     const { cluster, incarnation } = await NodeStore.identityOf(new LevelDisk(directory));
-    // Creating a store opens it at most once. A running node also records its known peers soon after it starts.
+    // `incarnation` counts how often the store was opened, and creation opens it at most once, so a higher count means that a node
+    // ran. So does a record of known peers, which a node writes soon after it starts.
     return incarnation > 1 || readKnownCluster(directory, cluster) !== undefined;
   } catch (error) {
     const code = error instanceof StoreError ? error.code : undefined;
-    // The identity file is written last. If it is missing or invalid, the creation was interrupted or the file was corrupted
-    // later.
+    // The identity file is written last. If it is missing or invalid, either the creation was interrupted or the file was corrupted
+    // later, so look for other files that show that a node ran here.
     if (code === 'NOT_FOUND') return holdsJoinedNode(directory);
     if (code === 'DAMAGED') return nodesKnownAt(directory).length > 0;
     return true; // A directory that cannot be inspected must never be emptied.

@@ -5,7 +5,7 @@
 
 export const PARENT_PIPE_ENV = 'RAILKV_PARENT_PIPE';
 
-/** Calls `gone` once when this process was started with such a pipe and the other end is closed. */
+/** Calls `gone` when the parent closes this process's standard input. Does nothing unless `railkv start` spawned this process. */
 export function onParentGone(gone: () => void): void {
   if (process.env[PARENT_PIPE_ENV] !== '1') return;
   process.stdin.once('end', gone);

@@ -17,7 +17,7 @@ export interface ListeningNode {
 
 export interface Address {
   readonly node: string;
-  /** What the node uses it for: peer, client or http. */
+  /** The listener that uses this address: peer, client or http. */
   readonly use: string;
   readonly host: string;
   readonly port: number;

@@ -156,7 +156,7 @@ export class Sidecars implements SidecarRunner {
     });
   }
 
-  /** With the default data directory, this is also where `railkv payments ledger` looks by default. */
+  /** The sandbox bank's directory. With the default data directory, `railkv payments ledger` reads this same path by default. */
   get #bankDirectory(): string {
     return join(dirname(this.options.file.places.data), 'bank');
   }

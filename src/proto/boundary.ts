@@ -1,6 +1,7 @@
 /**
  * The boundaries at which a group may be split: before a line, before a train of a line, before a date of a train, or before a
- * plain key. This file converts them to and from routed keys, and formats them for display.
+ * plain key (a key of the key-value API). This file converts them to and from the encoded keys by which requests are routed, and
+ * formats them for display.
  */
 import {
   COMPONENT_BYTES_MAX,
@@ -17,7 +18,7 @@ import type { KeyRange } from './range-map.js';
 export type Boundary = LineBoundary | PlainBoundary;
 
 export interface PlainBoundary {
-  /** The first plain key of the upper half. It need not exist. */
+  /** The first key of the upper range after the split. No value needs to be stored under it. */
   readonly key: string;
 }
 
@@ -29,7 +30,7 @@ export interface LineBoundary {
   readonly date?: string;
 }
 
-/** Decodes a routed key as a boundary. Returns undefined if a group cannot be split at that key. */
+/** Decodes an encoded routing key (see keys.ts) as a split boundary. Returns undefined if a group cannot be split at that key. */
 export function boundaryOf(key: Uint8Array): Boundary | undefined {
   return isPlainSpace(key) ? plainBoundaryOf(key) : lineBoundaryOf(key);
 }

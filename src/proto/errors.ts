@@ -96,7 +96,7 @@ export const ERRORS = {
   REQUEST_EXPIRED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The command arrived after its notAfter.
   NOT_AFTER_TOO_FAR: { grpc: INVALID_ARGUMENT, retry: 'never' },
   REQUEST_ID_REUSED: { grpc: ALREADY_EXISTS, retry: 'never' },
-  ABANDONED: { grpc: ABORTED, retry: 'never' }, // GetOutcome came first, so the id never ran and never will.
+  ABANDONED: { grpc: ABORTED, retry: 'never' }, // GetOutcome for this id was applied first, so the command never runs.
   SOLD_OUT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   SALE_CLOSED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   DEPARTED: { grpc: FAILED_PRECONDITION, retry: 'never' },

@@ -7,7 +7,7 @@
 
 /** The key space of runs, whose components are line, train and date. */
 export const SPACE_LINES = 0x10;
-/** The key space of plain keys, which have one component. */
+/** The key space of plain keys (the general key-value API). Their only component is the user's key. */
 export const SPACE_PLAIN = 0x20;
 
 /**
@@ -17,7 +17,7 @@ export const SPACE_PLAIN = 0x20;
 export const SERVICE_KEYS = { from: 'railkv/', to: 'railkv0' } as const;
 export const isServiceKey = (key: string): boolean => key.startsWith(SERVICE_KEYS.from);
 
-/** The id of the placement driver's group, which holds no routed keys. */
+/** The id of the placement driver's group, which stores cluster metadata and owns no key range. */
 export const PLACEMENT_GROUP = 0;
 
 /** The maximum length of a component in UTF-8 bytes. It keeps every stored key under 1 KiB. */
@@ -106,7 +106,7 @@ export const trainKey = (line: string, train: string): Uint8Array => encodeKey(S
 export const runKey = (line: string, train: string, date: string): Uint8Array =>
   encodeKey(SPACE_LINES, [line, train, date]);
 export const plainKey = (key: string): Uint8Array => encodeKey(SPACE_PLAIN, [key]);
-/** Returns true if a routed key, or the start of a range, is in the key space of plain keys. */
+/** Returns true if an encoded key, or the start of a range, is in the key space of plain keys. */
 export const isPlainSpace = (key: Uint8Array): boolean => key[0] === SPACE_PLAIN;
 
 /** Compares keys bytewise, as LevelDB does, and returns -1, 0 or 1. Keys are too short to be worth a call into native code. */

@@ -1,4 +1,7 @@
-/** The steps that a placement operator performs on a group, with their wire encoding and descriptions. */
+/**
+ * The steps of a placement operator (a multi-step change to a Raft group, such as moving a replica), with their wire encoding and
+ * descriptions.
+ */
 import type { pb } from './index.js';
 
 export type OperatorStep =
@@ -10,7 +13,7 @@ export type OperatorStep =
   | { readonly kind: 'transferLeader'; readonly node: string }
   /** Removes the learner on `node`. */
   | { readonly kind: 'remove'; readonly node: string }
-  /** If `child` is 0, the group's leader reserves an id for the new group when it starts the split. */
+  /** Splits the group at `key`. `child` is the id of the new group. If it is 0, the leader reserves an id when it starts the split. */
   | { readonly kind: 'split'; readonly key: Uint8Array; readonly child: number }
   | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number };
 

@@ -4,7 +4,10 @@
  */
 import type { pb } from './index.js';
 
-/** The `failure` of a `Told` command if the buyer has no contact details. Unlike other failures, it does not need an operator. */
+/**
+ * The `failure` value of a `Told` command (which records a notification's result) if the buyer has no contact details. Unlike other
+ * failures, it needs no manual action.
+ */
 export const NO_CONTACT = 'nobody to tell';
 
 interface Report {

@@ -6,7 +6,7 @@ export type NodeState = (typeof NODE_STATES)[number];
 export const NODE_HEALTHS = ['up', 'disconnected', 'down'] as const;
 export type NodeHealth = (typeof NODE_HEALTHS)[number];
 
-/** The wire numbers of the sales modes. 0 means "unchanged" in a request, and is also what versions send that only know `open`. */
+/** The wire numbers of the sales modes. 0 means "unchanged" in a request, and older versions, which support only `open`, also send 0. */
 const SALES_MODE_NUMBERS = { open: 1, told: 2, paid: 3 } as const;
 /**
  * The sales mode of a cluster. `open`: buyers buy directly and are not notified. `told`: order changes are recorded and buyers

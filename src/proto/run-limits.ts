@@ -1,10 +1,10 @@
 /**
- * The limits on a run, shared by publishers and by the store that validates them. They affect the result of applying an entry, so
- * changing one needs a new entry format.
+ * The limits on a run (one train on one date), shared by publishers and by the store that validates them. They affect the result of
+ * applying an entry, so changing one needs a new entry format.
  */
 export const STOPS_MAX = 256;
 /** The latest stop time, in seconds from the start of the date of origin. */
 export const STOP_TIME_S_MAX = 14 * 86_400;
 
-/** The lower limits that apply to entries older than LONG_RUNS_ENTRY_FORMAT. */
+/** The lower limits that apply to log entries whose format is older than LONG_RUNS_ENTRY_FORMAT. */
 export const SHORT_RUN = { stopsMax: 64, stopTimeSMax: 7 * 86_400 } as const;

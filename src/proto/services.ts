@@ -28,7 +28,7 @@ interface Codecs {
 }
 
 /**
- * The handler of a unary method, which the adapters of both listeners call.
+ * The handler of a unary method, independent of the gRPC listener that calls it.
  * @param deadlineMs Absolute time in milliseconds since the epoch, or Infinity if the caller set no deadline.
  */
 export type Served<Method extends Codecs> = (
@@ -162,7 +162,7 @@ export const ADMIN = {
   scrub: method('/railkv.v1.Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, 'serverStream'),
 } as const;
 
-/** The outbox, which nodes serve to the payment and notification services. */
+/** The outbox API, through which the payment and notification services get pending payments, refunds and notifications from nodes. */
 export const OWED = {
   follow: method('/railkv.v1.Owed/Follow', pb.FollowRequest, pb.OwedBatch, 'bidi'),
   listOwed: method('/railkv.v1.Owed/ListOwed', pb.ListOwedRequest, pb.ListOwedResponse),
@@ -201,12 +201,12 @@ export const NOTIFICATIONS = {
   resend: method('/railkv.v1.Notifications/Resend', pb.ResendRequest, pb.Message),
 } as const;
 
-/** Every service process serves this. */
+/** A stream that carries many unary calls in batches. Every order, payment and notification service process serves it. */
 export const CALLS = {
   stream: method('/railkv.v1.Calls/Stream', pb.QueryBatch, pb.ReplyBatch, 'bidi'),
 } as const;
 
-/** Served only on the peer listener. */
+/** The node-to-node API. It is served only on the peer listener. */
 export const PEER = {
   exchange: method('/railkv.v1.Peer/Exchange', pb.PeerFrame, pb.PeerFrame, 'bidi'),
   pullSnapshot: method(
@@ -233,7 +233,7 @@ export const CLIENT_SERVICES = {
   'railkv.v1.Owed': OWED,
 } as const;
 
-/** The services of a service process, by full name. A process may run only some of them. */
+/** The gRPC services of a `railkv services` process, by full name. A process may run only some of them. */
 export const ORDER_SERVICES = {
   'railkv.v1.Orders': ORDERS,
   'railkv.v1.Payments': PAYMENTS,

@@ -75,8 +75,8 @@ export const LEDGER_DIRECTORY_FORMAT = 4;
 export const KEY_TREE_DIRECTORY_FORMAT = 5;
 export const DIRECTORY_FORMAT = 5;
 /**
- * The format of a node's local index of each run. A node rebuilds an index of any other format, so no cluster level depends on
- * it.
+ * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
+ * rebuilds an index that has any other format.
  */
 export const RUN_INDEX_FORMAT = 1;
 /**
@@ -118,7 +118,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 10, placement: 5 },
 ];
 
-/** The level that introduced each feature. */
+/** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
 export const LEVEL_OF = {
   splits: 2,
   operators: 2,
@@ -169,7 +169,7 @@ export function formatsOf(level: number): EntryFormats {
 export const levelToWire = (level: number): number => (level === FIRST_LEVEL ? 0 : level);
 export const levelFromWire = (wire: number | null | undefined): number => Math.max(FIRST_LEVEL, wire ?? 0);
 
-const FORMAT_TAG = 0x08; // Field 1 as a varint, with which every entry that has a format begins.
+const FORMAT_TAG = 0x08; // The protobuf tag of `format` (field 1, varint). It is the first byte of every entry that has a format.
 
 /** Reads the format of any group's entry without decoding it, so that an undecodable entry can still be recognised as too new. */
 export function entryFormat(data: Uint8Array): number {

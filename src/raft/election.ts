@@ -59,8 +59,8 @@ function campaignRefusal(raft: Raft): CampaignRefusal | undefined {
 
 function becomePreCandidate(raft: Raft): void {
   if (raft.role === 'leader') fail('a leader became a pre-candidate');
-  // A pre-candidate keeps its term, its vote and its election timeout. The exception is a timeout that was extended to yield to a
-  // longer log, because that extension applies only once.
+  // A pre-candidate keeps its term, its vote and its election timeout. The exception is a timeout that was extended to let a
+  // replica with a more up-to-date log campaign first. It is drawn again, because the extension applies only once.
   if (raft.yielding) {
     raft.yielding = false;
     raft.drawElectionTimeout();

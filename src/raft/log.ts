@@ -28,7 +28,7 @@ interface Unwritten {
 
 const NONE: readonly Entry[] = [];
 
-/** Other modules hold it as a `Readonly<RaftLog>`, so only its own methods assign the public fields. */
+/** One replica's Raft log. Other modules hold it as a `Readonly<RaftLog>`, so only its own methods can assign the public fields. */
 export class RaftLog {
   lastIndex: LogIndex;
   committed: LogIndex;
@@ -245,7 +245,7 @@ export class RaftLog {
     this.#tail = this.#tail.slice(index - this.durable);
     this.durable = index;
     this.#written = Math.max(this.#written, index);
-    // This is a paired assertion: the host checks the entries before it writes them, and the log checks storage afterwards.
+    // Verify that storage really holds the entry. The host checks the entries before it writes them, and this checks the result.
     if (this.#storage.lastIndex() < index || this.#storage.term(index) !== term) {
       fail(`entry ${index} of term ${term} was reported durable, but storage does not hold it`);
     }
@@ -276,8 +276,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the next committed entries to apply and marks them as being applied. They are durable here, unless `appliesUnstable`
-   * is set.
+   * Returns the next committed entries to apply and marks them as being applied. They are already durable on this replica, unless
+   * `appliesUnstable` is set.
    */
   takeNextApply(): readonly Entry[] | undefined {
     if (!this.hasNextApply) return undefined;

@@ -1,9 +1,10 @@
 /**
  * Proposes and applies changes to the voters, the learners and the ack quorum, using joint consensus (thesis 4.3).
  *
- * As in etcd-io/raft, a change takes effect when it is applied, and only one change may be pending at a time. Unlike there, a
- * leader leaves a joint configuration only when the entry that entered it is durable on an ack quorum of the incoming voters. All
- * earlier entries are then as durable as the new configuration promises. `leaveJointWithout` is the one exception.
+ * As in etcd-io/raft, a change takes effect when it is applied, and only one change may be pending at a time. Unlike in
+ * etcd-io/raft, a leader leaves a joint configuration only when the log entry that started it is durable on an ack quorum of the
+ * incoming voters. All earlier entries are then as durable as the new configuration promises. `leaveJointWithout` is the one
+ * exception.
  */
 
 import { fail } from '../env/invariant.js';
@@ -23,7 +24,7 @@ export type ConfChangeRefusal =
   | 'changePending'
   /** A new leader must commit an entry of its own term before it changes the configuration (Ongaro, raft-dev, 2015). */
   | 'termNotCommitted'
-  /** The entry that entered the joint configuration is not yet durable on an ack quorum of the incoming voters. */
+  /** The log entry that started the joint configuration is not yet durable on an ack quorum of the incoming voters. */
   | 'enteringNotDurable'
   /** The change is not valid for the current configuration. `why` gives the reason. */
   | 'invalid';
@@ -105,7 +106,7 @@ export function maybeLeaveJoint(raft: Raft): void {
  * Leaves a joint configuration although some incoming voters are permanently lost, as reported by `isGone`. If the survivors are
  * enough to commit but fewer than the ack quorum, `maybeLeaveJoint` would wait forever.
  *
- * This function waits instead until every survivor has the entry that entered the joint configuration. That is safe because any
+ * This function waits instead until every survivor has the log entry that started the joint configuration. That is safe because any
  * later leader, and any replica that survives further losses, then has every entry that was acknowledged to a client. New entries
  * are still acknowledged only by a full ack quorum.
  */
@@ -133,7 +134,7 @@ function leaveJoint(raft: Raft): void {
 }
 
 /**
- * Whether an ack quorum of the incoming voters has the entry that entered the joint configuration. That entry is at or below
+ * Whether an ack quorum of the incoming voters has the log entry that started the joint configuration. That entry is at or below
  * `pendingConfIndex`, both on the leader that proposed it and on every later leader.
  */
 function enteringIsDurable(raft: Raft): boolean {

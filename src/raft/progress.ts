@@ -35,7 +35,7 @@ export class Progress {
   /** True while sending waits for the host to fetch entries that are not in memory. */
   awaitingEntries = false;
   learner: boolean;
-  /** The highest read position that the replica has confirmed. */
+  /** The highest ReadIndex sequence number ("read position") that the replica has echoed in a heartbeat response. */
   readAck = 0;
 
   constructor(

@@ -10,12 +10,12 @@ import type { LogIndex, ReplicaId } from './ids.js';
 import type { Configuration } from './message.js';
 import { kthLargest, type QuorumSizes, quorumSizes, type VoteOutcome, voteOutcome } from './quorum-sizes.js';
 
-/** What the leader knows of a voter. */
+/** The log entries and reads that one voter has acknowledged to the leader. */
 export interface VoterAcks {
   readonly id: ReplicaId;
   /** The highest index up to which the voter's log is known to be durable and to match the leader's. */
   readonly match: LogIndex;
-  /** The highest read position that the voter has confirmed. */
+  /** The highest ReadIndex sequence number ("read position") that the voter has acknowledged. */
   readonly readAck: number;
 }
 
@@ -46,8 +46,8 @@ export class Quorum {
   }
 
   /**
-   * Returns the highest index that is stored on a commit quorum of each half. The caller must check the entry's term (Raft
-   * 5.4.2).
+   * Returns the highest index that is stored on a commit quorum of the incoming voters, and of the outgoing voters if there are
+   * any. The caller must check the entry's term (Raft 5.4.2).
    */
   committed(): LogIndex {
     const incoming = heldBy(this.#incoming, this.#incoming.sizes.commit);
@@ -60,7 +60,10 @@ export class Quorum {
     return heldBy(this.#incoming, this.#incoming.sizes.answer);
   }
 
-  /** Returns the highest read position that a confirmation quorum of each half has acknowledged. */
+  /**
+   * Returns the highest ReadIndex sequence number that enough voters (`sizes.confirm`) have acknowledged. In a joint configuration,
+   * both the incoming and the outgoing voters must reach that count.
+   */
   confirmedReads(): number {
     const incoming = readBy(this.#incoming);
     return this.#outgoing === undefined ? incoming : Math.min(incoming, readBy(this.#outgoing));

@@ -118,7 +118,7 @@ export class ForwardedReads {
     return this.#waiting.length > 0 && this.#sent < this.#position;
   }
 
-  /** Marks all waiting reads as sent, and returns the position that stands for them. */
+  /** Marks all waiting reads as sent, and returns the newest read's position. A response for that position confirms all of them. */
   send(): number {
     this.#sent = this.#position;
     this.#heardSinceSent = 0;

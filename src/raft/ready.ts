@@ -25,7 +25,7 @@ export interface AppendRequest {
   readonly responses: readonly StorageResponse[];
 }
 
-/** Committed entries to apply in order. All of them are durable in this replica's own log. */
+/** Committed entries to apply in order. They are durable in this replica's own log, unless `appliesUnstable` is set. */
 export interface ApplyRequest {
   readonly entries: readonly Entry[];
 }

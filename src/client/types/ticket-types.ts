@@ -185,7 +185,7 @@ export interface Order {
   readonly money?: OrderMoney;
   /** The change history. Absent if notifications are not enabled. */
   readonly changes?: readonly OrderChange[];
-  /** The revision up to which notifications are finished: delivered, given up, or not needed. */
+  /** The order revision up to which every change's notification is finished: delivered, given up, or not needed. */
   readonly told?: number;
   /** The notifications whose delivery was given up. */
   readonly untold?: readonly FailedNotification[];
@@ -350,7 +350,7 @@ export interface Line {
   readonly line: string;
   /** The display name. */
   readonly name: string;
-  /** The id of the Raft group. */
+  /** The id of the Raft group that stores the line's runs. */
   readonly group: number;
 }
 

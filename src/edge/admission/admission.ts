@@ -59,14 +59,14 @@ export class Admission {
     this.#node.began(caller);
   }
 
-  /** Returns how many more sales the caller may start now. */
+  /** Returns how many more `sale` requests (commands that take seats or add work) the caller may start now. */
   salesCapacity(caller: string): number {
     return this.#node.capacity('sale', caller);
   }
 
   /**
-   * Counts commands as in flight without checking the limit. They must fit into `salesCapacity`, or be of a kind that is never
-   * rejected. Call `release` for each of them.
+   * Counts commands as in flight without checking the limit. Check `salesCapacity` first, unless the commands are of the class
+   * `settle` (such as cancel or refund), which is never rejected. Call `release` when each command has finished.
    */
   begin(caller: string, count: number): void {
     this.#node.began(caller, count);

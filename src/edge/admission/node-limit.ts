@@ -7,8 +7,8 @@
  * - A caller's in-flight requests may not exceed the capacity that is still free (dynamic thresholds, Choudhury and Hahne 1998).
  *   Heavy callers are therefore rejected first and light callers still get in, without the node knowing how many callers there
  *   are.
- * - When a caller starts a sale, the requests that the heaviest caller has in excess of its own are not counted against it. If
- *   the node pauses, the other callers thus keep the capacity that they would have without the heaviest one.
+ * - When a caller starts a sale, its limit is raised by the number of in-flight requests that the heaviest caller has more than it.
+ *   If the node stalls and the heaviest caller's requests pile up, the other callers thus keep their capacity.
  */
 
 /**
@@ -65,7 +65,7 @@ export class NodeLimit {
     return Math.max(0, Math.ceil((free - own) / 2));
   }
 
-  /** Records that a request was rejected, which suspends the burst allowance for the next interval. */
+  /** Records that a request was rejected, so that the next recomputed limit may fall to `min` instead of the higher floor for bursts. */
   refused(): void {
     this.#hasRefused = true;
   }
@@ -89,8 +89,8 @@ export class NodeLimit {
   }
 
   /**
-   * The in-flight requests of the heaviest caller. The value is capped because `settle` requests are unlimited, and would
-   * otherwise raise the other callers' limit without bound.
+   * The in-flight requests of the heaviest caller. The value is capped because `settle` requests (such as cancel or refund) are
+   * never rejected, and would otherwise raise the other callers' limit without bound.
    */
   get #heaviestInFlight(): number {
     return Math.min(this.#limit / 2, this.#inFlightByCaller.get(this.#heaviest) ?? 0);

@@ -30,7 +30,7 @@ export interface StreamLimits {
 /** Responses are merged into messages of about this size, well below the 4 MiB that gRPC clients accept by default. */
 export const REPLY_BYTES = 512 * 1_024;
 
-/** The HTTP/2 receive window. It holds about 2,000 purchases per round trip, or per event loop turn of a busy node. */
+/** The HTTP/2 receive window. It lets a client send about 2,000 purchases per round trip, or per event loop turn if the node is busy. */
 const WINDOW_BYTES = 256 * 1_024;
 
 type Call = ServerDuplexStream<Buffer, Buffer>;

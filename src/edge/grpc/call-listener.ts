@@ -47,7 +47,10 @@ export interface ClientSecurity {
 
 /** How often the listener checks for calls whose request has not arrived, stalled streams and expired credentials. */
 const SWEEP_MS = 500;
-/** How long a connection stays open after its CA is removed. It spans several sweeps, so that its streams receive the error first. */
+/**
+ * How long a connection stays open after its CA is removed. It spans several periodic checks (SWEEP_MS), so that the connection's
+ * streams fail with an authentication error before it is closed.
+ */
 const DISTRUSTED_MS = 3 * SWEEP_MS;
 
 export class CallListener {

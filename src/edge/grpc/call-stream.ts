@@ -10,7 +10,7 @@ import { type BatchStream, REPLY_BYTES, type TakeBatch } from './batch-streams.j
 import type { CallContext } from './call-context.js';
 import { decodeRequest, type HandlerParts } from './method-handlers.js';
 
-/** A unary method that a stream may carry. It must not be an audited one, because streams write no audit lines. */
+/** A unary method that a stream may carry. The method must not require auditing, because streams do not write to the audit log. */
 export interface StreamedMethod {
   readonly path: string;
   readonly work: Work;

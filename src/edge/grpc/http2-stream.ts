@@ -32,7 +32,7 @@ export function releaseWhenClosed(call: Call): void {
 }
 
 function letGo(this: Http2Stream): void {
-  this.removeAllListeners('removeListener'); // Remove these first, or they would fire for every other listener.
+  this.removeAllListeners('removeListener'); // Remove these listeners first, or each removal below would call them.
   this.removeAllListeners();
 }
 

@@ -21,7 +21,7 @@ import { formatPeer } from './tls-gate.js';
 /** A rejected connection stays open long enough to receive the error, but too briefly to tie up the listener. */
 const AGE_MS_MAX = 2_000;
 const GRACE_MS = 500;
-/** The limit is small because requests are never used. */
+/** The maximum request size. It is small because this server rejects every call without decoding its request. */
 const MESSAGE_BYTES_MAX = 4_096;
 
 interface AnyCall {

@@ -46,7 +46,8 @@ export class RequestTimeout {
   readonly interceptor: ServerInterceptor = (method, call) => {
     if (!method.requestStream) this.#track(call);
     if (!OWN.has(method.path)) return this.#listening(call);
-    // The type demands a wrapper, but the call itself works too, and saves an object and a listener per call.
+    // The return type requires a ServerInterceptingCall wrapper, but grpc-js also works with the unwrapped call. That saves an
+    // object and a listener per call.
     return call as unknown as ServerInterceptingCall;
   };
 
@@ -76,8 +77,8 @@ export class RequestTimeout {
 
   /**
    * Stops tracking a call because its handler has started.
-   * @param surface The object that the handler received. grpc-js keeps the call that interceptors see in its private field
-   *   `call`. If that field moved, calls would stay tracked until the sweep, which is harmless for a call that has finished.
+   * @param surface The object that the handler received. grpc-js keeps the call that interceptors see in its private field `call`.
+   *   If that field moved, calls would stay tracked until `sweep` times them out, which is harmless for a call that has finished.
    */
   complete(surface: object): void {
     const base: unknown = (surface as { call?: unknown }).call;

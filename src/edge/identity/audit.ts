@@ -88,7 +88,7 @@ const ORDER_ACTS: ReadonlySet<string> = new Set(
   COMMAND_KINDS.filter((kind) => COMMAND_ROLES[kind].forOthers),
 );
 
-/** Whether a line records an order command for a named buyer, as opposed to an administrative act. */
+/** Whether an audit record is for an order command that was sent on a buyer's behalf, rather than for an administrative action. */
 export const isOrderLine = ({ act, buyer }: AuditLine): boolean => buyer !== undefined && ORDER_ACTS.has(act);
 
 /** Builds the audit record of a call to an audited method, from its decoded request. */

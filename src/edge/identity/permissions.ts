@@ -40,7 +40,10 @@ const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
 /** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
 const PUBLISHERS: readonly CallerRole[] = ['railway', 'operator'];
-/** Plain keys have no owner. They hold the data of an application's own servers, so buyers have no access to them. */
+/**
+ * Plain keys (the general key-value API) have no owner. They hold the data of an application's own servers, so buyers have no
+ * access to them.
+ */
 const KEY_READERS: readonly CallerRole[] = ['railway', 'seller', 'operator', 'reader', 'service'];
 const KEY_WRITERS: readonly CallerRole[] = ['railway', 'operator', 'service'];
 const SENDERS: readonly CallerRole[] = ['railway', 'seller', 'buyer', 'operator', 'service'];
@@ -49,8 +52,8 @@ const OPERATORS: readonly CallerRole[] = ['operator'];
 
 /** The access rules for RPCs, keyed by service and method as named in src/proto/services.ts. */
 const RPC_ROLES = {
-  // COMMAND_ROLES decides which commands `execute` and `executeStream` may carry. A role without any command may not call them at
-  // all.
+  // COMMAND_ROLES decides which commands `execute` and `executeStream` may carry. A role that may send no command may not call
+  // these two methods at all.
   tickets: {
     execute: { roles: SENDERS },
     executeStream: { roles: SENDERS },
@@ -173,9 +176,9 @@ const BY_FIELD: ReadonlyMap<number, CommandKind> = new Map(
 );
 
 /**
- * Checks that the first body field in the encoded command is the body that will run. Admission control and auditing classify a
- * command by that field without decoding it, so a crafted message could otherwise evade them. No regular encoder produces a
- * mismatch.
+ * Checks that the first field of the `body` oneof in the encoded command is the body that will be executed. Admission control and
+ * auditing classify a command by that field without decoding it, so a crafted message could otherwise evade them. No regular
+ * encoder produces a mismatch.
  * @param command The result of decoding `bytes`.
  * @throws RailkvError INVALID_REQUEST
  */
@@ -232,8 +235,8 @@ export function authoriseKey(role: CallerRole, key: string): void {
 }
 
 /**
- * Checks that the role may send the command. A command with two bodies, which no regular encoder produces, is rejected so that it
- * cannot evade this check or the audit log.
+ * Checks that the role may send the command. A command with two fields of its `body` oneof set, which no regular encoder produces,
+ * is rejected so that it cannot evade this check or the audit log.
  * @param forOther True if the command is sent on behalf of a named buyer.
  * @throws RailkvError PERMISSION_DENIED or INVALID_REQUEST
  */

@@ -8,7 +8,7 @@ import { checkRanges } from './ranges.js';
 import { checkReplicas } from './replicas.js';
 
 export interface Check {
-  /** The statement that holds if the check finds nothing, for the text output. */
+  /** The check's label in the text output. It describes the healthy state, such as "holds expired at their deadlines". */
   readonly title: string;
   /** Identifies the check in JSON output, so it must not change. */
   readonly claim: string;
@@ -48,7 +48,7 @@ export function diagnose(examination: Examination): readonly Diagnosis[] {
   return CHECKS.map((check) => ({ check, findings: check.run(examination) }));
 }
 
-/** Keeps the findings of the second run that the first run also had. */
+/** Keeps only the findings that both rounds of checks reported, which filters out transient problems. */
 export function inBoth(first: readonly Diagnosis[], second: readonly Diagnosis[]): readonly Diagnosis[] {
   const seen = new Set(first.flatMap(({ findings }) => findings.map(nameOf)));
   return second.map(({ check, findings }) => ({

@@ -5,9 +5,9 @@ import { withUnseen } from '../unseen-groups.js';
 
 export interface Examination {
   readonly view: ClusterView;
-  /** The routes that the placement group has, in key order, including group 0. */
+  /** The routing table of the placement group (group 0), in key order. It includes the route of group 0 itself. */
   readonly routes: readonly Route[];
-  /** The keys of all registered lines. */
+  /** The ids of all registered railway lines. */
   readonly lines: readonly string[];
 }
 

@@ -14,7 +14,7 @@ export type FindingKind =
 
 export interface Finding {
   readonly kind: FindingKind;
-  /** The node or group it is about. */
+  /** The node or group that the finding is about. */
   readonly subject: string;
   readonly message: string;
   readonly next: string;

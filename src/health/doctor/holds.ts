@@ -1,8 +1,8 @@
-/** Checks that holds expire at their deadline. A group's leader sets a timer for that. */
+/** Checks that holds (temporary seat reservations) expire at their deadline. Each group's leader expires them with a timer. */
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 
-/** The grace period after a deadline, because the expiry entry and its checkpoint can take a while on a busy node. */
+/** The grace period after a deadline, because a busy node can be slow to apply and checkpoint the log entry that expires a hold. */
 const LATE_MS = 30_000;
 
 export function checkHolds({ view }: Examination): Finding[] {

@@ -49,7 +49,10 @@ function overlaps(routes: readonly Route[]): Finding[] {
   }));
 }
 
-/** Checks the ranges that the leaders themselves report. A split in progress causes no overlap, because the parent changes first. */
+/**
+ * Finds overlaps among the key ranges that the leaders themselves report. A split in progress causes no overlap, because the parent
+ * group shrinks its range before the new group starts.
+ */
 function overlapsOfLeaders(groups: readonly GroupView[]): Finding[] {
   const led = groups.flatMap(({ group, leader }) =>
     leader === undefined || group === PLACEMENT_GROUP ? [] : [{ group, range: leader.status.range }],

@@ -5,7 +5,7 @@ import { nextForDiverged } from '../diverged.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 
-/** A follower that is fewer entries behind is not reported. */
+/** A replica is reported as lagging if it is more than this many entries behind the leader's commit index. */
 const BEHIND_ENTRIES = 10_000;
 
 export function checkReplicas({ view }: Examination): Finding[] {
