@@ -1,4 +1,4 @@
-/** Checks the dates, and parses the times of day and durations, that are given on the command line. */
+/** Validates dates and parses times of day and durations from the command line. */
 
 import { parseDate } from '../text/dates.js';
 import { parseDuration } from '../text/quantities.js';

@@ -1,4 +1,7 @@
-/** Finds a run by its train number and origin date, either on a given line or by searching every line. */
+/**
+ * Finds a run (one train on one date) by its train number and the date on which its journey begins, either on a given line or by
+ * searching every line.
+ */
 
 import type { RailkvClient, RunKey, RunSummary } from '../client/index.js';
 import { inParallel } from '../env/in-parallel.js';

@@ -9,7 +9,7 @@ export interface CliHost {
   readonly connect: Connect;
   /** The caller's name if neither --as nor RAILKV_CALLER is set: the operating system's user name. */
   readonly defaultCaller: () => string;
-  /** An argument that was not valid UTF-8, as Node decoded it. */
+  /** The first command-line argument that was not valid UTF-8, with U+FFFD in place of the invalid bytes. Undefined if all were valid. */
   readonly garbled?: string | undefined;
   readonly version: string;
   /** The path of this program's entry point, which `start` runs again for each node. */

@@ -28,7 +28,7 @@ export interface Result {
   readonly aside?: string;
   /** The suggested next step, printed last to standard error. */
   readonly next?: string;
-  /** Undefined when the command has written its JSON already, one document a line. */
+  /** Undefined when the command has already printed its own JSON output, one document per line. */
   readonly json: Json | undefined;
   readonly exitCode?: ExitCode;
 }
@@ -47,7 +47,7 @@ export interface Invocation {
   /** The date now, in `timezone`. */
   readonly today: string;
   readonly caller: string;
-  /** To spread into the options of a call. */
+  /** The value of --timeout as SDK call options. Commands spread this object into the options of their SDK calls. */
   readonly call: { readonly timeoutMs?: number };
   client(): Promise<RailkvClient>;
   /** Prints a remark to standard error, unless the output format is JSON. */

@@ -7,7 +7,7 @@ import { parseDate } from '../text/dates.js';
 import { dateIn } from '../text/time-zones.js';
 import type { Invocation } from './invocation.js';
 
-/** The zones that are furthest behind and ahead. */
+/** The time zones that are furthest behind UTC (-12 hours) and furthest ahead of it (+14 hours). */
 const EARLIEST = 'Etc/GMT+12';
 const LATEST = 'Pacific/Kiritimati';
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * The entry point of the railkv command. As process 1, which is usual in a container, it would ignore signals that have no
+ * The entry point of the railkv command. When it runs as PID 1, which is usual in a container, it would ignore signals that have no
  * handler. It therefore installs handlers first, and only then loads the rest of the program, which takes a while.
  */
 import { fileURLToPath } from 'node:url';

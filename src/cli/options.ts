@@ -52,7 +52,7 @@ export function clusterOptions(command: Command, callerFlags = '--as <caller>'):
   return outputOption(command);
 }
 
-/** Credentials for a cluster with a security section. */
+/** Returns the credential options, which are needed if the cluster file has a `security` section. */
 export function securityOptions(): Option[] {
   return [
     new Option(
@@ -102,11 +102,11 @@ export function buyerOption(command: Command): Command {
   );
 }
 
-/** To spread into the options of a call. */
+/** Converts `--buyer` to SDK call options. The result is empty if the flag was not given. */
 export const buyerOf = ({ buyer }: { readonly buyer?: string }): { readonly buyer?: string } =>
   buyer === undefined ? {} : { buyer };
 
-/** To spread into the options of a call. */
+/** Converts `--request-id` to SDK call options. The result is empty if the flag was not given. */
 export const requestIdOf = ({
   requestId,
 }: {

@@ -45,7 +45,10 @@ export async function runCli(
   }
 }
 
-/** Turns `help grop` into `grop`: commander then names the nearest command, which it does not do for `help`. */
+/**
+ * Removes `help` before an unknown command name, so that the typo `help grop` becomes `grop`. Commander then suggests the most
+ * similar command, which it does not do for an argument of `help`.
+ */
 function helpOfKnown(program: Command, args: readonly string[]): readonly string[] {
   let command = program;
   for (const [at, arg] of args.entries()) {

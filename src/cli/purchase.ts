@@ -18,7 +18,7 @@ export interface TrainChoice {
   readonly from: string;
   readonly to: string;
   readonly line: string | undefined;
-  /** Local time at which it leaves `from`, 08:15. */
+  /** The local time at which the train leaves the station `from`, such as `08:15`. */
   readonly departs: string | undefined;
 }
 
@@ -84,8 +84,8 @@ const departureTime = ({ from, timezone, departureMs }: Offer): string =>
   timeIn(from.timezone ?? timezone, departureMs);
 
 /**
- * Finds the train between other stations whose names have the same prefix. The result is only a suggestion, because a buyer must
- * never get a ticket from a station that they did not ask for.
+ * Searches for the same train at other stations whose names begin with the requested names. The result is only a suggestion, because
+ * a buyer must never get a ticket from a station that they did not ask for.
  */
 async function findNearbyOffer(
   client: RailkvClient,
@@ -97,7 +97,7 @@ async function findNearbyOffer(
 }
 
 /**
- * Awaits a write. If its outcome is unknown, throws an error that explains how to find out.
+ * Awaits a write. If its outcome is unknown, throws an error that explains how to check whether the write was applied.
  * @param buyer The buyer on whose behalf the request was sent.
  */
 export async function settled<T>(work: Promise<T>, buyer?: string): Promise<T> {

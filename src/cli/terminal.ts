@@ -18,7 +18,7 @@ export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The wall clock, in ms since the epoch: for dates relative to today. */
   now(): number;
-  /** Waits between two polls. */
+  /** Sleeps for `ms` milliseconds. Commands that poll the cluster call it between requests. */
   pause(ms: number): Promise<void>;
   /** Prompts the user and returns the reply, which is empty if standard input ends. */
   ask(question: string): Promise<string>;

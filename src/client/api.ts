@@ -73,7 +73,10 @@ export interface RailkvClient {
   readonly tickets: TicketsApi;
   /** Sells tickets at a price, through the order service. */
   readonly orders: OrdersApi;
-  /** Records payments and notifications on orders, and consumes the outbox. It is meant for the services. */
+  /**
+   * Records payments and notifications on orders, and consumes their pending tasks (the outbox). It is meant for the order, payment
+   * and notification services.
+   */
   readonly ledger: LedgerApi;
   /** Lists and resends notifications, through the notification service. */
   readonly messages: MessagesApi;
@@ -172,19 +175,19 @@ export interface TicketsApi {
   stations(asked: readonly string[], options?: ReadCallOptions): Promise<readonly StationLines[]>;
 
   /**
-   * Registers lines: ensures that each has a Raft group, and adds its stations to the catalogue. It is idempotent, and meant for
-   * the railway.
+   * Registers lines: ensures that each has a Raft group, and adds its stations to the station catalogue that searches use. The call
+   * is idempotent, and meant for the railway's administrators.
    */
   registerLines(lines: readonly LineRegistration[], options?: CallOptions): Promise<Registration>;
 
   /**
-   * Publishes a run and opens its sale. It is meant for the railway.
+   * Publishes a run (one train on one date) and opens its ticket sale. It is meant for the railway's administrators.
    * @throws RailkvError RUN_EXISTS or LINE_NOT_FOUND.
    */
   publish(plan: RunPlan, options?: CommandOptions): Promise<void>;
 
   /**
-   * Opens or closes the sale of a run. It is meant for the railway.
+   * Opens or closes the ticket sale of a run. It is meant for the railway's administrators.
    * @throws RailkvError RUN_NOT_FOUND.
    */
   setSale(run: RunKey, open: boolean, options?: CommandOptions): Promise<void>;
@@ -290,17 +293,15 @@ export interface ClusterApi {
   recover(node: string, request: RecoveryRequest, options?: CallOptions): Promise<number>;
 
   /**
-   * Changes a group's members, ack quorum or leader, or splits it, and waits until the change is in effect. The call is
-   * idempotent, so another process can repeat it after a crash. The default timeout is ten minutes, because a new replica may be
-   * large.
-   * @param options.wait If false, returns as soon as the leader has started the change. The change continues while that replica
-   *   leads.
+   * Changes a group's members, ack quorum or leader, or splits it, and waits until the change is in effect. The call is idempotent,
+   * so another process can repeat it after a crash. The default timeout is ten minutes, because a new replica may be large.
+   * @param options.wait If false, returns as soon as the leader has started the change. The change continues as long as that replica
+   *   remains the leader.
    * @param options.dryRun Only reports what the change would do, or why it would be rejected.
-   * @param options.onProgress Called whenever the change starts to wait for something new.
+   * @param options.onProgress Called whenever the status text of the change (`doing`) differs from that of the previous poll.
    * @param options.route The group's route, if known. It saves a lookup and may be out of date.
    * @throws RailkvError CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID,
-   *   GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep
-   *   waiting.
+   *   GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep waiting.
    */
   changeGroup(
     group: number,

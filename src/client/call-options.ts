@@ -38,11 +38,12 @@ export interface ReadCallOptions extends CallOptions {
 /** Options that every command (write) accepts. */
 export interface CommandOptions extends CallOptions {
   /**
-   * The idempotency key (1 to 64 printable ASCII characters). A command with the same id and content runs once, however often it
-   * is sent. For a purchase, it also becomes the order's id.
+   * The idempotency key (1 to 64 printable ASCII characters). A command with the same id and content runs once, however often it is
+   * sent. For a purchase, it also becomes the order's id.
    *
-   * By default the SDK generates one for each call. Pass your own to be able to repeat the call after a crash. The command is
-   * then treated as a possible retry, so even a rejection that could be served from memory costs a log entry.
+   * By default the SDK generates one for each call. Pass your own to be able to repeat the call after a crash. The command is then
+   * treated as a possible retry. Even a rejection that the leader could return from memory, such as SOLD_OUT, is then written to the
+   * Raft log, so that an earlier attempt cannot succeed afterwards.
    */
   readonly requestId?: string;
 }
@@ -81,9 +82,9 @@ export interface Position {
 export interface HoldOptions {
   /**
    * Declares that no other attempt with this id is in progress. The leader may then return SOLD_OUT from memory, without a log entry,
-   * which leaves the id unused. An id that already has an order is never rejected that way.
+   * so the id can still be used for a later attempt. If an order with this id already exists, the leader never takes that shortcut.
    */
   readonly soleAttempt?: boolean;
-  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning that order as it was when it was placed. */
+  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning the result of the original request. */
   readonly failIfRepeated?: boolean;
 }

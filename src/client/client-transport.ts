@@ -32,7 +32,7 @@ export interface OutgoingStream<Request> {
 
 /** The callbacks of a stream. They are never called synchronously from `stream` or `write`. */
 export interface StreamEvents<Response> {
-  /** Called once, when the node has been reached. Only messages written after this can arrive there. */
+  /** Called once, when the node has been reached. Only messages that are written after this callback can reach the node. */
   opened(): void;
   message(message: Response): void;
   drained(): void;

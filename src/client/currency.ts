@@ -22,8 +22,8 @@ export function formatAmount(amount: number, currency: string): string {
 }
 
 /**
- * Returns the currency of a change's amount. A refund may be for a payment that was made in a different currency than the
- * order's.
+ * Returns the currency of the amount in an entry of an order's change history. A refund may be for a payment that was made in a
+ * different currency than the order's.
  */
 export function currencyOfChange({ kind, amount }: OrderChange, { money }: Pick<Order, 'money'>): string {
   const isOfOrder = kind === 'sold' || kind === 'refunded';

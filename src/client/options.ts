@@ -59,6 +59,9 @@ export interface SecurityOptions {
 
 export const COMMAND_TIMEOUT_MS = 10_000;
 export const READ_TIMEOUT_MS = 5_000;
-/** A refresh is one small request, so a thousand idle clients send 33 requests per second. PD's clients refresh every minute. */
+/**
+ * The default interval between refreshes of the node list. A refresh is one small request, so a thousand idle clients send 33
+ * requests per second. For comparison, the clients of TiKV's placement driver refresh every minute.
+ */
 export const NODES_REFRESH_MS = 30_000;
 export const NODES_REFRESH_MS_MIN = 1_000;

@@ -13,7 +13,7 @@ import type { Colours } from './colour.js';
 import { type Json, renderJson } from './json.js';
 import { NEXT_STEPS, nextStepOf, SYSTEM_NEXT_STEPS } from './next-steps.js';
 
-/** An error in the form in which it is printed. */
+/** The fields that the CLI prints for an error, as text or as JSON. */
 export interface ErrorReport {
   readonly exitCode: ExitCode;
   readonly reason: string;

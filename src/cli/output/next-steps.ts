@@ -1,6 +1,6 @@
 /**
- * The default next step for each error reason, used when a command has no better one. The type ensures that every reason has an
- * entry.
+ * The default advice that the CLI prints after `next:` for each error reason, unless the command supplies more specific advice. The
+ * type ensures that every reason has an entry.
  */
 
 import { tryServices } from '../../health/outbox.js';

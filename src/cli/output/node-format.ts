@@ -19,7 +19,7 @@ export const labelsOf = (node: Descriptor | null | undefined): [string, string][
 export const formatLabels = (labels: readonly (readonly [string, string])[]): string =>
   labels.map(([key, value]) => `${key}=${value}`).join(' ') || '-';
 
-/** A node counts as drained once nothing is left to move. */
+/** Formats a node's lifecycle state. A draining node is shown as `drained` once it has no leaderships left to transfer. */
 export function describeState(picture: NodePicture, colours: Colours): string {
   const state = stateOf(picture.node);
   if (state === 'active') return state;
@@ -35,7 +35,7 @@ export function movingOf({ copiesArriving, copiesLeaving }: NodePicture): string
   return parts.filter(Boolean).join(' ') || '-';
 }
 
-/** A certificate with fewer days left is shown in colour. */
+/** A certificate that expires in fewer than this many days is highlighted as a warning. */
 const CERTIFICATE_DAYS = 30;
 
 export function formatCertificateDays(daysLeft: number, colours: Colours): string {

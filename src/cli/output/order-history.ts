@@ -30,7 +30,7 @@ export function renderHistory(
 
 const timeOf = (timezone: string, ms: number): string => isoIn(timezone, ms).slice(0, 19).replace('T', ' ');
 
-/** The words that text output uses for the state of a notification. JSON has the SDK's values. */
+/** Maps the SDK's notification states to the labels in text output. JSON output uses the SDK's values unchanged. */
 export const DELIVERY_STATES: Readonly<Record<OrderMessage['state'], string>> = {
   waiting: 'waiting',
   told: 'notified',

@@ -10,7 +10,7 @@ import { historyJson } from './order-history.js';
 import { renderTable, right } from './table.js';
 
 /**
- * Times are local to each station.
+ * Converts an order to JSON. Departure and arrival times are in the local time zone of their station.
  * @param standard The time zone to use if the node did not return one.
  */
 export function orderJson(order: Order, standard: string): Json {
@@ -50,13 +50,13 @@ function journeyLine(order: Order, timezone: string): string {
   ].join('  ');
 }
 
-/** The time of day, marked with the days since `date`: `00:25 +1`. */
+/** Formats the time of day. If it falls on another day than `date`, the difference in days is appended: `00:25 +1`. */
 export function timeOfDay(timezone: string, date: string, ms: number): string {
   const days = daysBetween(date, dateIn(timezone, ms));
   return days === 0 ? timeIn(timezone, ms) : `${timeIn(timezone, ms)} ${days > 0 ? '+' : ''}${days}`;
 }
 
-/** Returns instructions for the passenger if either station is a request stop. */
+/** Returns instructions for the passenger if either station is a request stop, where the train stops only if asked to. */
 export function onRequest({ from, to }: Pick<Order, 'from' | 'to'>): readonly string[] {
   return [from, to].flatMap((stop, at) => {
     const what = at === 0 ? 'board' : 'alight';

@@ -2,11 +2,11 @@
 import type { Command, Option } from 'commander';
 import { shellWord } from '../../text/shell-word.js';
 
-/** The options to repeat, by their names in `opts()`. */
+/** The options that are copied from the user's command into suggested commands, by their names in commander's `opts()`. */
 const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as'] as const;
 type Repeated = (typeof REPEATED)[number];
 
-/** Whether any such option was typed. If so, the other commands must be loaded to find out which options they accept. */
+/** Whether the user typed any option in `REPEATED`. If so, the other commands must be loaded to find out which options they accept. */
 export const repeatsOptions = (typed: Command): boolean => givenTo(typed).length > 0;
 
 /**
@@ -53,14 +53,15 @@ function repeated(text: string, typed: Command): string {
     .join('');
 }
 
-/** Where a command has `--caller`, its `--as` means something else. */
+/** Finds a command's option by name. For `as`, it prefers `--caller`, because a command that has both uses `--as` for another purpose. */
 const optionOf = ({ options }: Command, name: Repeated): Option | undefined =>
   (name === 'as' ? options.find((option) => option.attributeName() === 'caller') : undefined) ??
   options.find((option) => option.attributeName() === name);
 
 /**
- * Whether the suggested command should get the option. Commands that connect to no cluster may still accept --config, except for
- * a node with --data, which is not in any cluster file.
+ * Whether the suggested command should get the option. Most options apply only to commands that connect to a cluster, but other
+ * commands may accept --config too. A command with --data never gets --config, because it refers to a node that is not in any cluster
+ * file.
  */
 function takes(command: Command, name: Repeated, suggested: string): boolean {
   if (name === 'config') return !suggested.includes(' --data ');
@@ -71,7 +72,7 @@ function rootOf(command: Command): Command {
   return command.parent === null ? command : rootOf(command.parent);
 }
 
-/** The command whose name `text` begins with, and where that name ends. */
+/** Returns the subcommand named at the start of `text`, such as `railkv group show`, and the offset at which its name ends. */
 function commandIn(text: string, root: Command): { readonly command: Command; readonly end: number } {
   let command = root;
   let end = root.name().length;

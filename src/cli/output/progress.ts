@@ -24,7 +24,7 @@ const beside = (label: string, total: number): number => label.length + 2 * Stri
 
 function bar(label: string, total: number, columns: number): ProgressMeter {
   const barsize = columns < 100 ? 15 : 30;
-  // A line that is too long for the terminal could not be removed completely.
+  // The note is truncated to fit the terminal, because a line that wraps could not be erased completely.
   const room = Math.max(0, columns - barsize - beside(label, total));
   const cut = (note: string): string => (note.length > room ? `${note.slice(0, room - 3)}...` : note);
   const drawn = new cliProgress.SingleBar({
@@ -35,7 +35,7 @@ function bar(label: string, total: number, columns: number): ProgressMeter {
     hideCursor: true,
     clearOnComplete: true,
     stream: process.stderr,
-    // The library's handler would swallow the signal: the work would go on without a bar.
+    // Disabled because the library's SIGINT and SIGTERM handler only removes the bar, so the command would keep running.
     gracefulExit: false,
   });
   const end = (signal: NodeJS.Signals): void => {

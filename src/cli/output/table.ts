@@ -36,7 +36,8 @@ const NO_FRAME = {
 
 /**
  * @param asked The columns. A string is the title of a left-aligned column.
- * @param width The terminal's width. Spare columns are dropped and the last column is wrapped to fit. Undefined means no limit.
+ * @param width The terminal's width. Columns that have a `spare` priority are dropped and the last column is wrapped to fit.
+ *   Undefined means no limit.
  * @returns The heading and the rows, each ending with a line break.
  */
 export function renderTable(

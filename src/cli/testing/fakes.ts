@@ -57,7 +57,7 @@ export interface FakeApis {
   readonly kv?: Partial<KvApi>;
   readonly cluster?: Partial<ClusterApi>;
   readonly operations?: Partial<OperationsApi>;
-  /** Absent: no order service runs. */
+  /** If this is omitted, the fake client reports that no order service is running. */
   readonly orders?: Partial<OrdersApi>;
   readonly ledger?: Partial<LedgerApi>;
   readonly messages?: Partial<MessagesApi>;

@@ -112,7 +112,7 @@ export function sampleNode(
   };
 }
 
-/** Group `group` as the replica on node n`replica` sees it, all three nodes being members. */
+/** Returns the status that one replica reports for a group with three members. Replica 1 is on node n1, replica 2 on n2, and so on. */
 export function sampleGroup(
   group: number,
   replica: 1 | 2 | 3,

@@ -1,6 +1,7 @@
 /**
- * Requests a change of a group from its leader and polls until the change is done, across leader changes. The leader does the
- * work. Repeating the request joins the change in progress, or resumes one that an earlier leader left unfinished.
+ * Asks a Raft group's leader to change the group (its members, ack quorum or leader, or a split), and polls until the change is done,
+ * across leader changes. The leader does the work. Repeating the request joins the change in progress, or resumes one that an earlier
+ * leader left unfinished.
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';

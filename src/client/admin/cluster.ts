@@ -23,11 +23,11 @@ import type {
 import type { Placement } from '../routing/placement.js';
 import { changeGroup } from './change-group.js';
 
-/** A scan reads a whole replica, which may be large. */
+/** The timeout is long because a scan reads a whole replica, which may be large. */
 const SCAN_TIMEOUT_MS = 10 * 60_000;
-/** A node may have to stop and change hundreds of replicas, one after the other. */
+/** The timeout is long because a recovery may make a node stop and reconfigure hundreds of replicas, one after the other. */
 const RECOVER_TIMEOUT_MS = 2 * 60_000;
-/** A new replica may be large and take long to copy. */
+/** The timeout is long because a group change may have to copy a large replica to another node. */
 const CHANGE_TIMEOUT_MS = 10 * 60_000;
 
 export class ClusterCalls implements ClusterApi {
@@ -52,7 +52,7 @@ export class ClusterCalls implements ClusterApi {
     if (!all && named === 0) return []; // An empty list selects nothing.
     const routes = await this.placement.routes(request, () => this.context.readDeadline(options));
     if (all || groups === undefined || lines !== undefined || keys !== undefined) return routes;
-    return routes.filter(({ group }) => groups.includes(group)); // An older node returns all routes.
+    return routes.filter(({ group }) => groups.includes(group)); // Older versions ignore the filter.
   }
 
   async nodeStatus(

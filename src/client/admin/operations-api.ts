@@ -151,7 +151,7 @@ export interface OperationsApi {
   ): Promise<pb.PlacementSettings.$Properties>;
 
   /**
-   * Explains a group's placement by returning the verdict of each placement checker.
+   * Explains a group's placement by returning the result of each check that the placement driver runs on the group.
    * @throws RailkvError NO_SUCH_GROUP.
    */
   explainGroup(group: number, options?: CallOptions): Promise<pb.ExplainGroupResponse>;

@@ -1,4 +1,4 @@
-/** Implements `OperationsApi`. Each method is one call to the leader of group 0. */
+/** Implements `OperationsApi`. Each method is one call to the leader of the placement driver (Raft group 0). */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, PLACEMENT } from '../../proto/services.js';

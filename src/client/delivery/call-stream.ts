@@ -91,7 +91,7 @@ export class CallStream extends SharedStream<StreamedCall, pb.QueryReply.$Proper
     else call.answered(response ?? EMPTY_RESPONSE);
   }
 
-  /** Uses the same reasons with which a unary call would fail. */
+  /** Builds the error for a call that got no response, with the same error reason that a unary call would have. */
   protected unanswered(why: string, cause?: RailkvError): RailkvError {
     const reason = cause === undefined ? 'DEADLINE_EXCEEDED' : 'UNREACHABLE';
     return new RailkvError(reason, `the request was sent to ${this.address}, but ${why}`, cause && { cause });

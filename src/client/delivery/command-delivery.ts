@@ -1,7 +1,7 @@
 /**
- * Delivers a command to the leader of its group, and retries with identical bytes until the outcome is certain. If the command
- * may have run and the deadline is near, GetOutcome asks for its outcome, which also prevents it from running later. The call
- * fails with UNKNOWN only if that request fails too.
+ * Delivers a command to the leader of its group, and retries with identical bytes until the outcome is certain. If the command may
+ * have run and the deadline is near, the client sends a GetOutcome request to learn its outcome, which also prevents it from running
+ * later. The call fails with UNKNOWN only if that request fails too.
  */
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -20,7 +20,10 @@ import { refusalError, unknownError } from './unknown-outcome.js';
 
 /** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */
 const ATTEMPT_MS = 3_000;
-/** The fraction of the timeout that is reserved for GetOutcome, and the upper limit of that reserve. */
+/**
+ * The fraction of a call's timeout that is reserved for asking whether an unanswered command ran (GetOutcome), and the upper limit of
+ * that reserve.
+ */
 const SETTLE_SHARE = 0.2;
 const SETTLE_MS_MAX = 2_000;
 
@@ -84,7 +87,7 @@ export class CommandDelivery {
       throw unknownError(command, error);
     }
     if (settled.refusal?.reason === 'REQUEST_EXPIRED') throw unknownError(command, undefined);
-    return { ...settled, repeated: true }; // This is the result that the request id already had.
+    return { ...settled, repeated: true }; // GetOutcome returned a stored result, not a new one.
   }
 
   /** Asks for the outcome of a command with GetOutcome, and returns the result that is recorded for its request id. */

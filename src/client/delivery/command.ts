@@ -40,9 +40,12 @@ export class Command implements CommandIdentity {
     readonly buyer: string,
     /** The command is encoded once, so that every attempt sends identical bytes. */
     readonly bytes: Uint8Array,
-    /** The application may have sent this id before. */
+    /** True if the application supplied the request id, and may therefore have sent it before. */
     readonly repeated: boolean,
-    /** An earlier attempt of the application with this id may still arrive, so a refusal must be recorded in the log. */
+    /**
+     * True if an earlier attempt with this id may still arrive. The leader must then write a rejection to the Raft log, so that the
+     * earlier attempt cannot succeed afterwards.
+     */
     readonly needsRecord: boolean,
   ) {}
 

@@ -33,8 +33,9 @@ export class Commands {
   }
 
   /**
-   * @param subject The run or key that the command concerns, which determines how it is routed and settled.
-   * @param deadline Pass it if the call began before the command was built.
+   * @param subject The train run or key that the command concerns. It determines the group to which the command is routed, and where
+   *   its outcome is looked up.
+   * @param deadline The call's existing deadline, if the call did other work (such as a search) before this command.
    * @throws RailkvError The reason of the rejection, UNKNOWN, or an error that proves that the command did not run.
    */
   async execute<T>(
@@ -63,8 +64,8 @@ export class Commands {
 
   /**
    * Finds out the final outcome of a request id. A command that has not run can no longer run afterwards.
-   * @returns The result that is recorded for the id. Its rejection is ABANDONED if the command never ran, and REQUEST_EXPIRED if
-   *   the command has expired and its result, if it had one, is no longer stored.
+   * @returns The result that is recorded for the id. Its `refusal.reason` is ABANDONED if the command never ran, and REQUEST_EXPIRED
+   *   if the command has expired and its result, if it had one, is no longer stored.
    */
   settle(subject: Subject, requestId: string, options: SettleOptions & BuyerOption): Promise<Answer> {
     const notAfterMs = options.notAfterMs ?? notAfterOf(requestId) ?? 0;

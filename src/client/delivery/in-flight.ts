@@ -4,7 +4,10 @@
  * generation keeps all later tables, and their long-completed requests, from being collected.
  */
 
-/** Enough for several log entries of a busy node. Further requests wait in the stream's queue. */
+/**
+ * The maximum number of unanswered requests per stream, enough to fill several batched log entries on a busy node. Further requests
+ * wait in the stream's queue.
+ */
 export const IN_FLIGHT_MAX = 4_096;
 
 /** A message that was written to the stream. `bytes` counts only its requests, without their envelopes. */

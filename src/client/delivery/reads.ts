@@ -10,7 +10,7 @@ import type { Route } from '../routing/cluster-types.js';
 import type { Located, Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
 
-/** A replica that takes longer is unhealthy or too far behind. */
+/** The timeout of one read attempt. A replica that takes longer is presumed unhealthy or too far behind. */
 const ATTEMPT_MS = 1_500;
 
 /** The routing and consistency fields that every read request has. */
@@ -82,8 +82,8 @@ export class Reads {
   }
 
   /**
-   * Chooses a replica round-robin. A linearizable read goes to the leader first, because it is cheapest there. So does the retry
-   * of a session read, because a follower may have been too far behind.
+   * Chooses a replica round-robin. A linearizable read goes to the leader first, because it is cheapest there. The retry of a session
+   * read also goes to the leader, because a follower may have been too far behind.
    */
   #replica(
     { route, addresses }: Located,

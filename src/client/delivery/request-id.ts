@@ -51,8 +51,8 @@ export function notAfterOf(requestId: string): number | undefined {
 }
 
 /**
- * Takes six characters from each random number. The string is built in one call, because a concatenated string would be copied
- * again when it is encoded.
+ * Returns a random base-32 string, taking six characters from each random number. The string is built in one call, because a
+ * concatenated string would be copied again when it is encoded.
  */
 function randomText(random: Random, length: number): string {
   const codes = new Array<number>(length);

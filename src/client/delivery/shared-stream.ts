@@ -246,8 +246,8 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   }
 
   /**
-   * Identifies the message that the node rejected as too large, none of whose requests ran. If any message is too large, the
-   * largest one is.
+   * Identifies the message that the node rejected as too large, none of whose requests ran. It picks the largest message in flight,
+   * because that message exceeds the limit if any does.
    */
   #tooLarge(inFlight: readonly Written<Request>[], error: RailkvError): WrittenBatch | undefined {
     if (error.reason !== 'MESSAGE_TOO_LARGE') return undefined;
@@ -255,7 +255,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     for (const { batch } of inFlight)
       if (largest === undefined || batch.bytes > largest.bytes) largest = batch;
     if (largest === undefined) return undefined;
-    // If the reported size does not match, the oversized message was a response, and its requests did run.
+    // If the size in the error does not match this batch, the oversized message was a response, so the requests did run.
     const bytes = Number(error.metadata['bytes']);
     if (bytes < largest.bytes || bytes > largest.bytes + largest.requests * ENVELOPE_BYTES_MAX)
       return undefined;
@@ -278,7 +278,7 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
     const isUnresponsive = ({ batch: { writtenMs } }: Written<Request>): boolean =>
       this.#lastResponseMs <= writtenMs && nowMs - writtenMs >= UNRESPONSIVE_MS;
     if (late.some(isUnresponsive)) {
-      // No response at all has arrived since, so the other requests on this stream would wait in vain too.
+      // No response at all has arrived since an expired request was written, so the other requests on this stream would wait in vain too.
       this.#failAll(new RailkvError('UNREACHABLE', `${this.address} does not respond`));
       return;
     }

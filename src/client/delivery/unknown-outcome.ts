@@ -1,4 +1,7 @@
-/** Builds the errors of commands: a rejection, which is final, or an unknown outcome, which the application can settle later. */
+/**
+ * Builds the errors of commands: a rejection, which is final, or an unknown outcome, which the application can resolve later by
+ * calling `settle`.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { plainKey, runKey } from '../../proto/keys.js';
@@ -6,7 +9,7 @@ import { formatOrderReference } from '../../proto/order-reference.js';
 import { errorFromFailure } from '../../proto/status-details.js';
 import type { RunKey } from '../types/ticket-types.js';
 
-/** The run or plain key that a command concerns. */
+/** The train run, or the key in the key-value store, that a command concerns. */
 export interface Subject {
   /** The encoded key by which the command is routed. */
   readonly key: Uint8Array;
@@ -39,7 +42,10 @@ export function refusalError(refusal: pb.Refusal.$Properties, requestId: string)
   });
 }
 
-/** Builds the error for a `settle` that came after the result was deleted, when neither "done" nor "never" can be asserted. */
+/**
+ * Builds the error for a `settle` that came after the result was deleted, when it is no longer possible to determine whether the
+ * command ran.
+ */
 export function expiredError(what: string): RailkvError {
   return new RailkvError(
     'REQUEST_EXPIRED',

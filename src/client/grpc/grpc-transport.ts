@@ -34,7 +34,7 @@ const CHANNEL: ChannelOptions = {
   'grpc.enable_retries': 0, // Channel retries cannot switch nodes, and would multiply the SDK's own.
   'grpc.enable_channelz': 0, // Channelz is not used, and costs memory for every call.
   'grpc.service_config_disable_resolution': 1,
-  'grpc.dns_min_time_between_resolutions_ms': 2_000, // All records may have been replaced. The default is 30 s.
+  'grpc.dns_min_time_between_resolutions_ms': 2_000, // Finds replaced nodes sooner than the default of 30 s.
   'grpc.initial_reconnect_backoff_ms': 50, // A restarted node is back within seconds.
   'grpc.max_reconnect_backoff_ms': 1_000,
   'grpc.keepalive_time_ms': 10_000, // Detects a peer that vanished without closing the connection.
@@ -173,7 +173,7 @@ export class GrpcTransport implements ClientTransport {
     return metadata;
   }
 
-  /** Validates the token before it is sent, because the error from grpc-js would reveal it. */
+  /** Validates the token before it is sent, because the grpc-js error for an invalid header would contain the secret token. */
   #currentToken(): string | undefined {
     let token: string | undefined;
     try {

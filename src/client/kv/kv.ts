@@ -162,7 +162,10 @@ function isBefore(a: string, b: string): boolean {
   return compareKeys(plainKey(a), plainKey(b)) < 0;
 }
 
-/** Returns the plain key at which the next range starts, or undefined if there is no next range. */
+/**
+ * Decodes the end of a group's key range into the key at which a scan continues in the next group. Returns undefined if the range
+ * reaches the end of the key-value store.
+ */
 function startOf(rangeEnd: Uint8Array): string | undefined {
   if (rangeEnd[0] !== SPACE_PLAIN) return undefined;
   return decodeKey(rangeEnd).components[0];

@@ -28,7 +28,7 @@ export interface LedgerApi {
    */
   openPayment(reference: string, payment: string, options?: OrderOptions): Promise<Order>;
 
-  /** Records a received payment. The money either buys the held tickets or, if it cannot, creates a refund record. */
+  /** Records a received payment. The held tickets become sold. If the payment cannot buy them, a refund record is created instead. */
   paid(reference: string, money: ReceivedPayment, options?: OrderOptions): Promise<Order>;
 
   /** Records that the provider closed the payment without receiving money. */
@@ -127,7 +127,10 @@ export interface SubscribeOptions {
   readonly concurrency: number;
   /** The `host:port` at which this process serves buyers. Nodes advertise it to clients that look for the services. */
   readonly address?: string;
-  /** Called when the stream to a node fails. The SDK keeps reconnecting, and does not report consecutive failures with one reason. */
+  /**
+   * Called when the stream to a node fails. The SDK keeps reconnecting, and reports consecutive failures with the same reason only
+   * once.
+   */
   readonly onError?: (node: string, error: RailkvError) => void;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Consumes the outbox of every node and passes the tasks to the application's handler, with bounded concurrency and never the
- * same task twice concurrently. Almost nothing is buffered here, because a task that waits on its node can go to another
- * consumer.
+ * Consumes the outbox (the pending payment, refund and notification tasks of orders) of every node and passes the tasks to the
+ * application's handler, with bounded concurrency and never the same task twice concurrently. Almost nothing is buffered here,
+ * because a task that waits on its node can go to another consumer.
  */
 import { describe } from '../../env/describe.js';
 import type { Timer } from '../../env/env.js';
@@ -109,7 +109,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
       owed = outboxTaskFrom(order);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      this.failed(delivery.stream.node, error, false); // The node runs a newer version.
+      this.failed(delivery.stream.node, error, false); // A newer node sent a state that is unknown here.
       delivery.stream.acknowledge(delivery);
       return;
     }
@@ -150,9 +150,9 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
   }
 
   /**
-   * Tops up each stream to a small share of credit while the handler has free capacity. An idle stream always gets at least one
-   * credit. Only a node that spends its credit gets more, so the node that leads a single hot train can use nearly all the
-   * capacity.
+   * Grants flow-control credit, where one credit allows a node to send one task. While the handler has free capacity, each stream is
+   * topped up to a small share of `concurrency`. An idle stream always gets at least one credit. Only a node that spends its credit
+   * gets more, so the node that leads a single hot train can use nearly all the capacity.
    */
   #grantCredit(): void {
     if (this.#stopping) return;

@@ -23,7 +23,7 @@ const REJECTED_RETRY_MS = 10_000;
 /** Identifies one delivery of a task, so that it can be acknowledged on the connection on which it arrived. */
 export interface Delivery {
   readonly stream: OutboxStream;
-  /** Counts the connections to the node. Acknowledgements for an earlier connection are dropped. */
+  /** The sequence number of the connection on which the task arrived. Acknowledgements for an earlier connection are dropped. */
   readonly generation: number;
   readonly number: number;
 }
@@ -31,7 +31,7 @@ export interface Delivery {
 export interface StreamConsumer {
   /** The fields that identify the consumer in the first message of each connection. */
   readonly handshake: pb.FollowRequest.$Properties;
-  /** Called when a connection opens. It has no credit yet. */
+  /** Called when a connection opens. The node sends no tasks on it until the consumer grants credit. */
   opened(): void;
   received(order: pb.OwedOrder.$Properties, delivery: Delivery): void;
   /** @param wasAccepted True if the node had accepted the connection before it failed. */

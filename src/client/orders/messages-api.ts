@@ -21,7 +21,7 @@ export interface OrderMessage {
    * no contact details).
    */
   readonly state: 'waiting' | 'told' | 'given up' | 'nobody to tell';
-  /** Why delivery was given up, or what it is waiting for. */
+  /** Why delivery was given up, or why the notification is still waiting. */
   readonly failure?: string;
   /** When the order changed, in milliseconds since the epoch. */
   readonly atMs: number;
@@ -30,9 +30,9 @@ export interface OrderMessage {
 /** Lists and resends notifications, through the notification service. */
 export interface MessagesApi {
   /**
-   * Lists the notifications of the order `options.reference`. Without a reference, it lists the notifications of all orders that
-   * need an operator, because they were given up or because no mail server is configured. Only operators and services may do
-   * that.
+   * Lists the notifications of the order `options.reference`. Without a reference, it lists the notifications of all orders that need
+   * an operator, because they were given up or because no mail server is configured. Only operators and services may omit the
+   * reference.
    * @throws RailkvError ORDER_NOT_FOUND.
    */
   list(options?: ListMessagesOptions): Promise<readonly OrderMessage[]>;

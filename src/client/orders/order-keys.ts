@@ -5,7 +5,10 @@
 import { pb } from '../../proto/index.js';
 import { isOrderId } from '../delivery/request-id.js';
 
-/** Beyond this many open keys the oldest is forgotten. An attempt cannot run later than a minute after its deadline. */
+/**
+ * The maximum number of open keys (keys with an attempt whose outcome is not known yet). Beyond it, the oldest key is forgotten. Old
+ * keys matter least, because an attempt cannot run later than a minute after its deadline.
+ */
 const OPEN_KEYS_MAX = 10_000;
 
 export class OrderKeys {
@@ -13,8 +16,9 @@ export class OrderKeys {
   readonly #open = new Map<string, number>();
 
   /**
-   * Registers a call with a key that the application passed. A key in the SDK's own format counts as open, because it can only
-   * come from an earlier call, usually from its UNKNOWN error and perhaps in another process.
+   * Registers a call with a key that the application passed, and returns KEY_USE_OPEN if an earlier attempt with that key may still
+   * run. A key in the format that the SDK generates always counts as open, because it can only come from an earlier call, usually
+   * from its UNKNOWN error and perhaps in another process.
    * @param isRetry True if the application declared the call a retry.
    */
   begin(key: string, isRetry: boolean): pb.KeyUse {

@@ -81,9 +81,9 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
    */
   readonly key?: string;
   /**
-   * Set it when you repeat a key of your own that another client may still be placing, for example after a crash. SOLD_OUT is
-   * then final for the key: the earlier attempt cannot take a seat that is freed later. A client recognises its own retries
-   * without it.
+   * Set it when you reuse your own `key` and another client's attempt with that key may still be in progress, for example after a
+   * crash. SOLD_OUT is then final for the key: the earlier attempt cannot take a seat that is freed later. A client recognises its
+   * own retries without it.
    */
   readonly retry?: boolean;
   /** The total price that the buyer was shown. If the current price differs, the call fails with PRICE_CHANGED. */

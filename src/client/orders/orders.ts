@@ -199,8 +199,8 @@ const mayBeDone = ({ reason }: RailkvError): boolean =>
   reason === 'UNREACHABLE' || reason === 'DEADLINE_EXCEEDED' || reason === 'UNKNOWN' || reason === 'INTERNAL';
 
 /**
- * Returns true if the last error of a call proves that the call had no effect. A rejected token proves nothing about an earlier
- * attempt.
+ * Returns true if the last error of a call proves that the call had no effect. An authentication error proves nothing about an
+ * earlier attempt, because the token may still have been valid then.
  * @param maybeDone True if an earlier attempt may have taken effect.
  */
 function isCertain(error: RailkvError, maybeDone: boolean): boolean {

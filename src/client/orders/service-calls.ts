@@ -109,8 +109,11 @@ export class ServiceCalls {
     }
   }
 
-  /** Uses the stream if possible. A stream belongs to the caller that opened it, so a client whose token may change makes unary calls.
-   *  The call is repeated here only after NOT_IMPLEMENTED: `ask` must see every attempt that may have had an effect. */
+  /**
+   * Sends one attempt, over the shared stream if possible. A client whose token may change makes unary calls instead, because a
+   * stream is authenticated as the caller that opened it. This method falls back to a unary call only after NOT_IMPLEMENTED, because
+   * `ask` must see every attempt that may have had an effect.
+   */
   async #call<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,

@@ -1,6 +1,7 @@
 /**
- * The service processes that a client knows. Nodes report them, so no address needs to be configured. Calls are distributed
- * round-robin, and the list is refreshed while calls are made, so a new process gets its share within seconds.
+ * Tracks the addresses of the processes that run the order, payment and notification services. Nodes report these addresses, so no
+ * address needs to be configured. Calls are distributed round-robin, and the list is refreshed while calls are made, so a new process
+ * gets its share within seconds.
  */
 import { RailkvError } from '../../proto/errors.js';
 import { PLACEMENT } from '../../proto/services.js';
@@ -10,7 +11,10 @@ import type { Placement } from '../routing/placement.js';
 
 /** A call that finds the list older than this refreshes it in the background. An idle client does not refresh it. */
 export const SERVICES_REFRESH_MS = 5_000;
-/** How long NOT_IMPLEMENTED is remembered. The process may be replaced by a newer one at the same address. */
+/**
+ * How long the client remembers that a process returned NOT_IMPLEMENTED. The entry expires because a newer process may take over the
+ * address.
+ */
 export const UNSUPPORTED_MS = 60_000;
 
 export class ServiceDirectory {

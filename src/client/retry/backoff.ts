@@ -1,7 +1,7 @@
 /** Exponential backoff with full jitter. The jitter keeps the clients of a failed leader from all retrying at the same moment. */
 import type { Random } from '../../env/env.js';
 
-/** A client finds a leader that has moved within one or two waits, and an election takes about a second. */
+/** The base is short because a client finds a moved leader within one or two retries. The cap is about the duration of an election. */
 export const BACKOFF_BASE_MS = 20;
 export const BACKOFF_CAP_MS = 1_000;
 
@@ -18,8 +18,8 @@ export class Backoff {
   }
 
   /**
-   * Returns the delay for a client whose retry budget is spent: between half the cap and the cap, or later if the node asked for
-   * that.
+   * Returns the delay for a client whose retry budget is spent: between half the cap and the cap, or longer if the node asked for a
+   * longer delay (`atLeastMs`).
    */
   longest(atLeastMs = 0): number {
     this.#waits += 1;

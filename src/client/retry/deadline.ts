@@ -60,7 +60,7 @@ export class Deadline {
     });
   }
 
-  /** Waits until the deadline for work that is shared with other calls. The work continues if this call ends. */
+  /** Awaits `work`, but rejects when the deadline passes. The work is not cancelled if this call ends, because other calls share it. */
   wait<T>(work: Promise<T>): Promise<T> {
     work.catch(() => {}); // Avoids an unhandled rejection if this call has already ended.
     return this.#unlessCancelled((resolve, reject) => {
@@ -78,8 +78,8 @@ export class Deadline {
   }
 
   /**
-   * Settles as `start` does, or rejects when the call is aborted or the client is closed. `start` returns a cleanup function,
-   * which runs in both cases.
+   * Returns a promise that `start` resolves or rejects. It also rejects when the call is aborted or the client is closed. `start`
+   * returns a cleanup function, which runs in both cases.
    */
   #unlessCancelled<T>(
     start: (resolve: (value: T) => void, reject: (error: Error) => void) => () => void,

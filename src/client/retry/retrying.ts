@@ -66,7 +66,10 @@ export async function callWithRetries<R>(
   }
 }
 
-/** Waits for the result of `learn`. If it does not arrive before the deadline, the routing counts as unchanged. */
+/**
+ * Waits for `Destination.learn` to report whether the routing information changed. If the result does not arrive before the deadline,
+ * the routing counts as unchanged.
+ */
 async function changedBeforeDeadline(
   deadline: Deadline,
   changed: boolean | Promise<boolean>,
@@ -167,8 +170,8 @@ class Rounds {
 }
 
 /**
- * Returns true if the error may be transient. A lookup's own timeout counts as transient while the call that needs it has time
- * left.
+ * Returns true if the error may be transient. The timeout of a nested request, such as a route lookup, counts as transient while the
+ * outer call's `deadline` has time left.
  */
 export function isTransient(error: unknown, deadline: Deadline): error is RailkvError {
   if (!(error instanceof RailkvError)) return false;

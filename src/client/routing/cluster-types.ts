@@ -29,7 +29,7 @@ export interface Cluster {
   readonly nodes: readonly ClusterNode[];
   /** The number of voting replicas that a new group gets. */
   readonly defaultReplicas: number;
-  /** The ack quorum that a new group gets. */
+  /** The ack quorum of a new group: how many replicas must have a write on disk before it is acknowledged. */
   readonly defaultAckQuorum: number;
   /** The id of the node that responded. */
   readonly answeredBy: string;
@@ -144,11 +144,14 @@ export interface GroupStatus {
   /** When the earliest active hold on this replica expires, in milliseconds since the epoch, or 0 if there is none. */
   readonly nextDeadlineMs: number;
   /**
-   * The group's time, against which holds expire: the latest leader clock in its log, in milliseconds since the epoch. It is 0 if
-   * there is none or it has not been loaded yet.
+   * The group's replicated clock, which decides when seat holds expire: the latest leader timestamp in its log, in milliseconds since
+   * the epoch. It is 0 if the log has no timestamp or the value has not been loaded yet.
    */
   readonly timeMs: number;
-  /** True while the replica migrates its plain keys after an upgrade. The group serves requests meanwhile, but cannot be split. */
+  /**
+   * True while the replica converts its key-value data to a newer storage format after an upgrade. The group serves requests
+   * meanwhile, but cannot be split.
+   */
   readonly migratingKeys?: boolean;
 }
 
@@ -174,7 +177,7 @@ export interface NodeStatus {
   readonly incarnation: number;
   /** The version of railkv that the node runs. */
   readonly version: string;
-  /** The highest cluster level that the node's version supports. Versions that predate cluster levels report 1. */
+  /** The highest cluster level (the cluster-wide feature version) that the node supports. Versions that predate cluster levels report 1. */
   readonly level: number;
   /** The cluster level as this node knows it. The level decides which features are enabled. */
   readonly clusterLevel: number;
@@ -205,8 +208,8 @@ export interface NodeStatus {
   /** The node's wall clock when it responded, in milliseconds since the epoch. */
   readonly wallClockMs: number;
   /**
-   * When the first of the node's certificates expires, in milliseconds since the epoch by the signer's clock, or 0 if it has
-   * none.
+   * When the first of the node's certificates expires, in milliseconds since the epoch by the clock of the machine that signed it. It
+   * is 0 if the node has no certificate.
    */
   readonly certificateUntilMs: number;
   /** The epoch of the latest recovery from lost quorum in which the node took part, or 0 if there was none. */
@@ -227,7 +230,10 @@ export interface CacheStatus {
   readonly bytes: number;
   /** The maximum size of the cache, in bytes. */
   readonly limitBytes: number;
-  /** The part of the last minute, 0 to 1, that the node spent loading rows while the cache was evicting others. */
+  /**
+   * The fraction of the last minute (0 to 1) that the node spent loading rows while the cache was evicting other rows. A high value
+   * suggests that the cache is too small.
+   */
   readonly reloadShare: number;
 }
 
@@ -314,7 +320,7 @@ export interface RecoveryRequest {
     readonly lastIndex: number;
     /** The replica id of the group's only voter after the recovery. */
     readonly successor: number;
-    /** If true, this replica becomes the successor. Otherwise it stops and keeps its data. */
+    /** If true, this replica becomes the group's only voter. Otherwise it stops and keeps its data. */
     readonly takeOver: boolean;
     /** The minimum configuration version of the group after the recovery. */
     readonly confVersion: number;

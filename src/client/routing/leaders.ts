@@ -1,6 +1,6 @@
 /**
- * Tracks the leader of each group, as learned from responses and errors. Every request that only a leader can serve is routed
- * with it.
+ * Tracks the leader of each group, as learned from responses and errors. Requests that only a leader can serve are routed with this
+ * information.
  */
 import type { RailkvError } from '../../proto/errors.js';
 import { readLeaderHint } from '../../proto/leader-hint.js';

@@ -37,9 +37,10 @@ export class NodeDirectory {
   }
 
   /**
-   * Replaces the known nodes. A list with an older revision, from a lagging or partitioned node, only adds unknown nodes. It is
-   * still used because a wrong address costs one attempt, whereas a missing one may leave the cluster unreachable.
-   * @param revision The revision of group 0, which never decreases, even after a recovery.
+   * Replaces the known nodes. A list with an older revision, from a lagging or partitioned node, only adds unknown nodes. Such a list
+   * is not ignored, because a wrong address costs one attempt, whereas a missing one may leave the cluster unreachable.
+   * @param revision The revision of the placement driver's state that the list reflects, which never decreases, even after a
+   *   recovery.
    */
   learnNodes(nodes: readonly KnownNode[], revision: number): void {
     const addressable = nodes.filter(({ clientAddress }) => clientAddress !== '');

@@ -1,4 +1,7 @@
-/** Calls the placement driver. Any node serves reads, and writes go to the leader of group 0. */
+/**
+ * Calls the placement driver (Raft group 0), which stores the cluster's nodes and routes. Any node serves reads, and writes go to the
+ * leader of group 0.
+ */
 
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -13,10 +16,10 @@ import type { Cluster, Route } from './cluster-types.js';
 
 /** Nodes serve these reads from memory, so a node that takes longer is unhealthy. */
 const READ_ATTEMPT_MS = 1_500;
-/** Creating groups takes several log entries. */
+/** The timeout of a write attempt is longer, because a write that creates groups must commit several log entries. */
 const WRITE_ATTEMPT_MS = 10_000;
 
-/** A route takes about 100 bytes. */
+/** A route takes about 100 bytes, so a page is about 100 KB. */
 const ROUTES_PER_PAGE = 1_000;
 
 /** A response that states which revision of group 0 it reflects. */
@@ -28,7 +31,7 @@ export class Placement {
   /** The newest revision that this client has written. Responses from nodes that are behind it are rejected (read-your-writes). */
   #revisionSeen = 0;
   #cluster: Promise<Cluster> | undefined;
-  /** The cluster level as last read. */
+  /** The cluster level (the cluster-wide feature version) that `requireLevel` last read, or 0 before the first read. */
   #level = 0;
 
   constructor(private readonly context: ClientContext) {}
@@ -88,7 +91,7 @@ export class Placement {
   /** @throws RailkvError GROUP_NOT_FOUND if the cluster has no such group. */
   async routeOf(group: number, deadline: Deadline): Promise<Route> {
     const routes = await this.routes({ groups: [group] }, () => deadline);
-    const route = routes.find((each) => each.group === group); // An older node returns all routes.
+    const route = routes.find((each) => each.group === group); // Older versions ignore the filter.
     if (route !== undefined) return route;
     throw new RailkvError(
       'GROUP_NOT_FOUND',
@@ -155,8 +158,8 @@ export class Placement {
   }
 
   /**
-   * Ensures that the cluster has reached a level. An older leader would execute the fields of a command that it knows and
-   * silently drop the rest.
+   * Checks that the cluster level (the cluster-wide feature version) is at least `needed`. Call it before sending a command with
+   * newer fields, because a leader on an older version would silently ignore the fields that it does not know.
    * @param what Describes the feature for the error message.
    * @throws RailkvError VERSION_TOO_OLD.
    */

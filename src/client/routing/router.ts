@@ -19,9 +19,12 @@ const TTL_JITTER_MS = 60_000;
 /** The timeout of one lookup. A call that has more time left starts another. */
 const LOOKUP_MS = 2_000;
 const KEYS_PER_LOOKUP_MAX = 256;
-/** How long other replicas get to report the leader. They respond from memory, and the old leader may be retried in the meantime. */
+/**
+ * The timeout for asking the other replicas who the leader is, after a leader reported that it cannot reach its ack quorum. It is
+ * short because they respond from memory, and waiting for them delays the next retry at the old leader.
+ */
 const LEADER_CHECK_TIMEOUT_MS = 1_000;
-/** How long their response is reused for all commands that the leader rejects. */
+/** How long the result of a leader check is cached, so that all commands that the same leader rejects share one check. */
 const LEADER_CHECK_TTL_MS = 250;
 
 interface Lookup {
@@ -241,7 +244,10 @@ function notFound(key: Uint8Array): RailkvError {
   );
 }
 
-/** Returns the line of a key. Returns undefined for a plain key, and for the end of a range, which need not be a valid key. */
+/**
+ * Returns the railway line that an encoded key belongs to. Returns undefined for a key of the key-value store, and for the end of a
+ * range, which need not be a valid key.
+ */
 function lineOf(key: Uint8Array): string | undefined {
   try {
     const { space, components } = decodeKey(key);

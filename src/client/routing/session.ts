@@ -18,14 +18,15 @@ export class Session {
     if (index > this.seen(group)) this.#highest.set(group, index);
   }
 
-  /** Returns the highest index seen of the group, or 0 if there is none. */
+  /** Returns the highest log index of the group that this client has seen, or 0 if there is none. */
   seen(group: number): number {
     return this.#highest.get(group) ?? 0;
   }
 
   /**
-   * Records that keys of group `from` now belong to group `to`. A child's log begins at the index of the split, and no response
-   * under the old epoch is later than the split. The index seen of the parent is therefore valid for the child too.
+   * Records that keys of group `from` now belong to group `to`. After a split, the log of the new group (`to`) begins at the index of
+   * the split entry, and no response under the old epoch has a higher index. The highest index seen in `from` is therefore a valid
+   * minimum for reads from `to` as well.
    */
   inherit(from: number, to: number): void {
     this.saw(to, this.seen(from));

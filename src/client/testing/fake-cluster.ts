@@ -175,7 +175,7 @@ export class FakeCluster implements ClientTransport {
       if (open) this.#streams.add(stream);
       else this.#streams.delete(stream);
     });
-    // The fake services have only unary methods, like those of the first releases.
+    // The fake services reject Calls.Stream and serve only unary calls, as older versions of the real services do.
     if (method.path === CALLS.stream.path)
       this.clock.soon(() => stream.break(new RailkvError('NOT_IMPLEMENTED', `${method.path} is not served`)));
     return {

@@ -26,7 +26,7 @@ export async function testClient(
   return { clock, cluster, railkv, run: (promise) => clock.run(promise) };
 }
 
-/** A trip that needs no search. */
+/** A fully specified trip, so that a test can buy tickets without searching for the train first. */
 const TRIP = {
   run: { line: 'jinghu', train: 'G1', date: '2026-12-01' },
   from: { station: 'BJN', stop: 0 },

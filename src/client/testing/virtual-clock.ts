@@ -88,7 +88,7 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** More microtask turns than the longest promise chain between two timers needs. */
+/** The number of microtask turns to wait between timers. It must exceed the length of the longest promise chain in a test. */
 const TURNS = 100;
 
 async function microtasks(): Promise<void> {

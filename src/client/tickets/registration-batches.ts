@@ -7,7 +7,10 @@ import type { LineRegistration, Station } from '../types/ticket-types.js';
 
 /** The placement driver's limit on lines per message. */
 const LINES_MAX = 256;
-/** A node accepts messages of 1 MiB by default. `limits.clientMessage` can lower that to 16 KiB. */
+/**
+ * The size limit of one batch, well below a node's default message limit of 1 MiB. The setting `limits.clientMessage` can lower the
+ * node's limit to as little as 16 KiB.
+ */
 const BYTES_MAX = 256 * 1_024;
 
 type Entry = pb.LineCatalogueEntry.$Properties & { readonly stations: pb.Station.$Properties[] };

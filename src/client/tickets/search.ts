@@ -22,8 +22,8 @@ import type {
 import { offerFrom, stationLinesFrom } from './ticket-results.js';
 
 /**
- * The maximum number of prefix matches per name in a wider search. Each pair of stations costs a query to every line that serves
- * both.
+ * The maximum number of stations per name that a `wider` search includes by name prefix. It is limited because each pair of stations
+ * costs a query to every line that serves both.
  */
 const WIDER_MAX = 12;
 
@@ -69,7 +69,7 @@ export class Search {
     return response.stations.map(stationLinesFrom);
   }
 
-  /** Queries one line. A line that has been split is queried one range after another. */
+  /** Queries one line. If the line has been split across several Raft groups, they are queried one after another. */
   async #line(query: LineQuery, level: ReadLevel, deadline: Deadline): Promise<readonly Offer[]> {
     const offers: Offer[] = [];
     const end = prefixEnd(lineKey(query.line));

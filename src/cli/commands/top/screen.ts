@@ -96,7 +96,10 @@ function renderHot(rates: Rates, colours: Colours, width: number | undefined): s
 const NAME_WIDTH = 28;
 const NARROW_NAME_WIDTH = 24;
 
-/** Shortens a long name in the middle, because a run's name ends with its date. */
+/**
+ * Returns the name and rate cells. A long name is shortened in the middle, so that the date at the end of `line/train/date` stays
+ * visible.
+ */
 function cells(hot: HotName | undefined, width: number): [string, string] {
   if (hot === undefined) return ['', ''];
   const half = width / 2;
