@@ -28,8 +28,8 @@ export function reservedChild(held: PlacedGroup, key: Uint8Array): GroupId | und
 }
 
 /**
- * Whether a report needs a new reservation. It must have the same rangeVersion as the descriptor, and a split key strictly inside
- * the group's range for which no id is reserved yet.
+ * Whether a leader's report asks for a split for which placement must reserve a new group id. The report must have the same
+ * rangeVersion as the group's descriptor, and a split key strictly inside the group's range for which no id is reserved yet.
  */
 export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties): boolean {
   const key = report.splitKey ?? NO_KEY;

@@ -95,8 +95,8 @@ export class NodeStore {
   }
 
   /**
-   * Durably increments the incarnation, verifies everything except the rows themselves, and finishes operations that a crash
-   * interrupted.
+   * Durably increments the node's incarnation number, verifies the directory, the logs and the metadata of each group, and finishes
+   * operations that a crash interrupted. The groups' data rows are verified later, when they are read.
    * @throws StoreError NOT_FOUND, LOCKED, WRONG_CLUSTER, WRONG_NODE, NEWER_FORMAT or DAMAGED, with the next step in the message
    */
   static async open(disk: Disk, options: OpenOptions): Promise<NodeStore> {

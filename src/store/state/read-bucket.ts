@@ -33,7 +33,7 @@ export function storedValue(
   sealed: Uint8Array,
 ): Uint8Array {
   const value = verifyChecksum(key, sealed);
-  if (value === undefined) throw corruptBucket(group, bucket, `the value at ${hex(key)} is corrupt`);
+  if (value === undefined) throw corruptBucket(group, bucket, `the value of key 0x${hex(key)} is corrupt`);
   return value;
 }
 

@@ -46,7 +46,7 @@ export class RowsView {
       const value = sealed && verifyChecksum(key, sealed);
       if (value !== undefined) return value;
       const where = Buffer.from(key).toString('hex');
-      throw new StoreError('DAMAGED', `the value at ${where} is corrupt`);
+      throw new StoreError('DAMAGED', `the value of key 0x${where} is corrupt`);
     });
     const read = found.values();
     return changed.map((value) => value ?? read.next().value!);

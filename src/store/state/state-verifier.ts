@@ -36,7 +36,7 @@ export class StateVerifier {
 
   /** @returns the value without its checksum */
   verifiedValue(key: Uint8Array, sealed: Uint8Array): Uint8Array {
-    return verifyChecksum(key, sealed) ?? this.#fail(`the value at ${hex(key)} is corrupt`);
+    return verifyChecksum(key, sealed) ?? this.#fail(`the value of key 0x${hex(key)} is corrupt`);
   }
 
   takeDigest(key: Uint8Array, value: Uint8Array): void {

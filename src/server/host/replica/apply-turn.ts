@@ -24,7 +24,7 @@ export class ApplyTurn {
   #entries = 0;
   #bytes = 0;
 
-  /** @param phase staggers the turns, so that the replicas of one group, and those of one node, apply at different ticks */
+  /** @param phase the initial tick count. It differs between replicas, so that they do not all apply their entries at the same tick */
   constructor(phase: number) {
     this.#ticks = phase % TURN_TICKS;
   }

@@ -145,8 +145,8 @@ export interface RunQueue {
 
 /**
  * The group's queue of orders with pending tasks. An order gets a new sequence number with each change, and the dispatcher asks for the
- * orders after the last number that it has seen. After a restart or an eviction, a run's queue is incomplete. The dispatcher then refills
- * it from the run's rows as capacity allows.
+ * orders after the last number that it has seen. The queue is kept in memory, in one part for each run. After a restart, or after
+ * the run was evicted from the cache, that part is incomplete. The dispatcher then refills it from the run's rows as capacity allows.
  */
 export class GroupOutbox {
   /** The position of the entry that is being applied, or was applied last. */

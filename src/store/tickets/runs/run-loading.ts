@@ -35,13 +35,13 @@ export interface RunParts {
   readonly store: PagedStore;
   readonly cache: CacheOwner;
   readonly owes: GroupOutbox;
-  /** A random seed for an index that is built. */
+  /** Returns a random hash seed for a new or rebuilt order index. */
   seed(): number;
 }
 
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
-/** Returns undefined on corruption, because only the index may be corrupt. The caller then rebuilds it, which verifies all rows. */
+/** Returns undefined on corruption, because the damage may be limited to the index. The caller rebuilds it and so verifies all rows. */
 function unlessCorrupt<T>(open: () => T | undefined): T | undefined {
   try {
     return open();
