@@ -164,7 +164,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return checkNodeState(this.#state, asked);
   }
 
-  /** The epoch of group 0's latest recovery from a lost quorum after which every node has reported its groups, or 0 if there is none. */
+  /** After group 0 recovers from a lost quorum, all nodes report their groups. The last recovery epoch for which they did so, or 0. */
   get reconciledEpoch(): number {
     return this.#state.head.reconciledEpoch;
   }

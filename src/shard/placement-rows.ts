@@ -81,7 +81,7 @@ export interface PlacementHead {
   /** The cluster level (see cluster-level.ts). */
   readonly level: number;
   readonly recoveries: readonly Recovery[];
-  /** The epoch of group 0's latest recovery from a lost quorum after which every node has reported its groups, or 0 if there is none. */
+  /** After group 0 recovers from a lost quorum, all nodes report their groups. The last recovery epoch for which they did so, or 0. */
   readonly reconciledEpoch: number;
 }
 

@@ -203,7 +203,11 @@ export const isOrderGone = (error: unknown): boolean =>
   error instanceof RailkvError && GONE.has(error.reason);
 
 function notPayable({ reference, state, money }: Order): RailkvError {
-  if (money === undefined) return new RailkvError('NO_PRICE', `${reference} has no price: confirm it`);
+  if (money === undefined)
+    return new RailkvError(
+      'NO_PRICE',
+      `order ${reference} has no price, so it needs no payment: confirm the hold instead`,
+    );
   const reason = {
     held: 'NOT_A_HOLD',
     sold: 'NOT_A_HOLD',

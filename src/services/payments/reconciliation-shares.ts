@@ -80,7 +80,7 @@ export class ReconciliationShares {
     return { slices, checkpointMs, sinceMs: checkpointMs - CLOCK_SKEW_MS_MAX };
   }
 
-  /** Records that a pass over a share, begun at `begunMs`, has compared every payment. */
+  /** Records that a pass, begun at `begunMs`, has compared all of the provider's payments in this share with their orders. */
   async advance({ slices }: Share, begunMs: number): Promise<void> {
     await this.#update((state) => {
       state.checkpointsMs = state.checkpointsMs.map((ms, slice) =>

@@ -81,7 +81,7 @@ export class SlotFile {
       second === undefined || (first !== undefined && first.count > second.count) ? first : second;
     if (newest === undefined) {
       await file.close();
-      throw new StoreError('DAMAGED', `neither slot of the file "${name}" can be read`);
+      throw new StoreError('DAMAGED', `both copies of the record in the file "${name}" are corrupt`);
     }
     const readable = [first !== undefined, second !== undefined] as const;
     return new SlotFile(file, newest === first ? 0 : 1, newest, readable, slotBytes);

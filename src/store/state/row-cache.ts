@@ -99,7 +99,7 @@ class RecencyList {
       entry.bytes = bytes;
       entry.isStale = false;
     }
-    // The newest item stays even if it exceeds the limit by itself, because it would otherwise be loaded again for every entry.
+    // The newest item stays even if it exceeds the limit by itself, because it would otherwise be loaded again for every log entry.
     const spared = bytesMax > 0 ? this.#newest : undefined;
     let evicted = 0;
     let kept: CacheEntry | undefined;

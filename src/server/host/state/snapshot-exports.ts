@@ -43,7 +43,10 @@ export class SnapshotExports {
     for (let turn = 0; !fits() && turn < 2 && !replica.closed; turn += 1)
       await this.checkpoints.ensure(replica); // the first call may join a checkpoint that began too early
     if (!fits())
-      throw new RailkvError('READ_TOO_OLD', `group ${group} does not know replica ${to} on this node yet`);
+      throw new RailkvError(
+        'READ_TOO_OLD',
+        `this node has no snapshot of group ${group} that is recent enough for replica ${to} yet`,
+      );
     if (replica.closed)
       throw new RailkvError('GROUP_NOT_FOUND', `the replica of group ${group} on this node has stopped`);
     const pin = await replica.state.pinSnapshot();
