@@ -365,9 +365,10 @@ export const moveDirectory: Begin = (context) => {
  *  started anew by then. */
 export const oldCopy: Begin = (context) => {
   const { keeper, cluster, forMs, random } = context;
-  const node = keeper.spendDisk(random);
+  // A node whose directory has been moved away would yield an empty image, and would never be heard again.
+  const node = keeper.spendDisk(random, (each) => each.up && keeper.settled(each));
   if (node === undefined) return undefined;
-  if (node.up) node.kill();
+  node.kill();
   const image = node.disk.image();
   let lives: readonly number[] | undefined;
   void livesOf(image).then((found) => {
