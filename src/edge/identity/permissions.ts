@@ -35,7 +35,7 @@ export interface CommandRow extends RpcRow {
   readonly does: string;
 }
 
-const EVERYBODY: readonly CallerRole[] = ROLES;
+const ALL_ROLES: readonly CallerRole[] = ROLES;
 const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
 /** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
@@ -57,22 +57,22 @@ const RPC_ROLES = {
   tickets: {
     execute: { roles: SENDERS },
     executeStream: { roles: SENDERS },
-    queryLine: { roles: EVERYBODY },
-    getRun: { roles: EVERYBODY },
-    listRuns: { roles: EVERYBODY },
+    queryLine: { roles: ALL_ROLES },
+    getRun: { roles: ALL_ROLES },
+    listRuns: { roles: ALL_ROLES },
     getOrder: { roles: SALES }, // Each caller sees only its own orders.
-    queryStream: { roles: EVERYBODY }, // Each query on the stream is checked against its own row.
+    queryStream: { roles: ALL_ROLES }, // Each query on the stream is checked against the permissions of its own method.
   },
   kv: {
     get: { roles: KEY_READERS },
     scan: { roles: KEY_READERS },
   },
   placement: {
-    getCluster: { roles: EVERYBODY },
-    getRoutes: { roles: EVERYBODY },
+    getCluster: { roles: ALL_ROLES },
+    getRoutes: { roles: ALL_ROLES },
     registerLines: { roles: PUBLISHERS, audited: true },
-    findStations: { roles: EVERYBODY },
-    listLines: { roles: EVERYBODY },
+    findStations: { roles: ALL_ROLES },
+    listLines: { roles: ALL_ROLES },
     listNodes: { roles: WATCHERS },
     getNode: { roles: WATCHERS },
     joinCluster: { roles: OPERATORS, audited: true },
@@ -103,7 +103,7 @@ const RPC_ROLES = {
   },
   // The remaining methods belong to the service processes, which check order ownership themselves (acting-for.ts).
   orders: {
-    fares: { roles: EVERYBODY },
+    fares: { roles: ALL_ROLES },
     place: { roles: SALES },
     get: { roles: SALES },
     list: { roles: SALES },
@@ -124,7 +124,7 @@ const RPC_ROLES = {
     resend: { roles: SERVICES, audited: true },
   },
   calls: {
-    stream: { roles: SALES }, // Each call on the stream is checked against its own row.
+    stream: { roles: SALES }, // Each call on the stream is checked against the permissions of its own method.
   },
 } as const satisfies {
   readonly tickets: Readonly<Record<keyof typeof TICKETS, RpcRow>>;

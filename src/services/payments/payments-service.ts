@@ -93,7 +93,7 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
     { sinceMs, onlyLook }: pb.ReconcileRequest.$Properties,
   ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
     let compared = 0;
-    const options = { sinceMs: sinceMs ?? 0, mends: onlyLook === true ? 'nothing' : 'all' } as const;
+    const options = { sinceMs: sinceMs ?? 0, repairScope: onlyLook === true ? 'nothing' : 'all' } as const;
     for await (const { payments, differences } of this.#reconciliation.run(options)) {
       compared += payments;
       yield { compared, differences: differences.map((each) => ({ ...each })), done: false };

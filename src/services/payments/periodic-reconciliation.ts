@@ -76,7 +76,11 @@ export class PeriodicReconciliation implements Worker {
   async #compare({ slices, sinceMs }: Share): Promise<boolean> {
     const only = (payment: string): boolean => slices.has(sliceOf(payment));
     let isComplete = true;
-    for await (const { differences, unread } of this.reconciliation.run({ sinceMs, mends: 'orders', only })) {
+    for await (const { differences, unread } of this.reconciliation.run({
+      sinceMs,
+      repairScope: 'orders',
+      only,
+    })) {
       isComplete &&= unread === 0;
       this.differences += differences.length;
       for (const difference of differences)

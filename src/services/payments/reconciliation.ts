@@ -16,14 +16,14 @@ export interface Difference {
   /** A human-readable description. */
   readonly what: string;
   readonly mended: boolean;
-  /** The repair that would be made if `mends` allowed it. Absent if the repair was made, or if an operator must investigate. */
+  /** The repair that would be made if `repairScope` allowed it. Absent if the repair was made, or if an operator must investigate. */
   readonly remedy?: string;
 }
 
 export interface ReconcileOptions {
   readonly sinceMs: number;
   /** What to repair. `nothing` is a dry run, `orders` updates orders, and `all` also refunds payments that have no order. */
-  readonly mends: 'nothing' | 'orders' | 'all';
+  readonly repairScope: 'nothing' | 'orders' | 'all';
   /** Selects the payments to compare by their id. If it is absent, all payments are compared. */
   readonly only?: (payment: string) => boolean;
 }
@@ -52,24 +52,27 @@ export class Reconciliation {
   ) {}
 
   /** Compares the selected payments, and yields the results batch by batch. */
-  async *run({ sinceMs, mends, only }: ReconcileOptions): AsyncGenerator<Compared> {
+  async *run({ sinceMs, repairScope, only }: ReconcileOptions): AsyncGenerator<Compared> {
     let batch: ProviderPayment[] = [];
     for await (const payment of this.payments.provider.list(sinceMs)) {
       if (!this.payments.isOurs(payment) || only?.(payment.id) === false) continue;
       batch.push(payment);
       if (batch.length < CONCURRENCY) continue;
-      yield await this.#compareAll(batch, mends);
+      yield await this.#compareAll(batch, repairScope);
       batch = [];
     }
-    yield await this.#compareAll(batch, mends);
+    yield await this.#compareAll(batch, repairScope);
   }
 
   /** An error for one payment is reported as a difference, so that it does not stop the comparison of the others. */
-  async #compareAll(batch: readonly ProviderPayment[], mends: ReconcileOptions['mends']): Promise<Compared> {
+  async #compareAll(
+    batch: readonly ProviderPayment[],
+    repairScope: ReconcileOptions['repairScope'],
+  ): Promise<Compared> {
     let unread = 0;
     const found = await Promise.all(
       batch.map((payment) =>
-        this.compare(payment, mends).catch((error: unknown): readonly Difference[] => {
+        this.compare(payment, repairScope).catch((error: unknown): readonly Difference[] => {
           if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) unread += 1;
           const { reference } = payment.order;
           const what = `could not be compared: ${describe(error)}`;
@@ -80,7 +83,10 @@ export class Reconciliation {
     return { payments: batch.length, unread, differences: found.flat() };
   }
 
-  async compare(payment: ProviderPayment, mends: ReconcileOptions['mends']): Promise<readonly Difference[]> {
+  async compare(
+    payment: ProviderPayment,
+    repairScope: ReconcileOptions['repairScope'],
+  ): Promise<readonly Difference[]> {
     const { reference, buyer } = payment.order;
     const difference = (what: string, mended: boolean, remedy = ''): Difference => ({
       reference,
@@ -90,9 +96,9 @@ export class Reconciliation {
       ...(remedy !== '' && { remedy }),
     });
     const order = await this.#find(reference, buyer);
-    if (order === undefined) return await this.#withoutOrder(payment, mends === 'all', difference);
+    if (order === undefined) return await this.#withoutOrder(payment, repairScope === 'all', difference);
     const news = updatesFor(order, payment);
-    const repairs = news.length > 0 && mends !== 'nothing';
+    const repairs = news.length > 0 && repairScope !== 'nothing';
     if (repairs) await this.payments.updateOrder(order, buyer, payment);
     const odd = discrepancies(order, payment).length === 0 ? [] : await this.#confirmedDiscrepancies(payment);
     return [
