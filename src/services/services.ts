@@ -55,3 +55,30 @@ export interface MetricSample {
 export interface HasMetrics {
   figures(): readonly MetricSample[];
 }
+
+/** A condition that keeps a service from doing its work until an operator or another system resolves it. */
+export interface Fault {
+  /** `railkv status` and `railkv doctor` report this value as the kind of the problem, so it must not change. */
+  readonly kind:
+    | 'fares-rejected'
+    | 'fares-missing'
+    | 'rules-rejected'
+    | 'templates-rejected'
+    | 'provider-unreachable'
+    | 'provider-refuses'
+    | 'queue-unreachable'
+    | 'queue-refuses'
+    | 'mail-failing';
+  /** The fault, its cause and its effect. Every monitoring role can read it, so it contains no secret and no buyer's data. */
+  readonly cause: string;
+  /** The step that the operator should take. */
+  readonly next: string;
+}
+
+export interface HasFaults {
+  /**
+   * Returns the faults that exist at this moment. A fault ends when it is no longer returned. The call does no I/O, so a service
+   * remembers the outcome of its last attempt, and probes a dependency that would otherwise stay unused while the service is idle.
+   */
+  faults(): readonly Fault[];
+}

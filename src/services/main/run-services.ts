@@ -13,6 +13,7 @@ import { ServicesServer, type ServicesServerParts } from '../grpc/services-serve
 import { ServicesMetrics } from '../http/metrics.js';
 import { postedWebhook } from '../http/webhooks.js';
 import type {
+  HasFaults,
   HasMetrics,
   MetricSample,
   NotificationsService,
@@ -35,9 +36,9 @@ export interface ServiceDependencies {
   readonly http: string;
 }
 
-export type Payments = PaymentsService & TakesWebhooks & Partial<HasMetrics> & Worker;
-export type Orders = OrdersService & Partial<HasMetrics>;
-export type Notifications = NotificationsService & Partial<HasMetrics> & Worker;
+export type Payments = PaymentsService & TakesWebhooks & Partial<HasMetrics & HasFaults> & Worker;
+export type Orders = OrdersService & Partial<HasMetrics & HasFaults>;
+export type Notifications = NotificationsService & Partial<HasMetrics & HasFaults> & Worker;
 
 export interface ServiceFactories {
   payments(surroundings: ServiceDependencies): Payments;
