@@ -37,6 +37,7 @@ import type {
   Route,
   RoutesQuery,
   ScrubProgress,
+  ServiceStatus,
 } from './routing/cluster-types.js';
 import type {
   BuyRequest,
@@ -252,6 +253,13 @@ export interface ClusterApi {
    * @throws RailkvError UNREACHABLE if the node does not respond, or INVALID_REQUEST if the cluster has no such node.
    */
   nodeStatus(node: string, options?: CallOptions & { readonly groups?: boolean }): Promise<NodeStatus>;
+
+  /**
+   * Returns the services and the faults of one service process. The call never fails over to another process.
+   * @param address One of `Cluster.services`.
+   * @throws RailkvError UNREACHABLE if the process does not respond.
+   */
+  serviceStatus(address: string, options?: CallOptions): Promise<ServiceStatus>;
 
   /**
    * Makes one node read and verify every row that it stores, and streams the progress.

@@ -206,6 +206,15 @@ export const CALLS = {
   stream: method('/railkv.v1.Calls/Stream', pb.QueryBatch, pb.ReplyBatch, 'bidi'),
 } as const;
 
+/** The status of a service process. Every such process serves it. */
+export const MONITORING = {
+  serviceStatus: method(
+    '/railkv.v1.Monitoring/ServiceStatus',
+    pb.ServiceStatusRequest,
+    pb.ServiceStatusResponse,
+  ),
+} as const;
+
 /** The node-to-node API. It is served only on the peer listener. */
 export const PEER = {
   exchange: method('/railkv.v1.Peer/Exchange', pb.PeerFrame, pb.PeerFrame, 'bidi'),
@@ -239,6 +248,7 @@ export const ORDER_SERVICES = {
   'railkv.v1.Payments': PAYMENTS,
   'railkv.v1.Notifications': NOTIFICATIONS,
   'railkv.v1.Calls': CALLS,
+  'railkv.v1.Monitoring': MONITORING,
 } as const;
 
 const PACKAGE = '/railkv.v1.';

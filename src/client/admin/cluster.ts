@@ -19,9 +19,11 @@ import type {
   Route,
   RoutesQuery,
   ScrubProgress,
+  ServiceStatus,
 } from '../routing/cluster-types.js';
 import type { Placement } from '../routing/placement.js';
 import { changeGroup } from './change-group.js';
+import { serviceStatus } from './service-status.js';
 
 /** The timeout is long because a scan reads a whole replica, which may be large. */
 const SCAN_TIMEOUT_MS = 10 * 60_000;
@@ -73,6 +75,10 @@ export class ClusterCalls implements ClusterApi {
         `node ${node} is no longer at ${address}: node ${status.nodeId} responds there`,
       );
     return status;
+  }
+
+  async serviceStatus(address: string, options: CallOptions = {}): Promise<ServiceStatus> {
+    return await serviceStatus(this.context, address, this.context.readDeadline(options));
   }
 
   async nodeTraffic(node: string, options: CallOptions = {}): Promise<NodeTraffic> {

@@ -42,6 +42,24 @@ export interface Cluster {
   readonly services: readonly string[];
 }
 
+/** The status that a service process reports about itself. */
+export interface ServiceStatus {
+  /** The services that the process runs: any of `orders`, `payments` and `notifications`. */
+  readonly services: readonly string[];
+  /** The faults that exist at this moment. Undefined if the process has an older version, which does not report faults. */
+  readonly faults: readonly ServiceFault[] | undefined;
+}
+
+/** A condition that keeps a service from doing its work. */
+export interface ServiceFault {
+  /** A stable name, such as `provider-unreachable`. */
+  readonly kind: string;
+  /** The fault, its cause and its effect. */
+  readonly cause: string;
+  /** The step that the operator should take. */
+  readonly next: string;
+}
+
 /** One member of a Raft group. */
 export interface Replica {
   /** The id of the replica, which is never reused within its group. */

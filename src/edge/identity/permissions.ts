@@ -11,6 +11,7 @@ import {
   ADMIN,
   CALLS,
   KV,
+  MONITORING,
   NOTIFICATIONS,
   ORDERS,
   OWED,
@@ -126,6 +127,9 @@ const RPC_ROLES = {
   calls: {
     stream: { roles: SALES }, // Each call on the stream is checked against the permissions of its own method.
   },
+  monitoring: {
+    serviceStatus: { roles: WATCHERS },
+  },
 } as const satisfies {
   readonly tickets: Readonly<Record<keyof typeof TICKETS, RpcRow>>;
   readonly kv: Readonly<Record<keyof typeof KV, RpcRow>>;
@@ -136,6 +140,7 @@ const RPC_ROLES = {
   readonly payments: Readonly<Record<keyof typeof PAYMENTS, RpcRow>>;
   readonly notifications: Readonly<Record<keyof typeof NOTIFICATIONS, RpcRow>>;
   readonly calls: Readonly<Record<keyof typeof CALLS, RpcRow>>;
+  readonly monitoring: Readonly<Record<keyof typeof MONITORING, RpcRow>>;
 };
 
 export type CommandKind = Exclude<
@@ -201,6 +206,7 @@ const API = [
   [PAYMENTS, RPC_ROLES.payments],
   [NOTIFICATIONS, RPC_ROLES.notifications],
   [CALLS, RPC_ROLES.calls],
+  [MONITORING, RPC_ROLES.monitoring],
 ] as const;
 
 const BY_PATH: ReadonlyMap<string, RpcRow> = new Map(

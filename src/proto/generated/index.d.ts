@@ -18015,6 +18015,213 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a ServiceStatusRequest.
+         * @deprecated Use railkv.v1.ServiceStatusRequest.$Properties instead.
+         */
+        interface IServiceStatusRequest extends railkv.v1.ServiceStatusRequest.$Properties {
+        }
+
+        /** Represents a ServiceStatusRequest. */
+        class ServiceStatusRequest {
+
+            /**
+             * Constructs a new ServiceStatusRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ServiceStatusRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new ServiceStatusRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceStatusRequest instance
+             */
+            static create(properties: railkv.v1.ServiceStatusRequest.$Shape): railkv.v1.ServiceStatusRequest & railkv.v1.ServiceStatusRequest.$Shape;
+            static create(properties?: railkv.v1.ServiceStatusRequest.$Properties): railkv.v1.ServiceStatusRequest;
+
+            /**
+             * Encodes the specified ServiceStatusRequest message. Does not implicitly {@link railkv.v1.ServiceStatusRequest.verify|verify} messages.
+             * @param message ServiceStatusRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ServiceStatusRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceStatusRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ServiceStatusRequest & railkv.v1.ServiceStatusRequest.$Shape} ServiceStatusRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ServiceStatusRequest & railkv.v1.ServiceStatusRequest.$Shape;
+        }
+
+        namespace ServiceStatusRequest {
+
+            /** Properties of a ServiceStatusRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceStatusRequest. */
+            type $Shape = railkv.v1.ServiceStatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceStatusResponse.
+         * @deprecated Use railkv.v1.ServiceStatusResponse.$Properties instead.
+         */
+        interface IServiceStatusResponse extends railkv.v1.ServiceStatusResponse.$Properties {
+        }
+
+        /** Represents a ServiceStatusResponse. */
+        class ServiceStatusResponse {
+
+            /**
+             * Constructs a new ServiceStatusResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ServiceStatusResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceStatusResponse services. */
+            services: string[];
+
+            /** ServiceStatusResponse faults. */
+            faults: railkv.v1.ServiceFault.$Properties[];
+
+            /**
+             * Creates a new ServiceStatusResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceStatusResponse instance
+             */
+            static create(properties: railkv.v1.ServiceStatusResponse.$Shape): railkv.v1.ServiceStatusResponse & railkv.v1.ServiceStatusResponse.$Shape;
+            static create(properties?: railkv.v1.ServiceStatusResponse.$Properties): railkv.v1.ServiceStatusResponse;
+
+            /**
+             * Encodes the specified ServiceStatusResponse message. Does not implicitly {@link railkv.v1.ServiceStatusResponse.verify|verify} messages.
+             * @param message ServiceStatusResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ServiceStatusResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceStatusResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ServiceStatusResponse & railkv.v1.ServiceStatusResponse.$Shape} ServiceStatusResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ServiceStatusResponse & railkv.v1.ServiceStatusResponse.$Shape;
+        }
+
+        namespace ServiceStatusResponse {
+
+            /** Properties of a ServiceStatusResponse. */
+            interface $Properties {
+
+                /** ServiceStatusResponse services */
+                services?: (string[]|null);
+
+                /** ServiceStatusResponse faults */
+                faults?: (railkv.v1.ServiceFault.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceStatusResponse. */
+            type $Shape = railkv.v1.ServiceStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceFault.
+         * @deprecated Use railkv.v1.ServiceFault.$Properties instead.
+         */
+        interface IServiceFault extends railkv.v1.ServiceFault.$Properties {
+        }
+
+        /** Represents a ServiceFault. */
+        class ServiceFault {
+
+            /**
+             * Constructs a new ServiceFault.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ServiceFault.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceFault kind. */
+            kind: string;
+
+            /** ServiceFault cause. */
+            cause: string;
+
+            /** ServiceFault next. */
+            next: string;
+
+            /**
+             * Creates a new ServiceFault instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceFault instance
+             */
+            static create(properties: railkv.v1.ServiceFault.$Shape): railkv.v1.ServiceFault & railkv.v1.ServiceFault.$Shape;
+            static create(properties?: railkv.v1.ServiceFault.$Properties): railkv.v1.ServiceFault;
+
+            /**
+             * Encodes the specified ServiceFault message. Does not implicitly {@link railkv.v1.ServiceFault.verify|verify} messages.
+             * @param message ServiceFault message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ServiceFault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceFault message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ServiceFault & railkv.v1.ServiceFault.$Shape} ServiceFault
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ServiceFault & railkv.v1.ServiceFault.$Shape;
+        }
+
+        namespace ServiceFault {
+
+            /** Properties of a ServiceFault. */
+            interface $Properties {
+
+                /** ServiceFault kind */
+                kind?: (string|null);
+
+                /** ServiceFault cause */
+                cause?: (string|null);
+
+                /** ServiceFault next */
+                next?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceFault. */
+            type $Shape = railkv.v1.ServiceFault.$Properties;
+        }
+
+        /**
          * Properties of a FaresRequest.
          * @deprecated Use railkv.v1.FaresRequest.$Properties instead.
          */

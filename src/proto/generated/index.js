@@ -45904,6 +45904,501 @@ export const railkv = $root.railkv = (() => {
             return KvScanResponse;
         })();
 
+        v1.ServiceStatusRequest = (function() {
+
+            /**
+             * Properties of a ServiceStatusRequest.
+             * @typedef {Object} railkv.v1.ServiceStatusRequest.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ServiceStatusRequest.
+             * @memberof railkv.v1
+             * @interface IServiceStatusRequest
+             * @augments railkv.v1.ServiceStatusRequest.$Properties
+             * @deprecated Use railkv.v1.ServiceStatusRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ServiceStatusRequest.
+             * @typedef {railkv.v1.ServiceStatusRequest.$Properties} railkv.v1.ServiceStatusRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ServiceStatusRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ServiceStatusRequest.
+             * @constructor
+             * @param {railkv.v1.ServiceStatusRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ServiceStatusRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Creates a new ServiceStatusRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ServiceStatusRequest
+             * @static
+             * @param {railkv.v1.ServiceStatusRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ServiceStatusRequest} ServiceStatusRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ServiceStatusRequest.$Shape): railkv.v1.ServiceStatusRequest & railkv.v1.ServiceStatusRequest.$Shape;
+             *   (properties?: railkv.v1.ServiceStatusRequest.$Properties): railkv.v1.ServiceStatusRequest;
+             * }}
+             */
+            ServiceStatusRequest.create = function(properties) {
+                return new ServiceStatusRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ServiceStatusRequest message. Does not implicitly {@link railkv.v1.ServiceStatusRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ServiceStatusRequest
+             * @static
+             * @param {railkv.v1.ServiceStatusRequest.$Properties} message ServiceStatusRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ServiceStatusRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ServiceStatusRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ServiceStatusRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ServiceStatusRequest & railkv.v1.ServiceStatusRequest.$Shape} ServiceStatusRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ServiceStatusRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ServiceStatusRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ServiceStatusRequest;
+        })();
+
+        v1.ServiceStatusResponse = (function() {
+
+            /**
+             * Properties of a ServiceStatusResponse.
+             * @typedef {Object} railkv.v1.ServiceStatusResponse.$Properties
+             * @property {Array.<string>|null} [services] ServiceStatusResponse services
+             * @property {Array.<railkv.v1.ServiceFault.$Properties>|null} [faults] ServiceStatusResponse faults
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ServiceStatusResponse.
+             * @memberof railkv.v1
+             * @interface IServiceStatusResponse
+             * @augments railkv.v1.ServiceStatusResponse.$Properties
+             * @deprecated Use railkv.v1.ServiceStatusResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ServiceStatusResponse.
+             * @typedef {railkv.v1.ServiceStatusResponse.$Properties} railkv.v1.ServiceStatusResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ServiceStatusResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ServiceStatusResponse.
+             * @constructor
+             * @param {railkv.v1.ServiceStatusResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ServiceStatusResponse = function (properties) {
+                this.services = [];
+                this.faults = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ServiceStatusResponse services.
+             * @member {Array.<string>} services
+             * @memberof railkv.v1.ServiceStatusResponse
+             * @instance
+             */
+            ServiceStatusResponse.prototype.services = $util.emptyArray;
+
+            /**
+             * ServiceStatusResponse faults.
+             * @member {Array.<railkv.v1.ServiceFault.$Properties>} faults
+             * @memberof railkv.v1.ServiceStatusResponse
+             * @instance
+             */
+            ServiceStatusResponse.prototype.faults = $util.emptyArray;
+
+            /**
+             * Creates a new ServiceStatusResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ServiceStatusResponse
+             * @static
+             * @param {railkv.v1.ServiceStatusResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ServiceStatusResponse} ServiceStatusResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ServiceStatusResponse.$Shape): railkv.v1.ServiceStatusResponse & railkv.v1.ServiceStatusResponse.$Shape;
+             *   (properties?: railkv.v1.ServiceStatusResponse.$Properties): railkv.v1.ServiceStatusResponse;
+             * }}
+             */
+            ServiceStatusResponse.create = function(properties) {
+                return new ServiceStatusResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ServiceStatusResponse message. Does not implicitly {@link railkv.v1.ServiceStatusResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ServiceStatusResponse
+             * @static
+             * @param {railkv.v1.ServiceStatusResponse.$Properties} message ServiceStatusResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ServiceStatusResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.services != null && message.services.length)
+                    for (let i = 0; i < message.services.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.services[i]);
+                if (message.faults != null && message.faults.length)
+                    for (let i = 0; i < message.faults.length; ++i)
+                        $root.railkv.v1.ServiceFault.encode(message.faults[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ServiceStatusResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ServiceStatusResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ServiceStatusResponse & railkv.v1.ServiceStatusResponse.$Shape} ServiceStatusResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ServiceStatusResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ServiceStatusResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.services && message.services.length))
+                                message.services = [];
+                            message.services.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.faults && message.faults.length))
+                                message.faults = [];
+                            message.faults.push($root.railkv.v1.ServiceFault.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ServiceStatusResponse;
+        })();
+
+        v1.ServiceFault = (function() {
+
+            /**
+             * Properties of a ServiceFault.
+             * @typedef {Object} railkv.v1.ServiceFault.$Properties
+             * @property {string|null} [kind] ServiceFault kind
+             * @property {string|null} [cause] ServiceFault cause
+             * @property {string|null} [next] ServiceFault next
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ServiceFault.
+             * @memberof railkv.v1
+             * @interface IServiceFault
+             * @augments railkv.v1.ServiceFault.$Properties
+             * @deprecated Use railkv.v1.ServiceFault.$Properties instead.
+             */
+
+            /**
+             * Shape of a ServiceFault.
+             * @typedef {railkv.v1.ServiceFault.$Properties} railkv.v1.ServiceFault.$Shape
+             */
+
+            /**
+             * Constructs a new ServiceFault.
+             * @memberof railkv.v1
+             * @classdesc Represents a ServiceFault.
+             * @constructor
+             * @param {railkv.v1.ServiceFault.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ServiceFault = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ServiceFault kind.
+             * @member {string} kind
+             * @memberof railkv.v1.ServiceFault
+             * @instance
+             */
+            ServiceFault.prototype.kind = "";
+
+            /**
+             * ServiceFault cause.
+             * @member {string} cause
+             * @memberof railkv.v1.ServiceFault
+             * @instance
+             */
+            ServiceFault.prototype.cause = "";
+
+            /**
+             * ServiceFault next.
+             * @member {string} next
+             * @memberof railkv.v1.ServiceFault
+             * @instance
+             */
+            ServiceFault.prototype.next = "";
+
+            /**
+             * Creates a new ServiceFault instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ServiceFault
+             * @static
+             * @param {railkv.v1.ServiceFault.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ServiceFault} ServiceFault instance
+             * @type {{
+             *   (properties: railkv.v1.ServiceFault.$Shape): railkv.v1.ServiceFault & railkv.v1.ServiceFault.$Shape;
+             *   (properties?: railkv.v1.ServiceFault.$Properties): railkv.v1.ServiceFault;
+             * }}
+             */
+            ServiceFault.create = function(properties) {
+                return new ServiceFault(properties);
+            };
+
+            /**
+             * Encodes the specified ServiceFault message. Does not implicitly {@link railkv.v1.ServiceFault.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ServiceFault
+             * @static
+             * @param {railkv.v1.ServiceFault.$Properties} message ServiceFault message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ServiceFault.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.cause);
+                if (message.next != null && message.next !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.next);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ServiceFault message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ServiceFault
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ServiceFault & railkv.v1.ServiceFault.$Shape} ServiceFault
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ServiceFault.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ServiceFault();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.next = value;
+                            else
+                                delete message.next;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ServiceFault;
+        })();
+
         v1.FaresRequest = (function() {
 
             /**

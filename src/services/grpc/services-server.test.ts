@@ -11,8 +11,8 @@ import { Admission } from '../../edge/admission/admission.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import { rpcRow } from '../../edge/identity/permissions.js';
 import { RailkvError } from '../../proto/errors.js';
-import { CALLS, ORDERS, PAYMENTS, PLACEMENT, STREAMED_CALLS } from '../../proto/services.js';
-import type { OrdersService, PaymentsService } from '../services.js';
+import { CALLS, MONITORING, ORDERS, PAYMENTS, PLACEMENT, STREAMED_CALLS } from '../../proto/services.js';
+import type { Fault, OrdersService, PaymentsService } from '../services.js';
 import { type ServedHere, ServicesServer } from './services-server.js';
 
 const LIMITS = {
@@ -51,10 +51,10 @@ const PAYMENTS_ONLY: ServedHere = {
   payments: { begin: async () => ({ url: 'https://bank.test/p1' }) } as unknown as PaymentsService,
 };
 
-async function serve(served: ServedHere) {
+async function serve(served: ServedHere, faults: readonly Fault[] = []) {
   const ended: string[] = [];
   const admission = new Admission({ limits: LIMITS, nowMs: testEnv.clock.monotonicMs, random: () => 0.5 });
-  const parts = { env: testEnv, clusterId: 'c-1', admission, limits: LIMITS };
+  const parts = { env: testEnv, clusterId: 'c-1', admission, limits: LIMITS, faults: () => faults };
   const server = new ServicesServer(
     { ...parts, ended: (path, reason) => ended.push(`${path} ${reason}`) },
     served,
@@ -65,7 +65,11 @@ async function serve(served: ServedHere) {
 }
 
 /** A client whose node lists these services. `sent` has the path of every gRPC call that it made to them. */
-async function clientOf(services: readonly { readonly address: string }[], callersVary = false) {
+async function clientOf(
+  services: readonly { readonly address: string }[],
+  callersVary = false,
+  lacking = '',
+) {
   const grpc = new GrpcTransport();
   const sent: string[] = [];
   const cluster = { clusterId: 'c-1', revision: 1, services: services.map(({ address }) => address) };
@@ -74,6 +78,7 @@ async function clientOf(services: readonly { readonly address: string }[], calle
     unary: async (address, method, ...rest) => {
       if (method.path === PLACEMENT.getCluster.path)
         return method.responseDeserialize(PLACEMENT.getCluster.responseSerialize(cluster));
+      if (method.path === lacking) throw new RailkvError('NOT_IMPLEMENTED', 'unknown method');
       sent.push(method.path);
       return await grpc.unary(address, method, ...rest);
     },
@@ -134,6 +139,24 @@ it('a process that stops answers the calls that it has read from a stream', asyn
   answer?.();
   expect((await placing).price).toBe(7);
   await stopping;
+});
+
+it('a process reports its services, and each fault for as long as it lasts', async () => {
+  const faults: Fault[] = [{ kind: 'fares-rejected', cause: 'fares.csv:2: no fare', next: 'correct it' }];
+  const service = await serve(ORDERS_ONLY, faults);
+  const { cluster } = (await clientOf([service])).railkv;
+  expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['orders'], faults });
+  faults.pop();
+  expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['orders'], faults: [] });
+});
+
+it('the services of a process without the status call are found by probing', async () => {
+  const look = () => Promise.reject(new RailkvError('INVALID_REQUEST', 'not a reference'));
+  const service = await serve({ payments: { look } as unknown as PaymentsService });
+  const { cluster } = (await clientOf([service], false, MONITORING.serviceStatus.path)).railkv;
+  expect(await cluster.serviceStatus(service.address)).toEqual({ services: ['payments'], faults: undefined });
+  await service.server.stop();
+  await expect(cluster.serviceStatus(service.address)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
 });
 
 it('no audited method is streamed, because streams write no audit lines', () => {

@@ -14,8 +14,16 @@ import {
 import { type StreamedMethod, takeCalls } from '../../edge/grpc/call-stream.js';
 import { decodeRequest, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
 import type { Caller } from '../../proto/principal.js';
-import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } from '../../proto/services.js';
-import type { NotificationsService, OrdersService, PaymentsService } from '../services.js';
+import {
+  CALLS,
+  type Method,
+  MONITORING,
+  NOTIFICATIONS,
+  ORDERS,
+  PAYMENTS,
+  STREAMED_CALLS,
+} from '../../proto/services.js';
+import type { Fault, NotificationsService, OrdersService, PaymentsService } from '../services.js';
 
 /** The services that this process runs. An absent service is not served. */
 export interface ServedHere {
@@ -26,6 +34,8 @@ export interface ServedHere {
 
 export interface ServicesServerParts extends CallListenerParts {
   readonly limits: CallListenerLimits & StreamLimits;
+  /** Returns the current faults of the process. */
+  readonly faults: () => readonly Fault[];
 }
 
 /** A handler for each method of a service. */
@@ -42,12 +52,23 @@ export class ServicesServer {
       ...(payments ? ['railkv.v1.Payments'] : []),
       ...(notifications ? ['railkv.v1.Notifications'] : []),
       'railkv.v1.Calls',
+      'railkv.v1.Monitoring',
     ];
     const listener = new CallListener(parts, names, () => this.#streams.sweep());
     this.#listener = listener;
     if (orders) listener.add(ORDERS, this.#ordersHandlers(orders));
     if (payments) listener.add(PAYMENTS, this.#paymentsHandlers(payments));
     if (notifications) listener.add(NOTIFICATIONS, this.#notificationsHandlers(notifications));
+    const services = Object.entries({ orders, payments, notifications }).flatMap(([name, service]) =>
+      service ? [name] : [],
+    );
+    // The class 'settle' is exempt from load shedding, so an overloaded process still reports its status.
+    listener.add(MONITORING, {
+      serviceStatus: this.#serve(MONITORING.serviceStatus, 'settle', async () => ({
+        services,
+        faults: [...parts.faults()],
+      })),
+    });
     const { handlers } = listener;
     const { path } = CALLS.stream;
     this.#streams = new BatchStreams(path, handlers, parts.limits, takeCalls(handlers, path, this.#streamed));

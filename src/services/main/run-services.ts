@@ -13,6 +13,7 @@ import { ServicesServer, type ServicesServerParts } from '../grpc/services-serve
 import { ServicesMetrics } from '../http/metrics.js';
 import { postedWebhook } from '../http/webhooks.js';
 import type {
+  Fault,
   HasFaults,
   HasMetrics,
   MetricSample,
@@ -108,6 +109,8 @@ class ServicesRun {
   readonly #admission: Admission;
   #railkv: RailkvClient | undefined;
   #made: Made = { orders: undefined, payments: undefined, notifications: undefined };
+  /** The services that report faults, including a payment service that only the local order service uses. */
+  #reporting: readonly (Partial<HasFaults> | undefined)[] = [];
   #listener: ServicesServer | undefined;
   #working: readonly Worker[] = [];
   /** A subscription that registers this process with the nodes, which direct buyers to it for as long as it is open. */
@@ -162,6 +165,7 @@ class ServicesRun {
         ended: (path, reason, elapsedMs) => this.#metrics.callEnded(path, reason, elapsedMs),
         audit: (line) => env.log.info({ ...line }, 'administrative action'),
         security: options.security,
+        faults: () => this.#faults(),
       },
       this.#made,
     );
@@ -190,11 +194,10 @@ class ServicesRun {
     const { only } = this.options;
     const { makers } = this;
     const payments = only.has('payments') || only.has('orders') ? makers.payments(surroundings) : undefined;
-    return {
-      payments: only.has('payments') ? payments : undefined,
-      orders: only.has('orders') && payments ? makers.orders(surroundings, payments) : undefined,
-      notifications: only.has('notifications') ? await makers.notifications(surroundings) : undefined,
-    };
+    const orders = only.has('orders') && payments ? makers.orders(surroundings, payments) : undefined;
+    const notifications = only.has('notifications') ? await makers.notifications(surroundings) : undefined;
+    this.#reporting = [orders, payments, notifications];
+    return { orders, payments: only.has('payments') ? payments : undefined, notifications };
   }
 
   stop(): Promise<void> {
@@ -212,6 +215,10 @@ class ServicesRun {
     await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop())]);
     await this.#railkv?.close();
     await this.#http.close();
+  }
+
+  #faults(): Fault[] {
+    return this.#reporting.flatMap((each) => each?.faults?.() ?? []);
   }
 
   #figures(): MetricSample[] {

@@ -1,0 +1,58 @@
+/** Asks one service process which services it runs and which faults it has. */
+import { RailkvError } from '../../proto/errors.js';
+import { type Method, MONITORING, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../proto/services.js';
+import type { ClientContext } from '../context.js';
+import type { Deadline } from '../retry/deadline.js';
+import type { ServiceStatus } from '../routing/cluster-types.js';
+
+/**
+ * A process of an older version lacks the status call. Its services are found by sending each a request that reads nothing and
+ * changes nothing, because only a service that the process does not run responds with NOT_IMPLEMENTED.
+ */
+export async function serviceStatus(
+  { transport, metadata }: ClientContext,
+  address: string,
+  deadline: Deadline,
+): Promise<ServiceStatus> {
+  try {
+    const { services, faults } = await transport.unary(
+      address,
+      MONITORING.serviceStatus,
+      {},
+      deadline.attempt(metadata),
+    );
+    return {
+      services,
+      faults: faults.map(({ kind, cause, next }) => ({
+        kind: kind ?? '',
+        cause: cause ?? '',
+        next: next ?? '',
+      })),
+    };
+  } catch (error) {
+    if (!(error instanceof RailkvError) || error.reason !== 'NOT_IMPLEMENTED') throw error;
+  }
+  const probe = async <Q, DQ extends Q, R, DR extends R>(
+    name: string,
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+  ): Promise<string[]> => {
+    try {
+      await transport.unary(address, method, request, deadline.attempt(metadata));
+    } catch (error) {
+      if (!(error instanceof RailkvError) || NO_RESPONSE.has(error.reason)) throw error;
+      if (error.reason === 'NOT_IMPLEMENTED') return [];
+    }
+    return [name];
+  };
+  const found = await Promise.all([
+    probe('orders', ORDERS.fares, {}),
+    probe('payments', PAYMENTS.look, { reference: NO_ORDER }),
+    probe('notifications', NOTIFICATIONS.listMessages, { reference: NO_ORDER }),
+  ]);
+  return { services: found.flat(), faults: undefined };
+}
+
+/** A malformed order reference, which a service rejects without any further work. */
+const NO_ORDER = '-';
+const NO_RESPONSE: ReadonlySet<string> = new Set(['UNREACHABLE', 'DEADLINE_EXCEEDED']);
