@@ -13,11 +13,12 @@ const ARROWS = {
   shard: ['raft', 'store', 'env', 'proto'],
   client: ['env', 'proto'],
   server: ['raft', 'store', 'shard', 'edge', 'text', 'env', 'proto'],
-  services: ['client', 'edge', 'text', 'env', 'proto'],
+  services: ['fares', 'client', 'edge', 'text', 'env', 'proto'],
   timetable: ['client', 'text', 'env', 'proto'],
+  fares: ['timetable', 'client', 'text', 'env', 'proto'],
   health: ['client', 'text', 'env', 'proto'],
   'local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
-  cli: ['local-cluster', 'health', 'timetable', 'client', 'text', 'env', 'proto'],
+  cli: ['local-cluster', 'health', 'fares', 'timetable', 'client', 'text', 'env', 'proto'],
 };
 
 const forbidden = (folder) =>
