@@ -28,6 +28,8 @@ const PROTOCOL_MAX = 2;
  * - 9: payment and notification commands, and the flag that makes orders record their change history.
  * - 10: no event rows are written, plain keys are stored in a key tree, entries migrate the hash buckets to that tree, and a
  *   group can be split at a plain key.
+ * - 11: an order stores its refund terms, a hold cannot be confirmed or begin a payment after departure, and refunded orders are
+ *   kept for 180 days.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -39,8 +41,9 @@ export const SHARED_ROWS_ENTRY_FORMAT = 7;
 export const COLUMNS_ENTRY_FORMAT = 8;
 export const LEDGER_ENTRY_FORMAT = 9;
 export const KEY_RANGES_ENTRY_FORMAT = 10;
+export const TERMS_ENTRY_FORMAT = 11;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 10;
+export const ENTRY_FORMAT_MAX = 11;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -67,13 +70,15 @@ export const STATE_FORMAT = 1;
  * - 3: rows shared by several orders.
  * - 4: orders with a price or with pending notifications.
  * - 5: plain keys in a key tree.
+ * - 6: orders with refund terms.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
 export const SHARED_ROWS_DIRECTORY_FORMAT = 3;
 export const LEDGER_DIRECTORY_FORMAT = 4;
 export const KEY_TREE_DIRECTORY_FORMAT = 5;
-export const DIRECTORY_FORMAT = 5;
+export const TERMS_DIRECTORY_FORMAT = 6;
+export const DIRECTORY_FORMAT = 6;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -86,8 +91,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 3: orders may share rows, which older versions would not recognise as orders.
  * - 4: orders may have a price and pending refunds, which older versions would lose.
  * - 5: plain keys may be stored in key trees, and in several groups.
+ * - 6: orders may have refund terms, which older versions would lose.
  */
-export const MANIFEST_FORMAT = 5;
+export const MANIFEST_FORMAT = 6;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 
@@ -116,6 +122,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 9, placement: 4 },
   { entry: 9, placement: 5 },
   { entry: 10, placement: 5 },
+  { entry: 11, placement: 5 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -134,6 +141,7 @@ export const LEVEL_OF = {
   ledger: 12,
   sales: 13,
   keyRanges: 14,
+  refundTerms: 15,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -22,7 +22,7 @@ import {
   testEnv,
   value,
 } from './testing/world.js';
-import { groupBucket, ordersRow, ROW_LEDGER } from './tickets/buckets.js';
+import { groupBucket, ordersRow, ROW_LEDGER, ROW_TERMS } from './tickets/buckets.js';
 
 describe('the identity of a directory', () => {
   test('each start raises the incarnation, durably', async () => {
@@ -100,21 +100,27 @@ describe('the identity of a directory', () => {
     expect((await NodeStore.identityOf(other)).format).toBe(3);
   });
 
-  test('the directory format is raised before an order has a price, because an older binary would lose its payment', async () => {
-    const disk = await newDisk();
-    const store = await openNode(disk);
-    const state = await newGroup(store, metaOf(2, 'jinghu'));
-    await append(store, 2, entries(2, 9, 1), hard(1, 1, 9));
-    const bucket = groupBucket(2);
-    await state.load(bucket);
-    state.put(bucket, ROW_LEDGER, value('orders have a price'));
-    await state.checkpoint({ index: 5, term: 1 }, {});
-    expect((await NodeStore.identityOf(disk)).format).toBe(4);
+  test.each([
+    ['a price', ROW_LEDGER, 4],
+    ['refund terms', ROW_TERMS, 6],
+  ])(
+    'the directory format is raised before an order has %s, which an older binary would lose',
+    async (_, row, format) => {
+      const disk = await newDisk();
+      const store = await openNode(disk);
+      const state = await newGroup(store, metaOf(2, 'jinghu'));
+      await append(store, 2, entries(2, 9, 1), hard(1, 1, 9));
+      const bucket = groupBucket(2);
+      await state.load(bucket);
+      state.put(bucket, row, new Uint8Array());
+      await state.checkpoint({ index: 5, term: 1 }, {});
+      expect((await NodeStore.identityOf(disk)).format).toBe(format);
 
-    const other = await newDisk();
-    await (await openNode(other)).stageSnapshot(2, 1, stream(await collect(state)));
-    expect((await NodeStore.identityOf(other)).format).toBe(4);
-  });
+      const other = await newDisk();
+      await (await openNode(other)).stageSnapshot(2, 1, stream(await collect(state)));
+      expect((await NodeStore.identityOf(other)).format).toBe(format);
+    },
+  );
 
   test('a transient read error ends the process or the start, and marks no replica as damaged', async () => {
     const disk = await newDisk();

@@ -14344,6 +14344,9 @@ export namespace railkv {
             /** Purchase currency. */
             currency: string;
 
+            /** Purchase refundTerms. */
+            refundTerms: Uint8Array;
+
             /**
              * Creates a new Purchase instance using the specified properties.
              * @param [properties] Properties to set
@@ -14406,12 +14409,104 @@ export namespace railkv {
                 /** Purchase currency */
                 currency?: (string|null);
 
+                /** Purchase refundTerms */
+                refundTerms?: (Uint8Array|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Purchase. */
             type $Shape = railkv.v1.Purchase.$Properties;
+        }
+
+        /**
+         * Properties of a RefundTerms.
+         * @deprecated Use railkv.v1.RefundTerms.$Properties instead.
+         */
+        interface IRefundTerms extends railkv.v1.RefundTerms.$Properties {
+        }
+
+        /** Represents a RefundTerms. */
+        class RefundTerms {
+
+            /**
+             * Constructs a new RefundTerms.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RefundTerms.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RefundTerms beforeS. */
+            beforeS: number[];
+
+            /** RefundTerms feePpm. */
+            feePpm: number[];
+
+            /** RefundTerms freeAfterPayingS. */
+            freeAfterPayingS: number;
+
+            /** RefundTerms freeBeforeS. */
+            freeBeforeS: number;
+
+            /** RefundTerms freePerDay. */
+            freePerDay: number;
+
+            /**
+             * Creates a new RefundTerms instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RefundTerms instance
+             */
+            static create(properties: railkv.v1.RefundTerms.$Shape): railkv.v1.RefundTerms & railkv.v1.RefundTerms.$Shape;
+            static create(properties?: railkv.v1.RefundTerms.$Properties): railkv.v1.RefundTerms;
+
+            /**
+             * Encodes the specified RefundTerms message. Does not implicitly {@link railkv.v1.RefundTerms.verify|verify} messages.
+             * @param message RefundTerms message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RefundTerms.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RefundTerms message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RefundTerms & railkv.v1.RefundTerms.$Shape} RefundTerms
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RefundTerms & railkv.v1.RefundTerms.$Shape;
+        }
+
+        namespace RefundTerms {
+
+            /** Properties of a RefundTerms. */
+            interface $Properties {
+
+                /** RefundTerms beforeS */
+                beforeS?: (number[]|null);
+
+                /** RefundTerms feePpm */
+                feePpm?: (number[]|null);
+
+                /** RefundTerms freeAfterPayingS */
+                freeAfterPayingS?: (number|null);
+
+                /** RefundTerms freeBeforeS */
+                freeBeforeS?: (number|null);
+
+                /** RefundTerms freePerDay */
+                freePerDay?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RefundTerms. */
+            type $Shape = railkv.v1.RefundTerms.$Properties;
         }
 
         /**
@@ -15960,6 +16055,9 @@ export namespace railkv {
             /** Money kept. */
             kept: number;
 
+            /** Money refundTerms. */
+            refundTerms: Uint8Array;
+
             /**
              * Creates a new Money instance using the specified properties.
              * @param [properties] Properties to set
@@ -16012,6 +16110,9 @@ export namespace railkv {
 
                 /** Money kept */
                 kept?: (number|null);
+
+                /** Money refundTerms */
+                refundTerms?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21705,6 +21806,9 @@ export namespace railkv {
             /** MoneyRow debts. */
             debts: railkv.v1.DebtRow.$Properties[];
 
+            /** MoneyRow refundTerms. */
+            refundTerms: Uint8Array;
+
             /**
              * Creates a new MoneyRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -21760,6 +21864,9 @@ export namespace railkv {
 
                 /** MoneyRow debts */
                 debts?: (railkv.v1.DebtRow.$Properties[]|null);
+
+                /** MoneyRow refundTerms */
+                refundTerms?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -36355,6 +36355,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [holdMs] Purchase holdMs
              * @property {Array.<number>|null} [fares] Purchase fares
              * @property {string|null} [currency] Purchase currency
+             * @property {Uint8Array|null} [refundTerms] Purchase refundTerms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -36469,6 +36470,14 @@ export const railkv = $root.railkv = (() => {
             Purchase.prototype.currency = "";
 
             /**
+             * Purchase refundTerms.
+             * @member {Uint8Array} refundTerms
+             * @memberof railkv.v1.Purchase
+             * @instance
+             */
+            Purchase.prototype.refundTerms = $util.newBuffer([]);
+
+            /**
              * Creates a new Purchase instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Purchase
@@ -36521,6 +36530,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).uint64s(message.fares);
                 if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.currency);
+                if (message.refundTerms != null && message.refundTerms.length)
+                    writer.uint32(/* id 11, wireType 2 =*/90).bytes(message.refundTerms);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36656,6 +36667,15 @@ export const railkv = $root.railkv = (() => {
                                 delete message.currency;
                             continue;
                         }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refundTerms = value;
+                            else
+                                delete message.refundTerms;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -36674,6 +36694,250 @@ export const railkv = $root.railkv = (() => {
             };
 
             return Purchase;
+        })();
+
+        v1.RefundTerms = (function() {
+
+            /**
+             * Properties of a RefundTerms.
+             * @typedef {Object} railkv.v1.RefundTerms.$Properties
+             * @property {Array.<number>|null} [beforeS] RefundTerms beforeS
+             * @property {Array.<number>|null} [feePpm] RefundTerms feePpm
+             * @property {number|null} [freeAfterPayingS] RefundTerms freeAfterPayingS
+             * @property {number|null} [freeBeforeS] RefundTerms freeBeforeS
+             * @property {number|null} [freePerDay] RefundTerms freePerDay
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RefundTerms.
+             * @memberof railkv.v1
+             * @interface IRefundTerms
+             * @augments railkv.v1.RefundTerms.$Properties
+             * @deprecated Use railkv.v1.RefundTerms.$Properties instead.
+             */
+
+            /**
+             * Shape of a RefundTerms.
+             * @typedef {railkv.v1.RefundTerms.$Properties} railkv.v1.RefundTerms.$Shape
+             */
+
+            /**
+             * Constructs a new RefundTerms.
+             * @memberof railkv.v1
+             * @classdesc Represents a RefundTerms.
+             * @constructor
+             * @param {railkv.v1.RefundTerms.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RefundTerms = function (properties) {
+                this.beforeS = [];
+                this.feePpm = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RefundTerms beforeS.
+             * @member {Array.<number>} beforeS
+             * @memberof railkv.v1.RefundTerms
+             * @instance
+             */
+            RefundTerms.prototype.beforeS = $util.emptyArray;
+
+            /**
+             * RefundTerms feePpm.
+             * @member {Array.<number>} feePpm
+             * @memberof railkv.v1.RefundTerms
+             * @instance
+             */
+            RefundTerms.prototype.feePpm = $util.emptyArray;
+
+            /**
+             * RefundTerms freeAfterPayingS.
+             * @member {number} freeAfterPayingS
+             * @memberof railkv.v1.RefundTerms
+             * @instance
+             */
+            RefundTerms.prototype.freeAfterPayingS = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RefundTerms freeBeforeS.
+             * @member {number} freeBeforeS
+             * @memberof railkv.v1.RefundTerms
+             * @instance
+             */
+            RefundTerms.prototype.freeBeforeS = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RefundTerms freePerDay.
+             * @member {number} freePerDay
+             * @memberof railkv.v1.RefundTerms
+             * @instance
+             */
+            RefundTerms.prototype.freePerDay = 0;
+
+            /**
+             * Creates a new RefundTerms instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RefundTerms
+             * @static
+             * @param {railkv.v1.RefundTerms.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RefundTerms} RefundTerms instance
+             * @type {{
+             *   (properties: railkv.v1.RefundTerms.$Shape): railkv.v1.RefundTerms & railkv.v1.RefundTerms.$Shape;
+             *   (properties?: railkv.v1.RefundTerms.$Properties): railkv.v1.RefundTerms;
+             * }}
+             */
+            RefundTerms.create = function(properties) {
+                return new RefundTerms(properties);
+            };
+
+            /**
+             * Encodes the specified RefundTerms message. Does not implicitly {@link railkv.v1.RefundTerms.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RefundTerms
+             * @static
+             * @param {railkv.v1.RefundTerms.$Properties} message RefundTerms message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RefundTerms.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.beforeS != null && message.beforeS.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint64s(message.beforeS);
+                if (message.feePpm != null && message.feePpm.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).uint32s(message.feePpm);
+                if (message.freeAfterPayingS != null && (typeof message.freeAfterPayingS === "object" ? message.freeAfterPayingS.low || message.freeAfterPayingS.high : message.freeAfterPayingS !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.freeAfterPayingS);
+                if (message.freeBeforeS != null && (typeof message.freeBeforeS === "object" ? message.freeBeforeS.low || message.freeBeforeS.high : message.freeBeforeS !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.freeBeforeS);
+                if (message.freePerDay != null && message.freePerDay !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.freePerDay);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RefundTerms message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RefundTerms
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RefundTerms & railkv.v1.RefundTerms.$Shape} RefundTerms
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RefundTerms.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RefundTerms();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.beforeS && message.beforeS.length))
+                                    message.beforeS = [];
+                                reader.uint64s(message.beforeS);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.beforeS && message.beforeS.length))
+                                message.beforeS = [];
+                            message.beforeS.push(reader.uint64());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.feePpm && message.feePpm.length))
+                                    message.feePpm = [];
+                                reader.uint32s(message.feePpm);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.feePpm && message.feePpm.length))
+                                message.feePpm = [];
+                            message.feePpm.push(reader.uint32());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.freeAfterPayingS = value;
+                            else
+                                delete message.freeAfterPayingS;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.freeBeforeS = value;
+                            else
+                                delete message.freeBeforeS;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.freePerDay = value;
+                            else
+                                delete message.freePerDay;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RefundTerms;
         })();
 
         v1.OrderRef = (function() {
@@ -40533,6 +40797,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [paid] Money paid
              * @property {Array.<railkv.v1.Debt.$Properties>|null} [debts] Money debts
              * @property {number|null} [kept] Money kept
+             * @property {Uint8Array|null} [refundTerms] Money refundTerms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -40623,6 +40888,14 @@ export const railkv = $root.railkv = (() => {
             Money.prototype.kept = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Money refundTerms.
+             * @member {Uint8Array} refundTerms
+             * @memberof railkv.v1.Money
+             * @instance
+             */
+            Money.prototype.refundTerms = $util.newBuffer([]);
+
+            /**
              * Creates a new Money instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Money
@@ -40669,6 +40942,8 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Debt.encode(message.debts[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.kept != null && (typeof message.kept === "object" ? message.kept.low || message.kept.high : message.kept !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.kept);
+                if (message.refundTerms != null && message.refundTerms.length)
+                    writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.refundTerms);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40778,6 +41053,15 @@ export const railkv = $root.railkv = (() => {
                                 message.kept = value;
                             else
                                 delete message.kept;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refundTerms = value;
+                            else
+                                delete message.refundTerms;
                             continue;
                         }
                     }
@@ -55094,6 +55378,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [paid] MoneyRow paid
              * @property {number|null} [kept] MoneyRow kept
              * @property {Array.<railkv.v1.DebtRow.$Properties>|null} [debts] MoneyRow debts
+             * @property {Uint8Array|null} [refundTerms] MoneyRow refundTerms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -55192,6 +55477,14 @@ export const railkv = $root.railkv = (() => {
             MoneyRow.prototype.debts = $util.emptyArray;
 
             /**
+             * MoneyRow refundTerms.
+             * @member {Uint8Array} refundTerms
+             * @memberof railkv.v1.MoneyRow
+             * @instance
+             */
+            MoneyRow.prototype.refundTerms = $util.newBuffer([]);
+
+            /**
              * Creates a new MoneyRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.MoneyRow
@@ -55240,6 +55533,8 @@ export const railkv = $root.railkv = (() => {
                 if (message.debts != null && message.debts.length)
                     for (let i = 0; i < message.debts.length; ++i)
                         $root.railkv.v1.DebtRow.encode(message.debts[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                if (message.refundTerms != null && message.refundTerms.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.refundTerms);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55358,6 +55653,15 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.debts && message.debts.length))
                                 message.debts = [];
                             message.debts.push($root.railkv.v1.DebtRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refundTerms = value;
+                            else
+                                delete message.refundTerms;
                             continue;
                         }
                     }

@@ -207,6 +207,9 @@ function isGroupRow(key: Uint8Array, kind: number): boolean {
 /** Whether the key is that of the row that marks a group as having orders with a price or notifications. */
 export const isLedgerRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6d);
 
+/** Whether the key is that of the row that marks a group as having orders that may store their refund terms. */
+export const isTermsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x74);
+
 /** Whether the key is that of the row that marks a group as keeping its plain keys in a key tree. */
 export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
 

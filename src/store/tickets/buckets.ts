@@ -96,6 +96,8 @@ export const plainBucket = (key: string): BucketId => plainBucketOf(plainBucketN
 
 export const ROW_CLOCK: RowKey = 'c';
 export const ROW_LEDGER: RowKey = 'm';
+/** An empty row that exists once `TicketState.usesTerms` is set. */
+export const ROW_TERMS: RowKey = 't';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 

@@ -21,8 +21,13 @@ export const NOT_AFTER_AHEAD_MS_MAX = 15 * 60_000;
 export const HOLD_MS_MAX = 24 * 3_600_000;
 /** How long an ended order without refunds or pending tasks can still be looked up. */
 export const ENDED_ORDER_KEPT_MS = 24 * 3_600_000;
-/** How long an ended order with a refund is kept, because the refund may still bounce and have to be sent again. */
-export const REFUNDED_ORDER_KEPT_MS = 30 * 24 * 3_600_000;
+/**
+ * How long an ended order with a refund is kept. The provider can report a refund as failed 30 days after it was issued, and a buyer
+ * can dispute a card payment for months.
+ */
+export const REFUNDED_ORDER_KEPT_MS = 180 * 24 * 3_600_000;
+/** The value of `REFUNDED_ORDER_KEPT_MS` in a group that has not applied an entry of format 11. */
+export const OLD_REFUNDED_ORDER_KEPT_MS = 30 * 24 * 3_600_000;
 /** How long an ended order with an undelivered notification or a failed refund is kept, so that an operator can deal with it. */
 export const GIVEN_UP_KEPT_MS = 180 * 24 * 3_600_000;
 /** How long a hold is extended past its deadline while its open payment is being closed. */
@@ -31,6 +36,7 @@ export const CLOSING_MS = 10 * 60_000;
 // --- payments and notifications (format) ---
 export const AMOUNT_MAX = 10 ** 12;
 export const PAYMENT_LENGTH_MAX = 128;
+export const REFUND_TERMS_BYTES_MAX = 1_024;
 /** A longer failure message from a payment provider or a notification receiver is truncated. */
 export const FAILURE_LENGTH_MAX = 200;
 /** The most refund records of one order. Only payments made by mistake can reach this limit. */

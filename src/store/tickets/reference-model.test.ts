@@ -49,7 +49,8 @@ function compare(replica: Replica, reference: ReferenceModel): void {
     });
     expect(read?.tickets?.map(({ state }) => state)).toEqual(order.tickets.map(({ state }) => state));
     const { money } = order;
-    if (money.fares.length > 0) expect(read?.money).toMatchObject({ state: money.state, kept: money.kept });
+    if (money.fares.length > 0)
+      expect(read?.money).toMatchObject({ state: money.state, kept: money.kept, refundTerms: money.terms });
     const debts = (read?.money?.debts ?? []).map(({ amount }) => amount ?? 0);
     expect(debts.reduce((all, each) => all + each, 0)).toBe(owedBack(order));
   }

@@ -15,6 +15,7 @@ import {
   LEDGER_ENTRY_FORMAT,
   OUTCOME_ENTRY_FORMAT,
   SHARED_ROWS_ENTRY_FORMAT,
+  TERMS_ENTRY_FORMAT,
   TIME_ENTRY_FORMAT,
 } from '../../proto/versions.js';
 import type { GroupId, LogIndex } from '../../raft/ids.js';
@@ -112,6 +113,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     // An entry that only migrates or splits does not say whether buyers are notified.
     if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
       state.setRecordsHistory(entry.notes);
+    if (entry.format >= TERMS_ENTRY_FORMAT) state.useTerms();
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
@@ -121,6 +123,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       events,
       keepsOutcomes,
       sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
+      refusesDepartedHolds: entry.format >= TERMS_ENTRY_FORMAT,
       needsAnswers: context.needsAnswers ?? true,
     };
     if (!ahead) expireDue(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
@@ -207,6 +210,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       return undefined;
     if (inventory.remaining(from, to) >= (wanted.passengers?.length ?? 0)) return undefined;
     if (run.plan === undefined || !mayTravel(run.plan.stops, from, to)) return undefined;
+    if (Math.max(nowMs, this.state.timeMs) >= run.plan.departureMs(from)) return undefined; // the log answers DEPARTED
     if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead
     if (this.state.runs.open(bucket, 'orders') === undefined) return undefined;
     const requestId = command.requestId ?? '';

@@ -25,6 +25,7 @@ import {
   ROW_CLOCK,
   ROW_KEYS,
   ROW_LEDGER,
+  ROW_TERMS,
 } from './buckets.js';
 import { decodeOrFail } from './damage.js';
 import { type EntryEvents, EventRows } from './entry-events.js';
@@ -84,6 +85,11 @@ export class TicketState {
   forgottenMs = 0;
   /** Whether orders record their changes so that buyers can be notified. */
   notes = false;
+  /**
+   * Whether the group has had both ledger data and an entry of `TERMS_ENTRY_FORMAT`. Its orders may then have refund terms, and refunded
+   * orders are kept longer. It is stored because the entries that only expire holds always have the first format.
+   */
+  usesTerms = false;
   #rangeStart = '';
   #rangeEnd = '';
   range: GroupRange;
@@ -93,6 +99,7 @@ export class TicketState {
   /** Whether the group has ever used prices or notifications, which older versions cannot read. */
   #hasLedger = false;
   #ledgerDirty = false;
+  #termsDirty = false;
   /** Lines with runs, and the bucket of each. */
   readonly #lineNames = new Map<string, BucketId>();
   readonly #dirtyLineNames = new Set<string>();
@@ -158,6 +165,7 @@ export class TicketState {
     const end = toLatin1(child.end);
     const rows = new Map<RowKey, Uint8Array>([[ROW_CLOCK, this.#clockRow(0)]]);
     if (this.#hasLedger) rows.set(ROW_LEDGER, this.#ledgerRow());
+    if (this.usesTerms) rows.set(ROW_TERMS, new Uint8Array());
     const keysRow = this.keys.encodeRow();
     if (keysRow !== undefined) rows.set(ROW_KEYS, keysRow);
     const keys = child.start[0] === SPACE_PLAIN ? this.keys.cut(cut) : undefined;
@@ -208,6 +216,8 @@ export class TicketState {
       } else if (key === ROW_LEDGER) {
         this.notes = pb.GroupLedgerRow.decode(value).notes;
         this.#hasLedger = true;
+      } else if (key === ROW_TERMS) {
+        this.usesTerms = true;
       } else {
         const line = pb.GroupLineRow.decode(value).line ?? '';
         this.#lineNames.set(line, lineBucket(line));
@@ -333,6 +343,13 @@ export class TicketState {
     this.#ledgerDirty = true;
   }
 
+  /** Sets `usesTerms` if the group has ledger data. Call it for each entry of `TERMS_ENTRY_FORMAT`, and before an order gets terms. */
+  useTerms(): void {
+    if (this.usesTerms || !this.#hasLedger) return;
+    this.usesTerms = true;
+    this.#termsDirty = true;
+  }
+
   /**
    * Moves the group's time backwards. Holds that have expired stay expired. Every run with holds is marked as due, so that
    * `expireDue` visits it and restarts the holds that now lie in the future with their original duration.
@@ -410,6 +427,8 @@ export class TicketState {
     this.#dirtyLineNames.clear();
     if (this.#ledgerDirty) this.store.put(bucket, ROW_LEDGER, this.#ledgerRow());
     this.#ledgerDirty = false;
+    if (this.#termsDirty) this.store.put(bucket, ROW_TERMS, new Uint8Array());
+    this.#termsDirty = false;
     const keysRow = this.keys.takeChangedRow();
     if (keysRow !== undefined) this.store.put(bucket, ROW_KEYS, keysRow);
     if (!this.#clockDirty) return;

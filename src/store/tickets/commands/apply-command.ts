@@ -64,7 +64,17 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     return { requestId, position, ...refuseForgotten(at.state.forgottenMs) };
 
   const { caller } = decoded;
-  const { state, nowMs, group, index, events, keepsOutcomes, sharesRows, needsAnswers } = at;
+  const {
+    state,
+    nowMs,
+    group,
+    index,
+    events,
+    keepsOutcomes,
+    sharesRows,
+    refusesDepartedHolds,
+    needsAnswers,
+  } = at;
   // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
     state,
@@ -74,6 +84,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     events,
     keepsOutcomes,
     sharesRows,
+    refusesDepartedHolds,
     needsAnswers,
     caller,
     requestId,

@@ -8,6 +8,7 @@ import {
   LEDGER_ENTRY_FORMAT,
   LONG_RUNS_ENTRY_FORMAT,
   STOP_RULES_ENTRY_FORMAT,
+  TERMS_ENTRY_FORMAT,
   TIME_ENTRY_FORMAT,
 } from '../../../proto/versions.js';
 import { runBucket } from '../buckets.js';
@@ -26,14 +27,16 @@ export interface Sender {
 
 export class CommandEntry {
   readonly #commands: pb.EnvelopedCommand.$Properties[] = [];
-  readonly #purchases = new PurchaseColumns();
+  readonly #purchases: PurchaseColumns;
   /** The last caller that passed validation. It is cached because a caller's purchases usually arrive together. */
   #validCaller = '';
 
   constructor(
     private readonly format: number,
     private readonly rangeVersion: number,
-  ) {}
+  ) {
+    this.#purchases = new PurchaseColumns(format);
+  }
 
   /**
    * @param bytes the encoded command as it was received
@@ -143,6 +146,7 @@ function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): 
     command = pb.Command.decode(bytes);
     if (command.publish && format < STOP_RULES_ENTRY_FORMAT) dropStopRules(command.publish);
     if (format < LEDGER_ENTRY_FORMAT) dropLedger(command);
+    if (command.purchase && format < TERMS_ENTRY_FORMAT) command.purchase.refundTerms = null;
     if (format < LONG_RUNS_ENTRY_FORMAT && isOfLongRun(command)) command = undefined;
     else if (!CALLER.test(caller) || commandProblem(command) !== undefined) command = undefined;
   } catch {

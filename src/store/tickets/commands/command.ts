@@ -19,7 +19,7 @@ import {
 } from '../limits.js';
 import type { CommandHash } from '../requests/command-hash.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
-import { priceProblem, reportProblem } from './ledger-rules.js';
+import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-rules.js';
 import { planProblem } from './plan-rules.js';
 
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
@@ -165,7 +165,10 @@ export function decodeCommand(bytes: Uint8Array): pb.Command.$Properties {
 
 /** @throws RailkvError INVALID_REQUEST, the field in its metadata */
 export function validateCommand(command: pb.Command.$Properties): void {
-  const problem = commandProblem(command) ?? byteOrderMarkProblem(commandRun(command));
+  const problem =
+    commandProblem(command) ??
+    byteOrderMarkProblem(commandRun(command)) ??
+    undecodableTermsProblem(command.purchase?.refundTerms);
   if (problem !== undefined) throw invalid(problem);
 }
 

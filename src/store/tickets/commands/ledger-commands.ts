@@ -8,7 +8,7 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { reportOf } from '../../../proto/order-reports.js';
 import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from '../limits.js';
-import { BACK, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from '../orders/money.js';
+import { BACK, DUE, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from '../orders/money.js';
 import { orderState } from '../orders/order.js';
 import { CHANGES, recordDelivery } from '../orders/order-history.js';
 import { type OrderEvent, transitionFor } from '../orders/order-states.js';
@@ -16,7 +16,7 @@ import { type Result, refuse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
-import { findOrder, isRecord, show } from './order-commands.js';
+import { findOrder, isDepartedHold, isRecord, show } from './order-commands.js';
 import { applyStep, changed } from './order-steps.js';
 
 export function report(at: Applying, caller: string, run: Run, command: pb.Command.$Properties): Result {
@@ -52,9 +52,11 @@ function follow(at: Applying, run: Run, record: OrderRecord, on: OrderEvent, amo
 
 /** An order has only one payment. An attempt to open another changes nothing, and the returned order names the first. */
 function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string): Result | undefined {
+  const { order } = record.outcome;
+  if (order.money?.state === DUE && isDepartedHold(at, run, order)) return refuse('DEPARTED');
   const done = follow(at, run, record, 'OpenPayment');
   if (typeof done === 'object') return done;
-  if (done) (record.outcome.order.money ?? fail('a payment of an order without a price')).payment = payment;
+  if (done) (order.money ?? fail('a payment of an order without a price')).payment = payment;
   return undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Validates the payment and notification fields of commands, and removes them for entry formats that predate them. */
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { reportOf } from '../../../proto/order-reports.js';
-import { AMOUNT_MAX, PAYMENT_LENGTH_MAX } from '../limits.js';
+import { AMOUNT_MAX, PAYMENT_LENGTH_MAX, REFUND_TERMS_BYTES_MAX } from '../limits.js';
 import { countProblem, type Problem } from './field-rules.js';
 
 const CURRENCY = /^[A-Z]{3}$/;
@@ -27,10 +27,15 @@ const currencyProblem = (currency: string | null | undefined): Problem | undefin
     ? undefined
     : { field: 'currency', message: 'must be three capital letters, such as CNY' };
 
-/** Checks that the fares, the currency and the hold time of a purchase are consistent. */
+/** Checks that the fares, the currency, the refund terms and the hold time of a purchase are consistent. */
 export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
   const { fares, currency, passengers, holdMs } = purchase;
   const count = fares?.length ?? 0;
+  if ((purchase.refundTerms?.length ?? 0) > (count === 0 ? 0 : REFUND_TERMS_BYTES_MAX))
+    return {
+      field: 'refund_terms',
+      message: `must be at most ${REFUND_TERMS_BYTES_MAX} bytes, and empty if there are no fares`,
+    };
   if (count === 0)
     return currency
       ? { field: 'fares', message: 'must have one fare for each passenger if a currency is given' }
@@ -50,6 +55,16 @@ export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undef
       message: 'must be above 0 if there are fares, because the seats are held until they are paid for',
     };
   return currencyProblem(currency);
+}
+
+/** Checks that clients will be able to decode the terms. Only the leader checks this, because the message may gain fields. */
+export function undecodableTermsProblem(terms: Uint8Array | null | undefined): Problem | undefined {
+  try {
+    if (terms?.length) pb.RefundTerms.decode(terms);
+    return undefined;
+  } catch {
+    return { field: 'refund_terms', message: 'must be an encoded railkv.v1.RefundTerms' };
+  }
 }
 
 function paymentProblem(payment: string | null | undefined): Problem | undefined {

@@ -4,7 +4,7 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { requestRow } from '../buckets.js';
 import { debtOf, PAID, sumOf } from '../orders/money.js';
-import { describeOrder, type Order, orderState, SOLD } from '../orders/order.js';
+import { describeOrder, HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
 import { type Result, refuse } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
@@ -36,6 +36,12 @@ export function show(run: Run, record: OrderRecord): Result {
   return { order: describeOrder(run, record.requestId, record.outcome.order, plan, 'now') };
 }
 
+/** Whether a hold must not become a sale, because its train has left the boarding stop. Money that arrives is accepted regardless. */
+export function isDepartedHold(at: Applying, run: Run, order: Order): boolean {
+  if (!at.refusesDepartedHolds || order.states[0] !== HELD) return false;
+  return at.nowMs >= (run.plan ?? fail('an order of a run without a plan')).departureMs(order.fromStop);
+}
+
 /** Confirms or cancels a hold. */
 export function endHold(
   at: ApplyingCommand,
@@ -46,6 +52,7 @@ export function endHold(
   const record = findOrder(at, at.caller, run, ref);
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
+  if (on === 'Confirm' && isDepartedHold(at, run, order)) return refuse('DEPARTED');
   const step = transitionFor(order, orderState(order), on);
   if (typeof step === 'string') return refuse(step);
   applyStep(

@@ -4,6 +4,7 @@
  */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import { OLD_REFUNDED_ORDER_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from '../limits.js';
 import { CLOSING, type MoneyState, OPEN } from '../orders/money.js';
 import {
   addsUp,
@@ -75,7 +76,7 @@ export function changed(
   const { order } = record.outcome;
   if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
   if (change !== undefined) noteChange(at, order, change, amount, tickets);
-  run.changed(record, at.nowMs);
+  run.changed(record, at.nowMs, at.state.usesTerms ? REFUNDED_ORDER_KEPT_MS : OLD_REFUNDED_ORDER_KEPT_MS);
   at.state.runs.touch(run);
 }
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
-import { COLUMNS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
-import { RUN, STATIONS, setSale, T0 } from '../testing/commands.js';
+import { COLUMNS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { flatFee, RUN, STATIONS, setSale, T0 } from '../testing/commands.js';
 import { commandProblem } from './command.js';
 import { CommandEntry, decodeCommandEntry } from './command-entry.js';
 
@@ -33,9 +33,12 @@ const purchase = fc
     unpriced,
     fc.constantFrom('', 'CNY', 'EUR'),
     fc.array(fc.nat(90_000), { minLength: 5, maxLength: 5 }),
+    fc.constantFrom(null, flatFee(5), flatFee(20)),
   )
-  .map(([wanted, currency, fares]) =>
-    currency === '' ? wanted : { ...wanted, currency, fares: fares.slice(0, wanted.passengers.length) },
+  .map(([wanted, currency, fares, refundTerms]) =>
+    currency === ''
+      ? wanted
+      : { ...wanted, currency, refundTerms, fares: fares.slice(0, wanted.passengers.length) },
   );
 const sent = fc.record({
   command: fc.oneof(
@@ -73,7 +76,7 @@ function read(
 
 describe('purchases in columns', () => {
   it('are read as the commands that they were, in their order among the others', () => {
-    const formats = fc.constantFrom(LEDGER_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT, COLUMNS_ENTRY_FORMAT);
+    const formats = fc.constantFrom(TERMS_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT, COLUMNS_ENTRY_FORMAT);
     fc.assert(
       fc.property(fc.array(sent, { maxLength: 12 }), formats, (all, format) => {
         const { bytes: _columns, ...columns } = read(all, format, true);
@@ -86,7 +89,16 @@ describe('purchases in columns', () => {
 
   it('have a column for every field of a purchase, because any other field would not reach the replicas', () => {
     const fields = Object.keys(pb.Purchase.prototype).filter((name) => name !== 'constructor');
-    const journey = ['class', 'currency', 'fromStation', 'fromStop', 'run', 'toStation', 'toStop'];
+    const journey = [
+      'class',
+      'currency',
+      'fromStation',
+      'fromStop',
+      'refundTerms',
+      'run',
+      'toStation',
+      'toStop',
+    ];
     expect(fields.sort()).toEqual([...journey, 'fares', 'holdMs', 'passengers'].sort());
   });
 

@@ -4,10 +4,11 @@
  * state machine.
  */
 import type { pb } from '../../../proto/index.js';
-import { LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { LEDGER_ENTRY_FORMAT, TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { PASSENGERS_MAX, STOPS_MAX } from '../limits.js';
+import { isSameTerms } from '../orders/stored-terms.js';
 import { commandHash } from '../requests/command-hash.js';
 import { type DecodedCommand, journeyProblem, partyProblem } from './command.js';
 
@@ -29,6 +30,9 @@ export class PurchaseColumns {
   readonly #passengerId: string[] = [];
   readonly #preference: string[] = [];
   readonly #fare: number[] = [];
+
+  /** @param format the format of the entry */
+  constructor(private readonly format: number) {}
 
   get count(): number {
     return this.#requestId.length;
@@ -76,9 +80,13 @@ export class PurchaseColumns {
     const bucket = runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
     const byStops = kept(this.#journeysByRun, bucket, () => new Map<number, number[]>());
     const positions = kept(byStops, (fromStop ?? 0) * STOPS_MAX + (toStop ?? 0), (): number[] => []);
-    for (const position of positions) if (isSame(this.#journeys[position]!, of)) return position;
+    const terms = termsIn(this.format, of);
+    for (const position of positions) {
+      const known = this.#journeys[position]!;
+      if (isSame(known, of) && isSameTerms(known.refundTerms, terms)) return position;
+    }
     positions.push(this.#journeys.length);
-    return this.#journeys.push(journeyOf(of)) - 1;
+    return this.#journeys.push(journeyOf(of, terms)) - 1;
   }
 
   finish(rangeVersion: number): pb.Purchases.$Properties {
@@ -119,8 +127,12 @@ function kept<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Va
 
 const unlessAll = <T>(value: T, column: T[]): T[] => (column.every((each) => each === value) ? [] : column);
 
+/** The refund terms of a purchase, or null in an entry format that does not have them. */
+const termsIn = (format: number, { refundTerms }: pb.Purchase.$Properties): Uint8Array | null =>
+  format >= TERMS_ENTRY_FORMAT && refundTerms?.length ? refundTerms : null;
+
 /** The fields of a purchase that many purchases share: all except the passengers, the fares and the hold time. */
-const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
+const journeyOf = (of: pb.Purchase.$Properties, refundTerms: Uint8Array | null): pb.Purchase.$Properties => ({
   run: of.run ?? null,
   fromStop: of.fromStop ?? 0,
   toStop: of.toStop ?? 0,
@@ -128,6 +140,7 @@ const journeyOf = (of: pb.Purchase.$Properties): pb.Purchase.$Properties => ({
   toStation: of.toStation ?? '',
   class: of.class ?? '',
   currency: of.currency ?? '',
+  refundTerms,
 });
 
 /** Compares two journeys that are known to have the same run and stops. */
@@ -157,7 +170,9 @@ export function readPurchases(decoded: pb.Purchases.$Properties, format: number)
     const { bucket, run, of } = valid(journeys[columns.journey[at] ?? -1]);
     const passengers: pb.Passenger.$Properties[] = [];
     const price =
-      of.currency && format >= LEDGER_ENTRY_FORMAT ? { fares: [] as number[], currency: of.currency } : {};
+      of.currency && format >= LEDGER_ENTRY_FORMAT
+        ? { fares: [] as number[], currency: of.currency, refundTerms: termsIn(format, of) }
+        : {};
     for (const last = passenger + partySize(party[at] ?? 1); passenger < last; passenger += 1) {
       passengers.push({
         passengerId: valid(passengerId[passenger]),

@@ -33,7 +33,11 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   const deadlineMs = holdMs > 0 ? at.nowMs + holdMs : 0;
   const states = passengers.map(() => (holdMs > 0 ? HELD : SOLD));
   const { notes } = at.state;
-  if (wanted.currency) at.state.useLedger();
+  const money = wanted.currency
+    ? priceOf(wanted.currency, wanted.fares ?? [], wanted.refundTerms)
+    : undefined;
+  if (money !== undefined) at.state.useLedger();
+  if (money?.refundTerms) at.state.useTerms();
   const order: Order = {
     className,
     fromStop,
@@ -43,7 +47,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     passengers,
     seats,
     states,
-    money: wanted.currency ? priceOf(wanted.currency, wanted.fares ?? []) : undefined,
+    money,
     history: notes ? startHistory(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
   };
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;

@@ -1,5 +1,6 @@
 /** The price, payment and refunds of an order. Amounts are in the currency's smallest unit. */
 import type { pb } from '../../../proto/index.js';
+import { storedTerms } from './stored-terms.js';
 
 /** The payment states of an order. The numbers are part of the row format. */
 export const NO_PRICE = 0;
@@ -64,9 +65,15 @@ export interface Money {
   /** The fees retained from refunded tickets. */
   kept: number;
   readonly debts: Debt[];
+  /** The encoded terms under which the order was sold, or null if it has none. Orders share these bytes, so never modify them. */
+  readonly refundTerms: Uint8Array | null;
 }
 
-export const priceOf = (currency: string, fares: readonly number[]): Money => ({
+export const priceOf = (
+  currency: string,
+  fares: readonly number[],
+  refundTerms?: Uint8Array | null,
+): Money => ({
   state: fares.length > 0 ? DUE : NO_PRICE,
   currency,
   fares,
@@ -75,6 +82,7 @@ export const priceOf = (currency: string, fares: readonly number[]): Money => ({
   paid: 0,
   kept: 0,
   debts: [],
+  refundTerms: storedTerms(refundTerms),
 });
 
 export const debtOf = (
@@ -109,6 +117,7 @@ export function describeMoney({
   paid,
   kept,
   debts,
+  refundTerms,
 }: Money): pb.Money.$Properties {
   return {
     currency,
@@ -117,6 +126,7 @@ export function describeMoney({
     state: MONEY_WORDS[state],
     paid,
     kept,
+    refundTerms,
     debts: debts.map((debt, at) => ({
       number: at + 1,
       payment: debt.payment,

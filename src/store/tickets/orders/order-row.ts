@@ -17,6 +17,7 @@ import {
 } from './money.js';
 import { addsUp, isTicketStatus, type Order } from './order.js';
 import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
+import { storedTerms } from './stored-terms.js';
 
 export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   const states = [...(row.states ?? [])];
@@ -59,6 +60,7 @@ function decodeMoney(row: pb.MoneyRow.$Properties, tickets: number): Money {
     paid: row.paid ?? 0,
     kept: row.kept ?? 0,
     debts: (row.debts ?? []).map(decodeDebt),
+    refundTerms: storedTerms(row.refundTerms),
   };
 }
 

@@ -199,7 +199,7 @@ describe('an order that has ended', () => {
     expect(isKept(sale, T0 + YEAR)).toBe(true);
   });
 
-  it('is kept for thirty days after a refund, which may still bounce', () => {
+  it('is kept for half a year after a refund, which may still bounce', () => {
     const sale = new Sale();
     sale.send(T0, follow('cancel', 'o'));
     sale.pay(T0);

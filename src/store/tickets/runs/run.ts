@@ -15,7 +15,7 @@ import type { PagedBucket } from '../../state/paged-bucket.js';
 import { indexBucketOf } from '../../state/physical-key.js';
 import type { CacheEntry } from '../../state/row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from '../buckets.js';
-import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, REFUNDED_ORDER_KEPT_MS } from '../limits.js';
+import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS } from '../limits.js';
 import {
   HELD,
   isLive,
@@ -179,13 +179,14 @@ export class Run {
   /**
    * Must be called after every change to an order. It sets the retention time, which starts once no ticket is live and no payment
    * or refund is pending.
+   * @param refundedKeptMs the retention time of an order that has a refund record
    */
-  changed(record: OrderRecord, nowMs: number): void {
+  changed(record: OrderRecord, nowMs: number, refundedKeptMs: number): void {
     const { order } = record.outcome;
     this.#noteOwes(record);
     const owes = pendingTasksOf(order);
     const lives = order.states.some(isLive) || (owes & TASK_BITS.money) !== 0;
-    const settledMs = order.money?.debts.length ? REFUNDED_ORDER_KEPT_MS : ENDED_ORDER_KEPT_MS;
+    const settledMs = order.money?.debts.length ? refundedKeptMs : ENDED_ORDER_KEPT_MS;
     const keptMs = owes === 0 ? settledMs : GIVEN_UP_KEPT_MS;
     this.requests.keep(record, lives ? 0 : Math.max(record.notAfterMs, nowMs + keptMs));
   }

@@ -1,5 +1,5 @@
 /** Commands that tests send: one train over four stops with a few seats. */
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 
 export const DAY_START_MS = Date.parse('2026-12-01T00:00:00+08:00');
 /** Before the train leaves. */
@@ -57,6 +57,7 @@ export interface PurchaseOptions {
   readonly holdMs?: number;
   /** In CNY. */
   readonly fares?: readonly number[];
+  readonly refundTerms?: Uint8Array;
   readonly run?: pb.RunKey.$Properties;
 }
 
@@ -77,9 +78,14 @@ export const purchase = (wish: PurchaseOptions = {}, more: Envelope = {}): pb.Co
       passengers: passengers.map((one) => (typeof one === 'string' ? { passengerId: one } : one)),
       holdMs: wish.holdMs ?? 0,
       ...(wish.fares && { fares: [...wish.fares], currency: 'CNY' }),
+      ...(wish.refundTerms && { refundTerms: wish.refundTerms }),
     },
   };
 };
+
+/** Encoded refund terms with one fee that applies until departure. */
+export const flatFee = (percent: number): Uint8Array =>
+  new Uint8Array(pb.RefundTerms.encode({ beforeS: [0], feePpm: [10_000 * percent] }).finish());
 
 type Following = 'confirm' | 'cancel' | 'refund';
 

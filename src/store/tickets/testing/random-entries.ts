@@ -1,7 +1,19 @@
 /** Random entries about one small run, crowded enough that ids, passengers, seats and deadlines collide all the time. */
 import fc from 'fast-check';
 import type { pb } from '../../../proto/index.js';
-import { follow, getOutcome, MINUTE, publish, purchase, report, STATIONS, setSale, T0 } from './commands.js';
+import {
+  flatFee,
+  follow,
+  getOutcome,
+  MINUTE,
+  publish,
+  purchase,
+  report,
+  STATIONS,
+  STOPS,
+  setSale,
+  T0,
+} from './commands.js';
 
 export interface RandomCommand {
   readonly caller: string;
@@ -53,10 +65,12 @@ const buying = fc
     }),
     holdMs: fc.constantFrom(0, 0, STEP, STEP, 2 * STEP),
     fare: fc.constantFrom(0, FARE),
+    fee: fc.constantFrom(undefined, 5, 20),
   })
-  .map(({ envelope: more, fare, stops: [from = 0, to = 0], ...wish }) => {
+  .map(({ envelope: more, fare, fee, stops: [from = 0, to = 0], ...wish }) => {
     const isPriced = fare > 0 && wish.holdMs > 0;
-    return purchase({ ...wish, from, to, ...(isPriced && { fares: wish.passengers.map(() => fare) }) }, more);
+    const price = { fares: wish.passengers.map(() => fare), ...(fee && { refundTerms: flatFee(fee) }) };
+    return purchase({ ...wish, from, to, ...(isPriced && price) }, more);
   });
 
 const following = (order: fc.Arbitrary<string>) =>
@@ -122,14 +136,19 @@ const entryOf = (each: fc.Arbitrary<RandomCommand>) =>
   });
 type Drawn = ReturnType<typeof entryOf> extends fc.Arbitrary<infer T> ? T : never;
 
+/** When the entries begin: long before the train leaves its first stop, or so shortly before that it leaves among them. */
+const start = fc.constantFrom(T0, T0, T0 + 1000 * (STOPS[0]?.departureS ?? 0) - STEP);
+
 /** Builds the entries: the publication of the run and the commands in `first`, followed by the drawn ones. */
-function entriesOf(first: readonly RandomCommand[], drawn: readonly Drawn[]): RandomEntry[] {
+function entriesOf(startMs: number, first: readonly RandomCommand[], drawn: readonly Drawn[]): RandomEntry[] {
   const published: RandomCommand = { caller: 'railway', command: publish({}, { requestId: 'publish' }) };
-  const entries: RandomEntry[] = [
-    { timeMs: T0, sent: [published, ...first], afterwards: 'nothing', notes: true },
-  ];
+  const opening = [published, ...first].map((each) => ({
+    ...each,
+    command: { ...each.command, notAfterMs: startMs + 2 * STEP },
+  }));
+  const entries: RandomEntry[] = [{ timeMs: startMs, sent: opening, afterwards: 'nothing', notes: true }];
   const all: RandomCommand[] = [];
-  let timeMs = T0;
+  let timeMs = startMs;
   for (const { forwardSteps, fresh, again, afterwards, notes } of drawn) {
     timeMs += forwardSteps * STEP;
     const at = timeMs;
@@ -146,22 +165,25 @@ function entriesOf(first: readonly RandomCommand[], drawn: readonly Drawn[]): Ra
 
 /** Arbitrary commands, including retries. */
 export const randomEntries = fc
-  .array(entryOf(fc.record({ caller, command })), { minLength: 1, maxLength: 40 })
-  .map((drawn) => entriesOf([], drawn));
+  .tuple(start, fc.array(entryOf(fc.record({ caller, command })), { minLength: 1, maxLength: 40 }))
+  .map(([startMs, drawn]) => entriesOf(startMs, [], drawn));
 
 /** Every event in the life of one priced order with two passengers, in any order, repeated and late. */
 export const livesOfAnOrder = fc
-  .array(
-    entryOf(
-      fc.oneof(following(fc.constant('r0')), said(fc.constant('r0'))).map((each) => ({
-        caller: 'ann',
-        command: each,
-      })),
+  .tuple(
+    start,
+    fc.array(
+      entryOf(
+        fc.oneof(following(fc.constant('r0')), said(fc.constant('r0'))).map((each) => ({
+          caller: 'ann',
+          command: each,
+        })),
+      ),
+      { minLength: 3, maxLength: 12, size: 'max' },
     ),
-    { minLength: 3, maxLength: 12, size: 'max' },
   )
-  .map((drawn) => {
+  .map(([startMs, drawn]) => {
     const wish = { passengers: ['p0', 'p1'], fares: [FARE / 2, FARE / 2], holdMs: 2 * STEP };
-    const hold = purchase(wish, { requestId: 'r0' });
-    return entriesOf([{ caller: 'ann', command: hold }], drawn);
+    const hold = purchase({ ...wish, refundTerms: flatFee(5) }, { requestId: 'r0' });
+    return entriesOf(startMs, [{ caller: 'ann', command: hold }], drawn);
   });

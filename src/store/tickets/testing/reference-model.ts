@@ -13,6 +13,7 @@ export interface ModelMoney {
   closesAt: number;
   readonly received: Map<string, number>;
   kept: number;
+  readonly terms: Uint8Array | null;
 }
 
 interface ModelOrder {
@@ -221,8 +222,10 @@ export class ReferenceModel {
     if (command.openPayment) {
       const ended = { expired: 'HOLD_EXPIRED', cancelled: 'ALREADY_CANCELLED', refunded: 'ALREADY_REFUNDED' };
       const over = Object.entries(ended).find(([word]) => word === state)?.[1];
-      expectOnly(over ?? (money.fares.length === 0 ? 'NO_PRICE' : 'done'));
-      if (over !== undefined || money.state !== 'due') return;
+      const isLate = money.state === 'due' && this.#hasLeft(order.from);
+      const refused = over ?? (isLate ? 'DEPARTED' : undefined);
+      expectOnly(refused ?? (money.fares.length === 0 ? 'NO_PRICE' : 'done'));
+      if (refused !== undefined || money.state !== 'due') return;
       money.state = 'open';
       money.payment = command.openPayment.payment ?? '';
       return;
@@ -253,7 +256,13 @@ export class ReferenceModel {
     if (order === undefined) return 'ORDER_NOT_FOUND';
     if (command.refund) return predictRefund(order, command.refund);
     const end = predictEnd(order);
-    return end === 'done' && command.confirm && order.money.fares.length > 0 ? 'PAYMENT_REQUIRED' : end;
+    if (end !== 'done' || !command.confirm) return end;
+    if (this.#hasLeft(order.from)) return 'DEPARTED';
+    return order.money.fares.length > 0 ? 'PAYMENT_REQUIRED' : 'done';
+  }
+
+  #hasLeft(stop: number): boolean {
+    return this.now >= this.departures[stop]!;
   }
 
   #predictPurchase(wanted: pb.Purchase.$Properties): string {
@@ -270,7 +279,7 @@ export class ReferenceModel {
         return stop < this.stations.length && this.stations.includes(station)
           ? 'STATION_MISMATCH'
           : 'STATION_NOT_FOUND';
-    if (this.now >= this.departures[from]!) return 'DEPARTED';
+    if (this.#hasLeft(from)) return 'DEPARTED';
     const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
     if (passengers.some((passenger) => this.#travels(passenger))) return 'PASSENGER_HOLDS_TRAIN';
     return this.free(wanted.class ?? '', from, to).length < passengers.length ? 'SOLD_OUT' : 'done';
@@ -345,7 +354,8 @@ export class ReferenceModel {
     const deadline = (wanted.holdMs ?? 0) > 0 ? this.now + (wanted.holdMs ?? 0) : 0;
     const fares = wanted.fares ?? [];
     const state = fares.length > 0 ? 'due' : '';
-    const money = { fares, state, payment: '', closesAt: 0, received: new Map<string, number>(), kept: 0 };
+    const terms = wanted.refundTerms ?? null;
+    const money: ModelMoney = { fares, state, payment: '', closesAt: 0, received: new Map(), kept: 0, terms };
     const order = { caller, id, class: className, from, to, deadline, tickets, endedAt: 0, money };
     this.orders.push(order);
     return order;
