@@ -21,7 +21,10 @@ export function termOf(text: string, seed: number): number {
   return hash ^ (hash >>> 13) || 1;
 }
 
-/** Open addressing with linear probing. Nothing is ever deleted: an outdated pair costs only a look at a page that lacks the term. */
+/**
+ * A hash table (open addressing, linear probing) from the hash of a request id or passenger id to the index pages that list it.
+ * Entries are never deleted, because an outdated entry only makes a lookup search one page in vain.
+ */
 export class TermTable {
   /** Pairs of a term and a page number. The number of pairs is a power of two. */
   readonly #slots: Int32Array;
