@@ -99,9 +99,15 @@ export const ERRORS = {
   ABANDONED: { grpc: ABORTED, retry: 'never' }, // GetOutcome for this id was applied first, so the command never runs.
   SOLD_OUT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   SALE_CLOSED: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  NOT_YET_ON_SALE: { grpc: FAILED_PRECONDITION, retry: 'never' },
   DEPARTED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   RUN_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   RUN_EXISTS: { grpc: ALREADY_EXISTS, retry: 'never' },
+  RUN_CANCELLED: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  RUN_CHANGING: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The rejection is stored, so a later attempt needs a new request id.
+  PLAN_CHANGED: { grpc: ABORTED, retry: 'never' },
+  COACH_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
+  INVALID_AMENDMENT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   STATION_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   STATION_MISMATCH: { grpc: FAILED_PRECONDITION, retry: 'never' },
   CLASS_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },

@@ -50,6 +50,8 @@ export interface OrderChange {
   readonly amount?: number;
   /** The ids of the affected passengers. Absent if the change affects all of them. */
   readonly passengers?: readonly string[];
+  /** For `withdrawn`, `retimed` and `reseated`, the reason of the amendment that caused the change. */
+  readonly reason?: string;
 }
 
 /** A notification whose delivery was given up. */

@@ -1,5 +1,6 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 import type { AsOf, ReadCallOptions } from '../call-options.js';
+import type { AmendmentEffects, AmendmentSummary, SaleTimes } from './amendment-types.js';
 import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
 
 /** Identifies a run: one train on one date of origin. */
@@ -68,8 +69,14 @@ export interface Offer {
   readonly arrivalMs: number;
   /** The IANA time zone of the run's timetable. The local time zones of the two stops are in `from` and `to`. */
   readonly timezone: string;
-  /** True if the run is on sale. */
+  /** True if the journey is on sale: the sale is not closed, and the client's clock is between `opensMs` and `closesMs`. */
   readonly open: boolean;
+  /** When the sale opens for this journey, in milliseconds since the epoch. Absent if the run has no opening time. */
+  readonly opensMs?: number;
+  /** When the sale closes for this journey, in milliseconds since the epoch. Absent if the run has no sale times. */
+  readonly closesMs?: number;
+  /** The version of the run's plan. Absent if the run has never been amended. */
+  readonly planVersion?: number;
   /** The availability of each seat class. */
   readonly classes: readonly ClassOffer[];
   /** How fresh this data is. */
@@ -189,6 +196,12 @@ export interface Order {
   readonly told?: number;
   /** The notifications whose delivery was given up. */
   readonly untold?: readonly FailedNotification[];
+  /** The version of the run's plan from which the times are taken. Absent if the run has never been amended. */
+  readonly planVersion?: number;
+  /** If an amendment of the run ended the order, the reason of that amendment. The order is then `cancelled` or `refunded`. */
+  readonly withdrawn?: string;
+  /** The times at which the order was bought. Present only if an amendment has changed one of them. */
+  readonly boughtTimes?: { readonly departureMs: number; readonly arrivalMs: number };
 }
 
 /**
@@ -260,6 +273,8 @@ export interface RunPlan {
   readonly dayStartMs: number;
   /** The IANA time zone of the timetable. */
   readonly timezone: string;
+  /** When the sale opens and closes. By default it lasts from publication to departure. `publish` ignores it if the run exists. */
+  readonly sale?: SaleTimes;
 }
 
 /** The seat counts of one class. Segment i lies between stops i and i + 1. On each segment, free + held + sold = published. */
@@ -274,14 +289,27 @@ export interface ClassInventory {
   readonly held: readonly number[];
   /** The number of sold seats on each segment. */
   readonly sold: readonly number[];
+  /**
+   * The held and sold tickets on each segment whose seats an amendment has removed. They count in addition to `published` until they
+   * are moved or withdrawn. Absent if there are none.
+   */
+  readonly displaced?: readonly number[];
 }
 
 /** A run's plan with its current seat inventory. */
 export interface RunDetail extends RunPlan {
-  /** True if the run is on sale. */
+  /** False if the sale was closed with `setSale` or the run is cancelled. It does not take `sale` into account. */
   readonly open: boolean;
   /** The version of the run's plan. */
   readonly planVersion: number;
+  /** The amendments, oldest first. Absent if there are none. */
+  readonly amendments?: readonly AmendmentSummary[];
+  /** Present if the run is cancelled. */
+  readonly cancelled?: true;
+  /** Present while the latest amendment is being applied to the run's orders, which takes about a second for 2,500 orders. */
+  readonly adjusting?: true;
+  /** What the latest amendment has done to the orders so far. Absent if the run has never been amended. */
+  readonly effects?: AmendmentEffects;
   /** The seat counts of each class. */
   readonly inventory: readonly ClassInventory[];
   /** How fresh this data is. */
@@ -308,6 +336,14 @@ export interface RunSummary {
   readonly toTimezone?: string;
   /** The number of intermediate stops at which boarding or alighting is not allowed. Absent if there are none. */
   readonly closedStops?: number;
+  /** The result of `planHash` for the present plan. Absent for an unamended run that was published below cluster level 16. */
+  readonly planHash?: string;
+  /** The result of `planHash` for the plan as it was published. Absent if the run has never been amended. */
+  readonly publishedHash?: string;
+  /** The version of the run's plan. Absent if the run has never been amended. */
+  readonly planVersion?: number;
+  /** Present if the run is cancelled. */
+  readonly cancelled?: true;
 }
 
 /** A station in the catalogue. */

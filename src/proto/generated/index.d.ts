@@ -13724,8 +13724,11 @@ export namespace railkv {
             /** Command kvDecrement. */
             kvDecrement?: (railkv.v1.KvDecrement.$Properties|null);
 
+            /** Command amend. */
+            amend?: (railkv.v1.Amend.$Properties|null);
+
             /** Command body. */
-            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement");
+            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -13813,8 +13816,11 @@ export namespace railkv {
                 /** Command kvDecrement */
                 kvDecrement?: (railkv.v1.KvDecrement.$Properties|null);
 
+                /** Command amend */
+                amend?: (railkv.v1.Amend.$Properties|null);
+
                 /** Command body */
-                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement");
+                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13840,9 +13846,10 @@ export namespace railkv {
               kvDelete?: railkv.v1.KvDelete.$Shape|null;
               kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
               kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
+              amend?: railkv.v1.Amend.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape })
+              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape })
             );
         }
 
@@ -14098,6 +14105,9 @@ export namespace railkv {
             /** Publish timezone. */
             timezone: string;
 
+            /** Publish sale. */
+            sale?: (railkv.v1.SaleTimes.$Properties|null);
+
             /**
              * Creates a new Publish instance using the specified properties.
              * @param [properties] Properties to set
@@ -14145,12 +14155,86 @@ export namespace railkv {
                 /** Publish timezone */
                 timezone?: (string|null);
 
+                /** Publish sale */
+                sale?: (railkv.v1.SaleTimes.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Publish. */
             type $Shape = railkv.v1.Publish.$Properties;
+        }
+
+        /**
+         * Properties of a SaleTimes.
+         * @deprecated Use railkv.v1.SaleTimes.$Properties instead.
+         */
+        interface ISaleTimes extends railkv.v1.SaleTimes.$Properties {
+        }
+
+        /** Represents a SaleTimes. */
+        class SaleTimes {
+
+            /**
+             * Constructs a new SaleTimes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SaleTimes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SaleTimes opensMs. */
+            opensMs: number[];
+
+            /** SaleTimes closesBeforeS. */
+            closesBeforeS: number;
+
+            /**
+             * Creates a new SaleTimes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SaleTimes instance
+             */
+            static create(properties: railkv.v1.SaleTimes.$Shape): railkv.v1.SaleTimes & railkv.v1.SaleTimes.$Shape;
+            static create(properties?: railkv.v1.SaleTimes.$Properties): railkv.v1.SaleTimes;
+
+            /**
+             * Encodes the specified SaleTimes message. Does not implicitly {@link railkv.v1.SaleTimes.verify|verify} messages.
+             * @param message SaleTimes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SaleTimes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SaleTimes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SaleTimes & railkv.v1.SaleTimes.$Shape} SaleTimes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SaleTimes & railkv.v1.SaleTimes.$Shape;
+        }
+
+        namespace SaleTimes {
+
+            /** Properties of a SaleTimes. */
+            interface $Properties {
+
+                /** SaleTimes opensMs */
+                opensMs?: (number[]|null);
+
+                /** SaleTimes closesBeforeS */
+                closesBeforeS?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SaleTimes. */
+            type $Shape = railkv.v1.SaleTimes.$Properties;
         }
 
         /**
@@ -14177,6 +14261,9 @@ export namespace railkv {
 
             /** SetSale open. */
             open: boolean;
+
+            /** SetSale sale. */
+            sale?: (railkv.v1.SaleTimes.$Properties|null);
 
             /**
              * Creates a new SetSale instance using the specified properties.
@@ -14216,12 +14303,116 @@ export namespace railkv {
                 /** SetSale open */
                 open?: (boolean|null);
 
+                /** SetSale sale */
+                sale?: (railkv.v1.SaleTimes.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a SetSale. */
             type $Shape = railkv.v1.SetSale.$Properties;
+        }
+
+        /**
+         * Properties of an Amend.
+         * @deprecated Use railkv.v1.Amend.$Properties instead.
+         */
+        interface IAmend extends railkv.v1.Amend.$Properties {
+        }
+
+        /** Represents an Amend. */
+        class Amend {
+
+            /**
+             * Constructs a new Amend.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Amend.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Amend run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
+
+            /** Amend baseVersion. */
+            baseVersion: number;
+
+            /** Amend reason. */
+            reason: string;
+
+            /** Amend stops. */
+            stops: railkv.v1.StopTime.$Properties[];
+
+            /** Amend removeCoaches. */
+            removeCoaches: number[];
+
+            /** Amend addCoaches. */
+            addCoaches: railkv.v1.Coach.$Properties[];
+
+            /** Amend cancel. */
+            cancel: boolean;
+
+            /**
+             * Creates a new Amend instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Amend instance
+             */
+            static create(properties: railkv.v1.Amend.$Shape): railkv.v1.Amend & railkv.v1.Amend.$Shape;
+            static create(properties?: railkv.v1.Amend.$Properties): railkv.v1.Amend;
+
+            /**
+             * Encodes the specified Amend message. Does not implicitly {@link railkv.v1.Amend.verify|verify} messages.
+             * @param message Amend message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Amend.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Amend message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Amend & railkv.v1.Amend.$Shape} Amend
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Amend & railkv.v1.Amend.$Shape;
+        }
+
+        namespace Amend {
+
+            /** Properties of an Amend. */
+            interface $Properties {
+
+                /** Amend run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** Amend baseVersion */
+                baseVersion?: (number|null);
+
+                /** Amend reason */
+                reason?: (string|null);
+
+                /** Amend stops */
+                stops?: (railkv.v1.StopTime.$Properties[]|null);
+
+                /** Amend removeCoaches */
+                removeCoaches?: (number[]|null);
+
+                /** Amend addCoaches */
+                addCoaches?: (railkv.v1.Coach.$Properties[]|null);
+
+                /** Amend cancel */
+                cancel?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Amend. */
+            type $Shape = railkv.v1.Amend.$Properties;
         }
 
         /**
@@ -15671,6 +15862,9 @@ export namespace railkv {
             /** Answer asked. */
             asked?: (railkv.v1.Answer.$Properties|null);
 
+            /** Answer planVersion. */
+            planVersion: number;
+
             /**
              * Creates a new Answer instance using the specified properties.
              * @param [properties] Properties to set
@@ -15726,6 +15920,9 @@ export namespace railkv {
 
                 /** Answer asked */
                 asked?: (railkv.v1.Answer.$Properties|null);
+
+                /** Answer planVersion */
+                planVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15894,6 +16091,9 @@ export namespace railkv {
             /** Order alighting. */
             alighting: railkv.v1.StopUse;
 
+            /** Order planVersion. */
+            planVersion: number;
+
             /** Order money. */
             money?: (railkv.v1.Money.$Properties|null);
 
@@ -15905,6 +16105,15 @@ export namespace railkv {
 
             /** Order untold. */
             untold: railkv.v1.Untold.$Properties[];
+
+            /** Order withdrawn. */
+            withdrawn: string;
+
+            /** Order boughtDepartureMs. */
+            boughtDepartureMs: number;
+
+            /** Order boughtArrivalMs. */
+            boughtArrivalMs: number;
 
             /**
              * Creates a new Order instance using the specified properties.
@@ -15995,6 +16204,9 @@ export namespace railkv {
                 /** Order alighting */
                 alighting?: (railkv.v1.StopUse|null);
 
+                /** Order planVersion */
+                planVersion?: (number|null);
+
                 /** Order money */
                 money?: (railkv.v1.Money.$Properties|null);
 
@@ -16006,6 +16218,15 @@ export namespace railkv {
 
                 /** Order untold */
                 untold?: (railkv.v1.Untold.$Properties[]|null);
+
+                /** Order withdrawn */
+                withdrawn?: (string|null);
+
+                /** Order boughtDepartureMs */
+                boughtDepartureMs?: (number|null);
+
+                /** Order boughtArrivalMs */
+                boughtArrivalMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16254,6 +16475,9 @@ export namespace railkv {
             /** OrderChange passengerIds. */
             passengerIds: string[];
 
+            /** OrderChange reason. */
+            reason: string;
+
             /**
              * Creates a new OrderChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -16297,6 +16521,9 @@ export namespace railkv {
 
                 /** OrderChange passengerIds */
                 passengerIds?: (string[]|null);
+
+                /** OrderChange reason */
+                reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16847,6 +17074,15 @@ export namespace railkv {
             /** TrainOffer alighting. */
             alighting: railkv.v1.StopUse;
 
+            /** TrainOffer opensMs. */
+            opensMs: number;
+
+            /** TrainOffer closesMs. */
+            closesMs: number;
+
+            /** TrainOffer planVersion. */
+            planVersion: number;
+
             /**
              * Creates a new TrainOffer instance using the specified properties.
              * @param [properties] Properties to set
@@ -16926,6 +17162,15 @@ export namespace railkv {
 
                 /** TrainOffer alighting */
                 alighting?: (railkv.v1.StopUse|null);
+
+                /** TrainOffer opensMs */
+                opensMs?: (number|null);
+
+                /** TrainOffer closesMs */
+                closesMs?: (number|null);
+
+                /** TrainOffer planVersion */
+                planVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17117,6 +17362,9 @@ export namespace railkv {
             /** ClassInventory sold. */
             sold: number[];
 
+            /** ClassInventory displaced. */
+            displaced: number[];
+
             /**
              * Creates a new ClassInventory instance using the specified properties.
              * @param [properties] Properties to set
@@ -17163,6 +17411,9 @@ export namespace railkv {
 
                 /** ClassInventory sold */
                 sold?: (number[]|null);
+
+                /** ClassInventory displaced */
+                displaced?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17217,6 +17468,21 @@ export namespace railkv {
 
             /** GetRunResponse asOf. */
             asOf?: (railkv.v1.AsOf.$Properties|null);
+
+            /** GetRunResponse sale. */
+            sale?: (railkv.v1.SaleTimes.$Properties|null);
+
+            /** GetRunResponse amendments. */
+            amendments: railkv.v1.AmendmentSummary.$Properties[];
+
+            /** GetRunResponse cancelled. */
+            cancelled: boolean;
+
+            /** GetRunResponse adjusting. */
+            adjusting: boolean;
+
+            /** GetRunResponse effects. */
+            effects?: (railkv.v1.AmendmentEffects.$Properties|null);
 
             /**
              * Creates a new GetRunResponse instance using the specified properties.
@@ -17277,12 +17543,501 @@ export namespace railkv {
                 /** GetRunResponse asOf */
                 asOf?: (railkv.v1.AsOf.$Properties|null);
 
+                /** GetRunResponse sale */
+                sale?: (railkv.v1.SaleTimes.$Properties|null);
+
+                /** GetRunResponse amendments */
+                amendments?: (railkv.v1.AmendmentSummary.$Properties[]|null);
+
+                /** GetRunResponse cancelled */
+                cancelled?: (boolean|null);
+
+                /** GetRunResponse adjusting */
+                adjusting?: (boolean|null);
+
+                /** GetRunResponse effects */
+                effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a GetRunResponse. */
             type $Shape = railkv.v1.GetRunResponse.$Properties;
+        }
+
+        /**
+         * Properties of an AmendmentSummary.
+         * @deprecated Use railkv.v1.AmendmentSummary.$Properties instead.
+         */
+        interface IAmendmentSummary extends railkv.v1.AmendmentSummary.$Properties {
+        }
+
+        /** Represents an AmendmentSummary. */
+        class AmendmentSummary {
+
+            /**
+             * Constructs a new AmendmentSummary.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.AmendmentSummary.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AmendmentSummary version. */
+            version: number;
+
+            /** AmendmentSummary reason. */
+            reason: string;
+
+            /** AmendmentSummary atMs. */
+            atMs: number;
+
+            /**
+             * Creates a new AmendmentSummary instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AmendmentSummary instance
+             */
+            static create(properties: railkv.v1.AmendmentSummary.$Shape): railkv.v1.AmendmentSummary & railkv.v1.AmendmentSummary.$Shape;
+            static create(properties?: railkv.v1.AmendmentSummary.$Properties): railkv.v1.AmendmentSummary;
+
+            /**
+             * Encodes the specified AmendmentSummary message. Does not implicitly {@link railkv.v1.AmendmentSummary.verify|verify} messages.
+             * @param message AmendmentSummary message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.AmendmentSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AmendmentSummary message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendmentSummary & railkv.v1.AmendmentSummary.$Shape} AmendmentSummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AmendmentSummary & railkv.v1.AmendmentSummary.$Shape;
+        }
+
+        namespace AmendmentSummary {
+
+            /** Properties of an AmendmentSummary. */
+            interface $Properties {
+
+                /** AmendmentSummary version */
+                version?: (number|null);
+
+                /** AmendmentSummary reason */
+                reason?: (string|null);
+
+                /** AmendmentSummary atMs */
+                atMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AmendmentSummary. */
+            type $Shape = railkv.v1.AmendmentSummary.$Properties;
+        }
+
+        /**
+         * Properties of an AmendmentEffects.
+         * @deprecated Use railkv.v1.AmendmentEffects.$Properties instead.
+         */
+        interface IAmendmentEffects extends railkv.v1.AmendmentEffects.$Properties {
+        }
+
+        /** Represents an AmendmentEffects. */
+        class AmendmentEffects {
+
+            /**
+             * Constructs a new AmendmentEffects.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.AmendmentEffects.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AmendmentEffects checked. */
+            checked?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+            /** AmendmentEffects retimed. */
+            retimed?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+            /** AmendmentEffects reseated. */
+            reseated?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+            /** AmendmentEffects withdrawn. */
+            withdrawn?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+            /** AmendmentEffects refunds. */
+            refunds: railkv.v1.AmendmentEffects.Total.$Properties[];
+
+            /**
+             * Creates a new AmendmentEffects instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AmendmentEffects instance
+             */
+            static create(properties: railkv.v1.AmendmentEffects.$Shape): railkv.v1.AmendmentEffects & railkv.v1.AmendmentEffects.$Shape;
+            static create(properties?: railkv.v1.AmendmentEffects.$Properties): railkv.v1.AmendmentEffects;
+
+            /**
+             * Encodes the specified AmendmentEffects message. Does not implicitly {@link railkv.v1.AmendmentEffects.verify|verify} messages.
+             * @param message AmendmentEffects message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.AmendmentEffects.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AmendmentEffects message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendmentEffects & railkv.v1.AmendmentEffects.$Shape} AmendmentEffects
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AmendmentEffects & railkv.v1.AmendmentEffects.$Shape;
+        }
+
+        namespace AmendmentEffects {
+
+            /** Properties of an AmendmentEffects. */
+            interface $Properties {
+
+                /** AmendmentEffects checked */
+                checked?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+                /** AmendmentEffects retimed */
+                retimed?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+                /** AmendmentEffects reseated */
+                reseated?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+                /** AmendmentEffects withdrawn */
+                withdrawn?: (railkv.v1.AmendmentEffects.Count.$Properties|null);
+
+                /** AmendmentEffects refunds */
+                refunds?: (railkv.v1.AmendmentEffects.Total.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AmendmentEffects. */
+            type $Shape = railkv.v1.AmendmentEffects.$Properties;
+
+            /**
+             * Properties of a Count.
+             * @deprecated Use railkv.v1.AmendmentEffects.Count.$Properties instead.
+             */
+            interface ICount extends railkv.v1.AmendmentEffects.Count.$Properties {
+            }
+
+            /** Represents a Count. */
+            class Count {
+
+                /**
+                 * Constructs a new Count.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.AmendmentEffects.Count.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Count orders. */
+                orders: number;
+
+                /** Count passengers. */
+                passengers: number;
+
+                /**
+                 * Creates a new Count instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Count instance
+                 */
+                static create(properties: railkv.v1.AmendmentEffects.Count.$Shape): railkv.v1.AmendmentEffects.Count & railkv.v1.AmendmentEffects.Count.$Shape;
+                static create(properties?: railkv.v1.AmendmentEffects.Count.$Properties): railkv.v1.AmendmentEffects.Count;
+
+                /**
+                 * Encodes the specified Count message. Does not implicitly {@link railkv.v1.AmendmentEffects.Count.verify|verify} messages.
+                 * @param message Count message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.AmendmentEffects.Count.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Count message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.AmendmentEffects.Count & railkv.v1.AmendmentEffects.Count.$Shape} Count
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AmendmentEffects.Count & railkv.v1.AmendmentEffects.Count.$Shape;
+            }
+
+            namespace Count {
+
+                /** Properties of a Count. */
+                interface $Properties {
+
+                    /** Count orders */
+                    orders?: (number|null);
+
+                    /** Count passengers */
+                    passengers?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Count. */
+                type $Shape = railkv.v1.AmendmentEffects.Count.$Properties;
+            }
+
+            /**
+             * Properties of a Total.
+             * @deprecated Use railkv.v1.AmendmentEffects.Total.$Properties instead.
+             */
+            interface ITotal extends railkv.v1.AmendmentEffects.Total.$Properties {
+            }
+
+            /** Represents a Total. */
+            class Total {
+
+                /**
+                 * Constructs a new Total.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.AmendmentEffects.Total.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Total currency. */
+                currency: string;
+
+                /** Total amount. */
+                amount: number;
+
+                /**
+                 * Creates a new Total instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Total instance
+                 */
+                static create(properties: railkv.v1.AmendmentEffects.Total.$Shape): railkv.v1.AmendmentEffects.Total & railkv.v1.AmendmentEffects.Total.$Shape;
+                static create(properties?: railkv.v1.AmendmentEffects.Total.$Properties): railkv.v1.AmendmentEffects.Total;
+
+                /**
+                 * Encodes the specified Total message. Does not implicitly {@link railkv.v1.AmendmentEffects.Total.verify|verify} messages.
+                 * @param message Total message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.AmendmentEffects.Total.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Total message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.AmendmentEffects.Total & railkv.v1.AmendmentEffects.Total.$Shape} Total
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AmendmentEffects.Total & railkv.v1.AmendmentEffects.Total.$Shape;
+            }
+
+            namespace Total {
+
+                /** Properties of a Total. */
+                interface $Properties {
+
+                    /** Total currency */
+                    currency?: (string|null);
+
+                    /** Total amount */
+                    amount?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Total. */
+                type $Shape = railkv.v1.AmendmentEffects.Total.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a PreviewAmendRequest.
+         * @deprecated Use railkv.v1.PreviewAmendRequest.$Properties instead.
+         */
+        interface IPreviewAmendRequest extends railkv.v1.PreviewAmendRequest.$Properties {
+        }
+
+        /** Represents a PreviewAmendRequest. */
+        class PreviewAmendRequest {
+
+            /**
+             * Constructs a new PreviewAmendRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PreviewAmendRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PreviewAmendRequest routed. */
+            routed?: (railkv.v1.Routed.$Properties|null);
+
+            /** PreviewAmendRequest amend. */
+            amend?: (railkv.v1.Amend.$Properties|null);
+
+            /** PreviewAmendRequest read. */
+            read?: (railkv.v1.ReadOptions.$Properties|null);
+
+            /**
+             * Creates a new PreviewAmendRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PreviewAmendRequest instance
+             */
+            static create(properties: railkv.v1.PreviewAmendRequest.$Shape): railkv.v1.PreviewAmendRequest & railkv.v1.PreviewAmendRequest.$Shape;
+            static create(properties?: railkv.v1.PreviewAmendRequest.$Properties): railkv.v1.PreviewAmendRequest;
+
+            /**
+             * Encodes the specified PreviewAmendRequest message. Does not implicitly {@link railkv.v1.PreviewAmendRequest.verify|verify} messages.
+             * @param message PreviewAmendRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PreviewAmendRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PreviewAmendRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PreviewAmendRequest & railkv.v1.PreviewAmendRequest.$Shape} PreviewAmendRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PreviewAmendRequest & railkv.v1.PreviewAmendRequest.$Shape;
+        }
+
+        namespace PreviewAmendRequest {
+
+            /** Properties of a PreviewAmendRequest. */
+            interface $Properties {
+
+                /** PreviewAmendRequest routed */
+                routed?: (railkv.v1.Routed.$Properties|null);
+
+                /** PreviewAmendRequest amend */
+                amend?: (railkv.v1.Amend.$Properties|null);
+
+                /** PreviewAmendRequest read */
+                read?: (railkv.v1.ReadOptions.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PreviewAmendRequest. */
+            type $Shape = railkv.v1.PreviewAmendRequest.$Properties;
+        }
+
+        /**
+         * Properties of a PreviewAmendResponse.
+         * @deprecated Use railkv.v1.PreviewAmendResponse.$Properties instead.
+         */
+        interface IPreviewAmendResponse extends railkv.v1.PreviewAmendResponse.$Properties {
+        }
+
+        /** Represents a PreviewAmendResponse. */
+        class PreviewAmendResponse {
+
+            /**
+             * Constructs a new PreviewAmendResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PreviewAmendResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PreviewAmendResponse planVersion. */
+            planVersion: number;
+
+            /** PreviewAmendResponse changesPlan. */
+            changesPlan: boolean;
+
+            /** PreviewAmendResponse effects. */
+            effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
+            /** PreviewAmendResponse notifies. */
+            notifies: boolean;
+
+            /** PreviewAmendResponse asOf. */
+            asOf?: (railkv.v1.AsOf.$Properties|null);
+
+            /**
+             * Creates a new PreviewAmendResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PreviewAmendResponse instance
+             */
+            static create(properties: railkv.v1.PreviewAmendResponse.$Shape): railkv.v1.PreviewAmendResponse & railkv.v1.PreviewAmendResponse.$Shape;
+            static create(properties?: railkv.v1.PreviewAmendResponse.$Properties): railkv.v1.PreviewAmendResponse;
+
+            /**
+             * Encodes the specified PreviewAmendResponse message. Does not implicitly {@link railkv.v1.PreviewAmendResponse.verify|verify} messages.
+             * @param message PreviewAmendResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PreviewAmendResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PreviewAmendResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PreviewAmendResponse & railkv.v1.PreviewAmendResponse.$Shape} PreviewAmendResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PreviewAmendResponse & railkv.v1.PreviewAmendResponse.$Shape;
+        }
+
+        namespace PreviewAmendResponse {
+
+            /** Properties of a PreviewAmendResponse. */
+            interface $Properties {
+
+                /** PreviewAmendResponse planVersion */
+                planVersion?: (number|null);
+
+                /** PreviewAmendResponse changesPlan */
+                changesPlan?: (boolean|null);
+
+                /** PreviewAmendResponse effects */
+                effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
+                /** PreviewAmendResponse notifies */
+                notifies?: (boolean|null);
+
+                /** PreviewAmendResponse asOf */
+                asOf?: (railkv.v1.AsOf.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PreviewAmendResponse. */
+            type $Shape = railkv.v1.PreviewAmendResponse.$Properties;
         }
 
         /**
@@ -17432,6 +18187,18 @@ export namespace railkv {
             /** RunSummary closedStops. */
             closedStops: number;
 
+            /** RunSummary planHash. */
+            planHash: string;
+
+            /** RunSummary publishedHash. */
+            publishedHash: string;
+
+            /** RunSummary planVersion. */
+            planVersion: number;
+
+            /** RunSummary cancelled. */
+            cancelled: boolean;
+
             /**
              * Creates a new RunSummary instance using the specified properties.
              * @param [properties] Properties to set
@@ -17490,6 +18257,18 @@ export namespace railkv {
 
                 /** RunSummary closedStops */
                 closedStops?: (number|null);
+
+                /** RunSummary planHash */
+                planHash?: (string|null);
+
+                /** RunSummary publishedHash */
+                publishedHash?: (string|null);
+
+                /** RunSummary planVersion */
+                planVersion?: (number|null);
+
+                /** RunSummary cancelled */
+                cancelled?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20198,6 +20977,9 @@ export namespace railkv {
             /** FollowRequest leaving. */
             leaving: boolean;
 
+            /** FollowRequest level. */
+            level: number;
+
             /**
              * Creates a new FollowRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -20247,6 +21029,9 @@ export namespace railkv {
 
                 /** FollowRequest leaving */
                 leaving?: (boolean|null);
+
+                /** FollowRequest level */
+                level?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21023,6 +21808,18 @@ export namespace railkv {
                 /** RunDate dayStartMs. */
                 dayStartMs: number;
 
+                /** RunDate planHash. */
+                planHash: string;
+
+                /** RunDate publishedHash. */
+                publishedHash: string;
+
+                /** RunDate planVersion. */
+                planVersion: number;
+
+                /** RunDate cancelled. */
+                cancelled: boolean;
+
                 /**
                  * Creates a new RunDate instance using the specified properties.
                  * @param [properties] Properties to set
@@ -21063,6 +21860,18 @@ export namespace railkv {
 
                     /** RunDate dayStartMs */
                     dayStartMs?: (number|null);
+
+                    /** RunDate planHash */
+                    planHash?: (string|null);
+
+                    /** RunDate publishedHash */
+                    publishedHash?: (string|null);
+
+                    /** RunDate planVersion */
+                    planVersion?: (number|null);
+
+                    /** RunDate cancelled */
+                    cancelled?: (boolean|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -21190,6 +21999,18 @@ export namespace railkv {
             /** RunRow planVersion. */
             planVersion: number;
 
+            /** RunRow sale. */
+            sale?: (railkv.v1.SaleTimes.$Properties|null);
+
+            /** RunRow amendments. */
+            amendments: railkv.v1.AmendmentRow.$Properties[];
+
+            /** RunRow pass. */
+            pass?: (railkv.v1.PassRow.$Properties|null);
+
+            /** RunRow effects. */
+            effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
             /**
              * Creates a new RunRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -21231,12 +22052,178 @@ export namespace railkv {
                 /** RunRow planVersion */
                 planVersion?: (number|null);
 
+                /** RunRow sale */
+                sale?: (railkv.v1.SaleTimes.$Properties|null);
+
+                /** RunRow amendments */
+                amendments?: (railkv.v1.AmendmentRow.$Properties[]|null);
+
+                /** RunRow pass */
+                pass?: (railkv.v1.PassRow.$Properties|null);
+
+                /** RunRow effects */
+                effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RunRow. */
             type $Shape = railkv.v1.RunRow.$Properties;
+        }
+
+        /**
+         * Properties of an AmendmentRow.
+         * @deprecated Use railkv.v1.AmendmentRow.$Properties instead.
+         */
+        interface IAmendmentRow extends railkv.v1.AmendmentRow.$Properties {
+        }
+
+        /** Represents an AmendmentRow. */
+        class AmendmentRow {
+
+            /**
+             * Constructs a new AmendmentRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.AmendmentRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AmendmentRow reason. */
+            reason: string;
+
+            /** AmendmentRow atMs. */
+            atMs: number;
+
+            /** AmendmentRow stops. */
+            stops: railkv.v1.StopTime.$Properties[];
+
+            /** AmendmentRow coaches. */
+            coaches: railkv.v1.Coach.$Properties[];
+
+            /** AmendmentRow cancel. */
+            cancel: boolean;
+
+            /**
+             * Creates a new AmendmentRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AmendmentRow instance
+             */
+            static create(properties: railkv.v1.AmendmentRow.$Shape): railkv.v1.AmendmentRow & railkv.v1.AmendmentRow.$Shape;
+            static create(properties?: railkv.v1.AmendmentRow.$Properties): railkv.v1.AmendmentRow;
+
+            /**
+             * Encodes the specified AmendmentRow message. Does not implicitly {@link railkv.v1.AmendmentRow.verify|verify} messages.
+             * @param message AmendmentRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.AmendmentRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AmendmentRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendmentRow & railkv.v1.AmendmentRow.$Shape} AmendmentRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AmendmentRow & railkv.v1.AmendmentRow.$Shape;
+        }
+
+        namespace AmendmentRow {
+
+            /** Properties of an AmendmentRow. */
+            interface $Properties {
+
+                /** AmendmentRow reason */
+                reason?: (string|null);
+
+                /** AmendmentRow atMs */
+                atMs?: (number|null);
+
+                /** AmendmentRow stops */
+                stops?: (railkv.v1.StopTime.$Properties[]|null);
+
+                /** AmendmentRow coaches */
+                coaches?: (railkv.v1.Coach.$Properties[]|null);
+
+                /** AmendmentRow cancel */
+                cancel?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AmendmentRow. */
+            type $Shape = railkv.v1.AmendmentRow.$Properties;
+        }
+
+        /**
+         * Properties of a PassRow.
+         * @deprecated Use railkv.v1.PassRow.$Properties instead.
+         */
+        interface IPassRow extends railkv.v1.PassRow.$Properties {
+        }
+
+        /** Represents a PassRow. */
+        class PassRow {
+
+            /**
+             * Constructs a new PassRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PassRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PassRow afterRow. */
+            afterRow: Uint8Array;
+
+            /**
+             * Creates a new PassRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PassRow instance
+             */
+            static create(properties: railkv.v1.PassRow.$Shape): railkv.v1.PassRow & railkv.v1.PassRow.$Shape;
+            static create(properties?: railkv.v1.PassRow.$Properties): railkv.v1.PassRow;
+
+            /**
+             * Encodes the specified PassRow message. Does not implicitly {@link railkv.v1.PassRow.verify|verify} messages.
+             * @param message PassRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PassRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PassRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PassRow & railkv.v1.PassRow.$Shape} PassRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PassRow & railkv.v1.PassRow.$Shape;
+        }
+
+        namespace PassRow {
+
+            /** Properties of a PassRow. */
+            interface $Properties {
+
+                /** PassRow afterRow */
+                afterRow?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PassRow. */
+            type $Shape = railkv.v1.PassRow.$Properties;
         }
 
         /**
@@ -21687,6 +22674,9 @@ export namespace railkv {
             /** OrderRow untold. */
             untold: railkv.v1.Untold.$Properties[];
 
+            /** OrderRow amended. */
+            amended?: (railkv.v1.AmendedOrderRow.$Properties|null);
+
             /**
              * Creates a new OrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -21755,12 +22745,98 @@ export namespace railkv {
                 /** OrderRow untold */
                 untold?: (railkv.v1.Untold.$Properties[]|null);
 
+                /** OrderRow amended */
+                amended?: (railkv.v1.AmendedOrderRow.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an OrderRow. */
             type $Shape = railkv.v1.OrderRow.$Properties;
+        }
+
+        /**
+         * Properties of an AmendedOrderRow.
+         * @deprecated Use railkv.v1.AmendedOrderRow.$Properties instead.
+         */
+        interface IAmendedOrderRow extends railkv.v1.AmendedOrderRow.$Properties {
+        }
+
+        /** Represents an AmendedOrderRow. */
+        class AmendedOrderRow {
+
+            /**
+             * Constructs a new AmendedOrderRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.AmendedOrderRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AmendedOrderRow boughtVersion. */
+            boughtVersion: number;
+
+            /** AmendedOrderRow timedVersion. */
+            timedVersion: number;
+
+            /** AmendedOrderRow boughtSeats. */
+            boughtSeats: number[];
+
+            /** AmendedOrderRow withdrawnVersion. */
+            withdrawnVersion: number;
+
+            /**
+             * Creates a new AmendedOrderRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AmendedOrderRow instance
+             */
+            static create(properties: railkv.v1.AmendedOrderRow.$Shape): railkv.v1.AmendedOrderRow & railkv.v1.AmendedOrderRow.$Shape;
+            static create(properties?: railkv.v1.AmendedOrderRow.$Properties): railkv.v1.AmendedOrderRow;
+
+            /**
+             * Encodes the specified AmendedOrderRow message. Does not implicitly {@link railkv.v1.AmendedOrderRow.verify|verify} messages.
+             * @param message AmendedOrderRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.AmendedOrderRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AmendedOrderRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendedOrderRow & railkv.v1.AmendedOrderRow.$Shape} AmendedOrderRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AmendedOrderRow & railkv.v1.AmendedOrderRow.$Shape;
+        }
+
+        namespace AmendedOrderRow {
+
+            /** Properties of an AmendedOrderRow. */
+            interface $Properties {
+
+                /** AmendedOrderRow boughtVersion */
+                boughtVersion?: (number|null);
+
+                /** AmendedOrderRow timedVersion */
+                timedVersion?: (number|null);
+
+                /** AmendedOrderRow boughtSeats */
+                boughtSeats?: (number[]|null);
+
+                /** AmendedOrderRow withdrawnVersion */
+                withdrawnVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AmendedOrderRow. */
+            type $Shape = railkv.v1.AmendedOrderRow.$Properties;
         }
 
         /**
@@ -22014,6 +23090,9 @@ export namespace railkv {
             /** ChangeRow tickets. */
             tickets: number[];
 
+            /** ChangeRow planVersion. */
+            planVersion: number;
+
             /**
              * Creates a new ChangeRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -22057,6 +23136,9 @@ export namespace railkv {
 
                 /** ChangeRow tickets */
                 tickets?: (number[]|null);
+
+                /** ChangeRow planVersion */
+                planVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

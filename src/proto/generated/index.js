@@ -34731,7 +34731,8 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.KvDelete.$Properties|null} [kvDelete] Command kvDelete
              * @property {railkv.v1.KvCompareAndSet.$Properties|null} [kvCompareAndSet] Command kvCompareAndSet
              * @property {railkv.v1.KvDecrement.$Properties|null} [kvDecrement] Command kvDecrement
-             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"} [body] Command body
+             * @property {railkv.v1.Amend.$Properties|null} [amend] Command amend
+             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"} [body] Command body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -34764,9 +34765,10 @@ export const railkv = $root.railkv = (() => {
              *   kvDelete?: railkv.v1.KvDelete.$Shape|null;
              *   kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
              *   kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
+             *   amend?: railkv.v1.Amend.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape })
+             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape })
              * )} railkv.v1.Command.$Shape
              */
 
@@ -34929,17 +34931,25 @@ export const railkv = $root.railkv = (() => {
              */
             Command.prototype.kvDecrement = null;
 
+            /**
+             * Command amend.
+             * @member {railkv.v1.Amend.$Properties|null|undefined} amend
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.amend = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * Command body.
-             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|undefined} body
+             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|undefined} body
              * @memberof railkv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement"]),
+                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35011,6 +35021,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.KvCompareAndSet.encode(message.kvCompareAndSet, writer.uint32(/* id 32, wireType 2 =*/258).fork(), _depth + 1).ldelim();
                 if (message.kvDecrement != null)
                     $root.railkv.v1.KvDecrement.encode(message.kvDecrement, writer.uint32(/* id 33, wireType 2 =*/266).fork(), _depth + 1).ldelim();
+                if (message.amend != null)
+                    $root.railkv.v1.Amend.encode(message.amend, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35183,6 +35195,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.kvDecrement = $root.railkv.v1.KvDecrement.decode(reader, reader.size(), $undefined, _depth + 1, message.kvDecrement);
                             if (members++ || _target) message.body = "kvDecrement";
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.amend = $root.railkv.v1.Amend.decode(reader, reader.size(), $undefined, _depth + 1, message.amend);
+                            if (members++ || _target) message.body = "amend";
                             continue;
                         }
                     }
@@ -35778,6 +35797,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.Coach.$Properties>|null} [coaches] Publish coaches
              * @property {number|null} [dayStartMs] Publish dayStartMs
              * @property {string|null} [timezone] Publish timezone
+             * @property {railkv.v1.SaleTimes.$Properties|null} [sale] Publish sale
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -35852,6 +35872,14 @@ export const railkv = $root.railkv = (() => {
             Publish.prototype.timezone = "";
 
             /**
+             * Publish sale.
+             * @member {railkv.v1.SaleTimes.$Properties|null|undefined} sale
+             * @memberof railkv.v1.Publish
+             * @instance
+             */
+            Publish.prototype.sale = null;
+
+            /**
              * Creates a new Publish instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Publish
@@ -35895,6 +35923,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.dayStartMs);
                 if (message.timezone != null && message.timezone !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.timezone);
+                if (message.sale != null)
+                    $root.railkv.v1.SaleTimes.encode(message.sale, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35979,6 +36009,12 @@ export const railkv = $root.railkv = (() => {
                                 delete message.timezone;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.sale = $root.railkv.v1.SaleTimes.decode(reader, reader.size(), $undefined, _depth + 1, message.sale);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -35999,6 +36035,184 @@ export const railkv = $root.railkv = (() => {
             return Publish;
         })();
 
+        v1.SaleTimes = (function() {
+
+            /**
+             * Properties of a SaleTimes.
+             * @typedef {Object} railkv.v1.SaleTimes.$Properties
+             * @property {Array.<number>|null} [opensMs] SaleTimes opensMs
+             * @property {number|null} [closesBeforeS] SaleTimes closesBeforeS
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SaleTimes.
+             * @memberof railkv.v1
+             * @interface ISaleTimes
+             * @augments railkv.v1.SaleTimes.$Properties
+             * @deprecated Use railkv.v1.SaleTimes.$Properties instead.
+             */
+
+            /**
+             * Shape of a SaleTimes.
+             * @typedef {railkv.v1.SaleTimes.$Properties} railkv.v1.SaleTimes.$Shape
+             */
+
+            /**
+             * Constructs a new SaleTimes.
+             * @memberof railkv.v1
+             * @classdesc Represents a SaleTimes.
+             * @constructor
+             * @param {railkv.v1.SaleTimes.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SaleTimes = function (properties) {
+                this.opensMs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SaleTimes opensMs.
+             * @member {Array.<number>} opensMs
+             * @memberof railkv.v1.SaleTimes
+             * @instance
+             */
+            SaleTimes.prototype.opensMs = $util.emptyArray;
+
+            /**
+             * SaleTimes closesBeforeS.
+             * @member {number} closesBeforeS
+             * @memberof railkv.v1.SaleTimes
+             * @instance
+             */
+            SaleTimes.prototype.closesBeforeS = 0;
+
+            /**
+             * Creates a new SaleTimes instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.SaleTimes
+             * @static
+             * @param {railkv.v1.SaleTimes.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.SaleTimes} SaleTimes instance
+             * @type {{
+             *   (properties: railkv.v1.SaleTimes.$Shape): railkv.v1.SaleTimes & railkv.v1.SaleTimes.$Shape;
+             *   (properties?: railkv.v1.SaleTimes.$Properties): railkv.v1.SaleTimes;
+             * }}
+             */
+            SaleTimes.create = function(properties) {
+                return new SaleTimes(properties);
+            };
+
+            /**
+             * Encodes the specified SaleTimes message. Does not implicitly {@link railkv.v1.SaleTimes.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.SaleTimes
+             * @static
+             * @param {railkv.v1.SaleTimes.$Properties} message SaleTimes message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SaleTimes.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.opensMs != null && message.opensMs.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint64s(message.opensMs);
+                if (message.closesBeforeS != null && message.closesBeforeS !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.closesBeforeS);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SaleTimes message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.SaleTimes
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.SaleTimes & railkv.v1.SaleTimes.$Shape} SaleTimes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SaleTimes.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.SaleTimes();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.opensMs && message.opensMs.length))
+                                    message.opensMs = [];
+                                reader.uint64s(message.opensMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.opensMs && message.opensMs.length))
+                                message.opensMs = [];
+                            message.opensMs.push(reader.uint64());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.closesBeforeS = value;
+                            else
+                                delete message.closesBeforeS;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SaleTimes;
+        })();
+
         v1.SetSale = (function() {
 
             /**
@@ -36006,6 +36220,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.SetSale.$Properties
              * @property {railkv.v1.RunKey.$Properties|null} [run] SetSale run
              * @property {boolean|null} [open] SetSale open
+             * @property {railkv.v1.SaleTimes.$Properties|null} [sale] SetSale sale
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -36054,6 +36269,14 @@ export const railkv = $root.railkv = (() => {
             SetSale.prototype.open = false;
 
             /**
+             * SetSale sale.
+             * @member {railkv.v1.SaleTimes.$Properties|null|undefined} sale
+             * @memberof railkv.v1.SetSale
+             * @instance
+             */
+            SetSale.prototype.sale = null;
+
+            /**
              * Creates a new SetSale instance using the specified properties.
              * @function create
              * @memberof railkv.v1.SetSale
@@ -36089,6 +36312,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.open != null && message.open !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.open);
+                if (message.sale != null)
+                    $root.railkv.v1.SaleTimes.encode(message.sale, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36148,6 +36373,12 @@ export const railkv = $root.railkv = (() => {
                                 delete message.open;
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.sale = $root.railkv.v1.SaleTimes.decode(reader, reader.size(), $undefined, _depth + 1, message.sale);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -36166,6 +36397,283 @@ export const railkv = $root.railkv = (() => {
             };
 
             return SetSale;
+        })();
+
+        v1.Amend = (function() {
+
+            /**
+             * Properties of an Amend.
+             * @typedef {Object} railkv.v1.Amend.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] Amend run
+             * @property {number|null} [baseVersion] Amend baseVersion
+             * @property {string|null} [reason] Amend reason
+             * @property {Array.<railkv.v1.StopTime.$Properties>|null} [stops] Amend stops
+             * @property {Array.<number>|null} [removeCoaches] Amend removeCoaches
+             * @property {Array.<railkv.v1.Coach.$Properties>|null} [addCoaches] Amend addCoaches
+             * @property {boolean|null} [cancel] Amend cancel
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an Amend.
+             * @memberof railkv.v1
+             * @interface IAmend
+             * @augments railkv.v1.Amend.$Properties
+             * @deprecated Use railkv.v1.Amend.$Properties instead.
+             */
+
+            /**
+             * Shape of an Amend.
+             * @typedef {railkv.v1.Amend.$Properties} railkv.v1.Amend.$Shape
+             */
+
+            /**
+             * Constructs a new Amend.
+             * @memberof railkv.v1
+             * @classdesc Represents an Amend.
+             * @constructor
+             * @param {railkv.v1.Amend.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Amend = function (properties) {
+                this.stops = [];
+                this.removeCoaches = [];
+                this.addCoaches = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Amend run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.run = null;
+
+            /**
+             * Amend baseVersion.
+             * @member {number} baseVersion
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.baseVersion = 0;
+
+            /**
+             * Amend reason.
+             * @member {string} reason
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.reason = "";
+
+            /**
+             * Amend stops.
+             * @member {Array.<railkv.v1.StopTime.$Properties>} stops
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.stops = $util.emptyArray;
+
+            /**
+             * Amend removeCoaches.
+             * @member {Array.<number>} removeCoaches
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.removeCoaches = $util.emptyArray;
+
+            /**
+             * Amend addCoaches.
+             * @member {Array.<railkv.v1.Coach.$Properties>} addCoaches
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.addCoaches = $util.emptyArray;
+
+            /**
+             * Amend cancel.
+             * @member {boolean} cancel
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.cancel = false;
+
+            /**
+             * Creates a new Amend instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Amend
+             * @static
+             * @param {railkv.v1.Amend.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Amend} Amend instance
+             * @type {{
+             *   (properties: railkv.v1.Amend.$Shape): railkv.v1.Amend & railkv.v1.Amend.$Shape;
+             *   (properties?: railkv.v1.Amend.$Properties): railkv.v1.Amend;
+             * }}
+             */
+            Amend.create = function(properties) {
+                return new Amend(properties);
+            };
+
+            /**
+             * Encodes the specified Amend message. Does not implicitly {@link railkv.v1.Amend.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Amend
+             * @static
+             * @param {railkv.v1.Amend.$Properties} message Amend message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Amend.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.baseVersion != null && message.baseVersion !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.baseVersion);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
+                if (message.stops != null && message.stops.length)
+                    for (let i = 0; i < message.stops.length; ++i)
+                        $root.railkv.v1.StopTime.encode(message.stops[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.removeCoaches != null && message.removeCoaches.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.removeCoaches);
+                if (message.addCoaches != null && message.addCoaches.length)
+                    for (let i = 0; i < message.addCoaches.length; ++i)
+                        $root.railkv.v1.Coach.encode(message.addCoaches[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.cancel != null && message.cancel !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.cancel);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an Amend message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Amend
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Amend & railkv.v1.Amend.$Shape} Amend
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Amend.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Amend();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.baseVersion = value;
+                            else
+                                delete message.baseVersion;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stops && message.stops.length))
+                                message.stops = [];
+                            message.stops.push($root.railkv.v1.StopTime.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType === 2) {
+                                if (!(message.removeCoaches && message.removeCoaches.length))
+                                    message.removeCoaches = [];
+                                reader.uint32s(message.removeCoaches);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.removeCoaches && message.removeCoaches.length))
+                                message.removeCoaches = [];
+                            message.removeCoaches.push(reader.uint32());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.addCoaches && message.addCoaches.length))
+                                message.addCoaches = [];
+                            message.addCoaches.push($root.railkv.v1.Coach.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.cancel = value;
+                            else
+                                delete message.cancel;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Amend;
         })();
 
         v1.Passenger = (function() {
@@ -39720,6 +40228,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.Order.$Properties|null} [order] Answer order
              * @property {railkv.v1.KvAnswer.$Properties|null} [kv] Answer kv
              * @property {railkv.v1.Answer.$Properties|null} [asked] Answer asked
+             * @property {number|null} [planVersion] Answer planVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -39816,6 +40325,14 @@ export const railkv = $root.railkv = (() => {
             Answer.prototype.asked = null;
 
             /**
+             * Answer planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.Answer
+             * @instance
+             */
+            Answer.prototype.planVersion = 0;
+
+            /**
              * Creates a new Answer instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Answer
@@ -39863,6 +40380,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.KvAnswer.encode(message.kv, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.asked != null)
                     $root.railkv.v1.Answer.encode(message.asked, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.planVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39962,6 +40481,15 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.asked = $root.railkv.v1.Answer.decode(reader, reader.size(), $undefined, _depth + 1, message.asked);
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
                             continue;
                         }
                     }
@@ -40220,10 +40748,14 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [toTimezone] Order toTimezone
              * @property {railkv.v1.StopUse|null} [boarding] Order boarding
              * @property {railkv.v1.StopUse|null} [alighting] Order alighting
+             * @property {number|null} [planVersion] Order planVersion
              * @property {railkv.v1.Money.$Properties|null} [money] Order money
              * @property {Array.<railkv.v1.OrderChange.$Properties>|null} [changes] Order changes
              * @property {number|null} [told] Order told
              * @property {Array.<railkv.v1.Untold.$Properties>|null} [untold] Order untold
+             * @property {string|null} [withdrawn] Order withdrawn
+             * @property {number|null} [boughtDepartureMs] Order boughtDepartureMs
+             * @property {number|null} [boughtArrivalMs] Order boughtArrivalMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -40411,6 +40943,14 @@ export const railkv = $root.railkv = (() => {
             Order.prototype.alighting = 0;
 
             /**
+             * Order planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.Order
+             * @instance
+             */
+            Order.prototype.planVersion = 0;
+
+            /**
              * Order money.
              * @member {railkv.v1.Money.$Properties|null|undefined} money
              * @memberof railkv.v1.Order
@@ -40441,6 +40981,30 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             Order.prototype.untold = $util.emptyArray;
+
+            /**
+             * Order withdrawn.
+             * @member {string} withdrawn
+             * @memberof railkv.v1.Order
+             * @instance
+             */
+            Order.prototype.withdrawn = "";
+
+            /**
+             * Order boughtDepartureMs.
+             * @member {number} boughtDepartureMs
+             * @memberof railkv.v1.Order
+             * @instance
+             */
+            Order.prototype.boughtDepartureMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Order boughtArrivalMs.
+             * @member {number} boughtArrivalMs
+             * @memberof railkv.v1.Order
+             * @instance
+             */
+            Order.prototype.boughtArrivalMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
              * Creates a new Order instance using the specified properties.
@@ -40523,6 +41087,14 @@ export const railkv = $root.railkv = (() => {
                 if (message.untold != null && message.untold.length)
                     for (let i = 0; i < message.untold.length; ++i)
                         $root.railkv.v1.Untold.encode(message.untold[i], writer.uint32(/* id 23, wireType 2 =*/186).fork(), _depth + 1).ldelim();
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 30, wireType 0 =*/240).uint32(message.planVersion);
+                if (message.withdrawn != null && message.withdrawn !== "")
+                    writer.uint32(/* id 31, wireType 2 =*/250).string(message.withdrawn);
+                if (message.boughtDepartureMs != null && (typeof message.boughtDepartureMs === "object" ? message.boughtDepartureMs.low || message.boughtDepartureMs.high : message.boughtDepartureMs !== 0))
+                    writer.uint32(/* id 32, wireType 0 =*/256).uint64(message.boughtDepartureMs);
+                if (message.boughtArrivalMs != null && (typeof message.boughtArrivalMs === "object" ? message.boughtArrivalMs.low || message.boughtArrivalMs.high : message.boughtArrivalMs !== 0))
+                    writer.uint32(/* id 33, wireType 0 =*/264).uint64(message.boughtArrivalMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40734,6 +41306,15 @@ export const railkv = $root.railkv = (() => {
                                 delete message.alighting;
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
+                            continue;
+                        }
                     case 20: {
                             if (wireType !== 2)
                                 break;
@@ -40763,6 +41344,33 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.untold && message.untold.length))
                                 message.untold = [];
                             message.untold.push($root.railkv.v1.Untold.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.withdrawn = value;
+                            else
+                                delete message.withdrawn;
+                            continue;
+                        }
+                    case 32: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.boughtDepartureMs = value;
+                            else
+                                delete message.boughtDepartureMs;
+                            continue;
+                        }
+                    case 33: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.boughtArrivalMs = value;
+                            else
+                                delete message.boughtArrivalMs;
                             continue;
                         }
                     }
@@ -41365,6 +41973,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [atMs] OrderChange atMs
              * @property {number|null} [amount] OrderChange amount
              * @property {Array.<string>|null} [passengerIds] OrderChange passengerIds
+             * @property {string|null} [reason] OrderChange reason
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -41430,6 +42039,14 @@ export const railkv = $root.railkv = (() => {
             OrderChange.prototype.passengerIds = $util.emptyArray;
 
             /**
+             * OrderChange reason.
+             * @member {string} reason
+             * @memberof railkv.v1.OrderChange
+             * @instance
+             */
+            OrderChange.prototype.reason = "";
+
+            /**
              * Creates a new OrderChange instance using the specified properties.
              * @function create
              * @memberof railkv.v1.OrderChange
@@ -41470,6 +42087,8 @@ export const railkv = $root.railkv = (() => {
                 if (message.passengerIds != null && message.passengerIds.length)
                     for (let i = 0; i < message.passengerIds.length; ++i)
                         writer.uint32(/* id 4, wireType 2 =*/34).string(message.passengerIds[i]);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -41547,6 +42166,15 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.passengerIds && message.passengerIds.length))
                                 message.passengerIds = [];
                             message.passengerIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
                             continue;
                         }
                     }
@@ -42770,6 +43398,9 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [toTimezone] TrainOffer toTimezone
              * @property {railkv.v1.StopUse|null} [boarding] TrainOffer boarding
              * @property {railkv.v1.StopUse|null} [alighting] TrainOffer alighting
+             * @property {number|null} [opensMs] TrainOffer opensMs
+             * @property {number|null} [closesMs] TrainOffer closesMs
+             * @property {number|null} [planVersion] TrainOffer planVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42931,6 +43562,30 @@ export const railkv = $root.railkv = (() => {
             TrainOffer.prototype.alighting = 0;
 
             /**
+             * TrainOffer opensMs.
+             * @member {number} opensMs
+             * @memberof railkv.v1.TrainOffer
+             * @instance
+             */
+            TrainOffer.prototype.opensMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * TrainOffer closesMs.
+             * @member {number} closesMs
+             * @memberof railkv.v1.TrainOffer
+             * @instance
+             */
+            TrainOffer.prototype.closesMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * TrainOffer planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.TrainOffer
+             * @instance
+             */
+            TrainOffer.prototype.planVersion = 0;
+
+            /**
              * Creates a new TrainOffer instance using the specified properties.
              * @function create
              * @memberof railkv.v1.TrainOffer
@@ -42995,6 +43650,12 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 15, wireType 0 =*/120).int32(message.boarding);
                 if (message.alighting != null && message.alighting !== 0)
                     writer.uint32(/* id 16, wireType 0 =*/128).int32(message.alighting);
+                if (message.opensMs != null && (typeof message.opensMs === "object" ? message.opensMs.low || message.opensMs.high : message.opensMs !== 0))
+                    writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.opensMs);
+                if (message.closesMs != null && (typeof message.closesMs === "object" ? message.closesMs.low || message.closesMs.high : message.closesMs !== 0))
+                    writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.closesMs);
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 19, wireType 0 =*/152).uint32(message.planVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43177,6 +43838,33 @@ export const railkv = $root.railkv = (() => {
                                 message.alighting = value;
                             else
                                 delete message.alighting;
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.opensMs = value;
+                            else
+                                delete message.opensMs;
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.closesMs = value;
+                            else
+                                delete message.closesMs;
+                            continue;
+                        }
+                    case 19: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
                             continue;
                         }
                     }
@@ -43562,6 +44250,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<number>|null} [free] ClassInventory free
              * @property {Array.<number>|null} [held] ClassInventory held
              * @property {Array.<number>|null} [sold] ClassInventory sold
+             * @property {Array.<number>|null} [displaced] ClassInventory displaced
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -43590,6 +44279,7 @@ export const railkv = $root.railkv = (() => {
                 this.free = [];
                 this.held = [];
                 this.sold = [];
+                this.displaced = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -43637,6 +44327,14 @@ export const railkv = $root.railkv = (() => {
             ClassInventory.prototype.sold = $util.emptyArray;
 
             /**
+             * ClassInventory displaced.
+             * @member {Array.<number>} displaced
+             * @memberof railkv.v1.ClassInventory
+             * @instance
+             */
+            ClassInventory.prototype.displaced = $util.emptyArray;
+
+            /**
              * Creates a new ClassInventory instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ClassInventory
@@ -43678,6 +44376,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.held);
                 if (message.sold != null && message.sold.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.sold);
+                if (message.displaced != null && message.displaced.length)
+                    writer.uint32(/* id 6, wireType 2 =*/50).uint32s(message.displaced);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43782,6 +44482,20 @@ export const railkv = $root.railkv = (() => {
                             message.sold.push(reader.uint32());
                             continue;
                         }
+                    case 6: {
+                            if (wireType === 2) {
+                                if (!(message.displaced && message.displaced.length))
+                                    message.displaced = [];
+                                reader.uint32s(message.displaced);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.displaced && message.displaced.length))
+                                message.displaced = [];
+                            message.displaced.push(reader.uint32());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -43816,6 +44530,11 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [planVersion] GetRunResponse planVersion
              * @property {Array.<railkv.v1.ClassInventory.$Properties>|null} [inventory] GetRunResponse inventory
              * @property {railkv.v1.AsOf.$Properties|null} [asOf] GetRunResponse asOf
+             * @property {railkv.v1.SaleTimes.$Properties|null} [sale] GetRunResponse sale
+             * @property {Array.<railkv.v1.AmendmentSummary.$Properties>|null} [amendments] GetRunResponse amendments
+             * @property {boolean|null} [cancelled] GetRunResponse cancelled
+             * @property {boolean|null} [adjusting] GetRunResponse adjusting
+             * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] GetRunResponse effects
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -43844,6 +44563,7 @@ export const railkv = $root.railkv = (() => {
                 this.stops = [];
                 this.coaches = [];
                 this.inventory = [];
+                this.amendments = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -43923,6 +44643,46 @@ export const railkv = $root.railkv = (() => {
             GetRunResponse.prototype.asOf = null;
 
             /**
+             * GetRunResponse sale.
+             * @member {railkv.v1.SaleTimes.$Properties|null|undefined} sale
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.sale = null;
+
+            /**
+             * GetRunResponse amendments.
+             * @member {Array.<railkv.v1.AmendmentSummary.$Properties>} amendments
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.amendments = $util.emptyArray;
+
+            /**
+             * GetRunResponse cancelled.
+             * @member {boolean} cancelled
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.cancelled = false;
+
+            /**
+             * GetRunResponse adjusting.
+             * @member {boolean} adjusting
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.adjusting = false;
+
+            /**
+             * GetRunResponse effects.
+             * @member {railkv.v1.AmendmentEffects.$Properties|null|undefined} effects
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.effects = null;
+
+            /**
              * Creates a new GetRunResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetRunResponse
@@ -43975,6 +44735,17 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.ClassInventory.encode(message.inventory[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.asOf != null)
                     $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                if (message.sale != null)
+                    $root.railkv.v1.SaleTimes.encode(message.sale, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.amendments != null && message.amendments.length)
+                    for (let i = 0; i < message.amendments.length; ++i)
+                        $root.railkv.v1.AmendmentSummary.encode(message.amendments[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.cancelled != null && message.cancelled !== false)
+                    writer.uint32(/* id 12, wireType 0 =*/96).bool(message.cancelled);
+                if (message.adjusting != null && message.adjusting !== false)
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.adjusting);
+                if (message.effects != null)
+                    $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44091,6 +44862,44 @@ export const railkv = $root.railkv = (() => {
                             message.asOf = $root.railkv.v1.AsOf.decode(reader, reader.size(), $undefined, _depth + 1, message.asOf);
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.sale = $root.railkv.v1.SaleTimes.decode(reader, reader.size(), $undefined, _depth + 1, message.sale);
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.amendments && message.amendments.length))
+                                message.amendments = [];
+                            message.amendments.push($root.railkv.v1.AmendmentSummary.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.cancelled = value;
+                            else
+                                delete message.cancelled;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.adjusting = value;
+                            else
+                                delete message.adjusting;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -44109,6 +44918,1172 @@ export const railkv = $root.railkv = (() => {
             };
 
             return GetRunResponse;
+        })();
+
+        v1.AmendmentSummary = (function() {
+
+            /**
+             * Properties of an AmendmentSummary.
+             * @typedef {Object} railkv.v1.AmendmentSummary.$Properties
+             * @property {number|null} [version] AmendmentSummary version
+             * @property {string|null} [reason] AmendmentSummary reason
+             * @property {number|null} [atMs] AmendmentSummary atMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AmendmentSummary.
+             * @memberof railkv.v1
+             * @interface IAmendmentSummary
+             * @augments railkv.v1.AmendmentSummary.$Properties
+             * @deprecated Use railkv.v1.AmendmentSummary.$Properties instead.
+             */
+
+            /**
+             * Shape of an AmendmentSummary.
+             * @typedef {railkv.v1.AmendmentSummary.$Properties} railkv.v1.AmendmentSummary.$Shape
+             */
+
+            /**
+             * Constructs a new AmendmentSummary.
+             * @memberof railkv.v1
+             * @classdesc Represents an AmendmentSummary.
+             * @constructor
+             * @param {railkv.v1.AmendmentSummary.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AmendmentSummary = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AmendmentSummary version.
+             * @member {number} version
+             * @memberof railkv.v1.AmendmentSummary
+             * @instance
+             */
+            AmendmentSummary.prototype.version = 0;
+
+            /**
+             * AmendmentSummary reason.
+             * @member {string} reason
+             * @memberof railkv.v1.AmendmentSummary
+             * @instance
+             */
+            AmendmentSummary.prototype.reason = "";
+
+            /**
+             * AmendmentSummary atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.AmendmentSummary
+             * @instance
+             */
+            AmendmentSummary.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new AmendmentSummary instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.AmendmentSummary
+             * @static
+             * @param {railkv.v1.AmendmentSummary.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.AmendmentSummary} AmendmentSummary instance
+             * @type {{
+             *   (properties: railkv.v1.AmendmentSummary.$Shape): railkv.v1.AmendmentSummary & railkv.v1.AmendmentSummary.$Shape;
+             *   (properties?: railkv.v1.AmendmentSummary.$Properties): railkv.v1.AmendmentSummary;
+             * }}
+             */
+            AmendmentSummary.create = function(properties) {
+                return new AmendmentSummary(properties);
+            };
+
+            /**
+             * Encodes the specified AmendmentSummary message. Does not implicitly {@link railkv.v1.AmendmentSummary.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.AmendmentSummary
+             * @static
+             * @param {railkv.v1.AmendmentSummary.$Properties} message AmendmentSummary message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AmendmentSummary.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.version != null && message.version !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reason);
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.atMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AmendmentSummary message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.AmendmentSummary
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendmentSummary & railkv.v1.AmendmentSummary.$Shape} AmendmentSummary
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AmendmentSummary.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.AmendmentSummary();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AmendmentSummary;
+        })();
+
+        v1.AmendmentEffects = (function() {
+
+            /**
+             * Properties of an AmendmentEffects.
+             * @typedef {Object} railkv.v1.AmendmentEffects.$Properties
+             * @property {railkv.v1.AmendmentEffects.Count.$Properties|null} [checked] AmendmentEffects checked
+             * @property {railkv.v1.AmendmentEffects.Count.$Properties|null} [retimed] AmendmentEffects retimed
+             * @property {railkv.v1.AmendmentEffects.Count.$Properties|null} [reseated] AmendmentEffects reseated
+             * @property {railkv.v1.AmendmentEffects.Count.$Properties|null} [withdrawn] AmendmentEffects withdrawn
+             * @property {Array.<railkv.v1.AmendmentEffects.Total.$Properties>|null} [refunds] AmendmentEffects refunds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AmendmentEffects.
+             * @memberof railkv.v1
+             * @interface IAmendmentEffects
+             * @augments railkv.v1.AmendmentEffects.$Properties
+             * @deprecated Use railkv.v1.AmendmentEffects.$Properties instead.
+             */
+
+            /**
+             * Shape of an AmendmentEffects.
+             * @typedef {railkv.v1.AmendmentEffects.$Properties} railkv.v1.AmendmentEffects.$Shape
+             */
+
+            /**
+             * Constructs a new AmendmentEffects.
+             * @memberof railkv.v1
+             * @classdesc Represents an AmendmentEffects.
+             * @constructor
+             * @param {railkv.v1.AmendmentEffects.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AmendmentEffects = function (properties) {
+                this.refunds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AmendmentEffects checked.
+             * @member {railkv.v1.AmendmentEffects.Count.$Properties|null|undefined} checked
+             * @memberof railkv.v1.AmendmentEffects
+             * @instance
+             */
+            AmendmentEffects.prototype.checked = null;
+
+            /**
+             * AmendmentEffects retimed.
+             * @member {railkv.v1.AmendmentEffects.Count.$Properties|null|undefined} retimed
+             * @memberof railkv.v1.AmendmentEffects
+             * @instance
+             */
+            AmendmentEffects.prototype.retimed = null;
+
+            /**
+             * AmendmentEffects reseated.
+             * @member {railkv.v1.AmendmentEffects.Count.$Properties|null|undefined} reseated
+             * @memberof railkv.v1.AmendmentEffects
+             * @instance
+             */
+            AmendmentEffects.prototype.reseated = null;
+
+            /**
+             * AmendmentEffects withdrawn.
+             * @member {railkv.v1.AmendmentEffects.Count.$Properties|null|undefined} withdrawn
+             * @memberof railkv.v1.AmendmentEffects
+             * @instance
+             */
+            AmendmentEffects.prototype.withdrawn = null;
+
+            /**
+             * AmendmentEffects refunds.
+             * @member {Array.<railkv.v1.AmendmentEffects.Total.$Properties>} refunds
+             * @memberof railkv.v1.AmendmentEffects
+             * @instance
+             */
+            AmendmentEffects.prototype.refunds = $util.emptyArray;
+
+            /**
+             * Creates a new AmendmentEffects instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.AmendmentEffects
+             * @static
+             * @param {railkv.v1.AmendmentEffects.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.AmendmentEffects} AmendmentEffects instance
+             * @type {{
+             *   (properties: railkv.v1.AmendmentEffects.$Shape): railkv.v1.AmendmentEffects & railkv.v1.AmendmentEffects.$Shape;
+             *   (properties?: railkv.v1.AmendmentEffects.$Properties): railkv.v1.AmendmentEffects;
+             * }}
+             */
+            AmendmentEffects.create = function(properties) {
+                return new AmendmentEffects(properties);
+            };
+
+            /**
+             * Encodes the specified AmendmentEffects message. Does not implicitly {@link railkv.v1.AmendmentEffects.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.AmendmentEffects
+             * @static
+             * @param {railkv.v1.AmendmentEffects.$Properties} message AmendmentEffects message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AmendmentEffects.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.checked != null)
+                    $root.railkv.v1.AmendmentEffects.Count.encode(message.checked, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.retimed != null)
+                    $root.railkv.v1.AmendmentEffects.Count.encode(message.retimed, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.reseated != null)
+                    $root.railkv.v1.AmendmentEffects.Count.encode(message.reseated, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.withdrawn != null)
+                    $root.railkv.v1.AmendmentEffects.Count.encode(message.withdrawn, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.refunds != null && message.refunds.length)
+                    for (let i = 0; i < message.refunds.length; ++i)
+                        $root.railkv.v1.AmendmentEffects.Total.encode(message.refunds[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AmendmentEffects message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.AmendmentEffects
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendmentEffects & railkv.v1.AmendmentEffects.$Shape} AmendmentEffects
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AmendmentEffects.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.AmendmentEffects();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.checked = $root.railkv.v1.AmendmentEffects.Count.decode(reader, reader.size(), $undefined, _depth + 1, message.checked);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.retimed = $root.railkv.v1.AmendmentEffects.Count.decode(reader, reader.size(), $undefined, _depth + 1, message.retimed);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.reseated = $root.railkv.v1.AmendmentEffects.Count.decode(reader, reader.size(), $undefined, _depth + 1, message.reseated);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.withdrawn = $root.railkv.v1.AmendmentEffects.Count.decode(reader, reader.size(), $undefined, _depth + 1, message.withdrawn);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.refunds && message.refunds.length))
+                                message.refunds = [];
+                            message.refunds.push($root.railkv.v1.AmendmentEffects.Total.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            AmendmentEffects.Count = (function() {
+
+                /**
+                 * Properties of a Count.
+                 * @typedef {Object} railkv.v1.AmendmentEffects.Count.$Properties
+                 * @property {number|null} [orders] Count orders
+                 * @property {number|null} [passengers] Count passengers
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Count.
+                 * @memberof railkv.v1.AmendmentEffects
+                 * @interface ICount
+                 * @augments railkv.v1.AmendmentEffects.Count.$Properties
+                 * @deprecated Use railkv.v1.AmendmentEffects.Count.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Count.
+                 * @typedef {railkv.v1.AmendmentEffects.Count.$Properties} railkv.v1.AmendmentEffects.Count.$Shape
+                 */
+
+                /**
+                 * Constructs a new Count.
+                 * @memberof railkv.v1.AmendmentEffects
+                 * @classdesc Represents a Count.
+                 * @constructor
+                 * @param {railkv.v1.AmendmentEffects.Count.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Count = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Count orders.
+                 * @member {number} orders
+                 * @memberof railkv.v1.AmendmentEffects.Count
+                 * @instance
+                 */
+                Count.prototype.orders = 0;
+
+                /**
+                 * Count passengers.
+                 * @member {number} passengers
+                 * @memberof railkv.v1.AmendmentEffects.Count
+                 * @instance
+                 */
+                Count.prototype.passengers = 0;
+
+                /**
+                 * Creates a new Count instance using the specified properties.
+                 * @function create
+                 * @memberof railkv.v1.AmendmentEffects.Count
+                 * @static
+                 * @param {railkv.v1.AmendmentEffects.Count.$Properties=} [properties] Properties to set
+                 * @returns {railkv.v1.AmendmentEffects.Count} Count instance
+                 * @type {{
+                 *   (properties: railkv.v1.AmendmentEffects.Count.$Shape): railkv.v1.AmendmentEffects.Count & railkv.v1.AmendmentEffects.Count.$Shape;
+                 *   (properties?: railkv.v1.AmendmentEffects.Count.$Properties): railkv.v1.AmendmentEffects.Count;
+                 * }}
+                 */
+                Count.create = function(properties) {
+                    return new Count(properties);
+                };
+
+                /**
+                 * Encodes the specified Count message. Does not implicitly {@link railkv.v1.AmendmentEffects.Count.verify|verify} messages.
+                 * @function encode
+                 * @memberof railkv.v1.AmendmentEffects.Count
+                 * @static
+                 * @param {railkv.v1.AmendmentEffects.Count.$Properties} message Count message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Count.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.orders != null && message.orders !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.orders);
+                    if (message.passengers != null && message.passengers !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.passengers);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Count message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof railkv.v1.AmendmentEffects.Count
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {railkv.v1.AmendmentEffects.Count & railkv.v1.AmendmentEffects.Count.$Shape} Count
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Count.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.railkv.v1.AmendmentEffects.Count();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.orders = value;
+                                else
+                                    delete message.orders;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.passengers = value;
+                                else
+                                    delete message.passengers;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Count;
+            })();
+
+            AmendmentEffects.Total = (function() {
+
+                /**
+                 * Properties of a Total.
+                 * @typedef {Object} railkv.v1.AmendmentEffects.Total.$Properties
+                 * @property {string|null} [currency] Total currency
+                 * @property {number|null} [amount] Total amount
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Total.
+                 * @memberof railkv.v1.AmendmentEffects
+                 * @interface ITotal
+                 * @augments railkv.v1.AmendmentEffects.Total.$Properties
+                 * @deprecated Use railkv.v1.AmendmentEffects.Total.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Total.
+                 * @typedef {railkv.v1.AmendmentEffects.Total.$Properties} railkv.v1.AmendmentEffects.Total.$Shape
+                 */
+
+                /**
+                 * Constructs a new Total.
+                 * @memberof railkv.v1.AmendmentEffects
+                 * @classdesc Represents a Total.
+                 * @constructor
+                 * @param {railkv.v1.AmendmentEffects.Total.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Total = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Total currency.
+                 * @member {string} currency
+                 * @memberof railkv.v1.AmendmentEffects.Total
+                 * @instance
+                 */
+                Total.prototype.currency = "";
+
+                /**
+                 * Total amount.
+                 * @member {number} amount
+                 * @memberof railkv.v1.AmendmentEffects.Total
+                 * @instance
+                 */
+                Total.prototype.amount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Creates a new Total instance using the specified properties.
+                 * @function create
+                 * @memberof railkv.v1.AmendmentEffects.Total
+                 * @static
+                 * @param {railkv.v1.AmendmentEffects.Total.$Properties=} [properties] Properties to set
+                 * @returns {railkv.v1.AmendmentEffects.Total} Total instance
+                 * @type {{
+                 *   (properties: railkv.v1.AmendmentEffects.Total.$Shape): railkv.v1.AmendmentEffects.Total & railkv.v1.AmendmentEffects.Total.$Shape;
+                 *   (properties?: railkv.v1.AmendmentEffects.Total.$Properties): railkv.v1.AmendmentEffects.Total;
+                 * }}
+                 */
+                Total.create = function(properties) {
+                    return new Total(properties);
+                };
+
+                /**
+                 * Encodes the specified Total message. Does not implicitly {@link railkv.v1.AmendmentEffects.Total.verify|verify} messages.
+                 * @function encode
+                 * @memberof railkv.v1.AmendmentEffects.Total
+                 * @static
+                 * @param {railkv.v1.AmendmentEffects.Total.$Properties} message Total message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Total.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.currency != null && message.currency !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.currency);
+                    if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.amount);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Total message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof railkv.v1.AmendmentEffects.Total
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {railkv.v1.AmendmentEffects.Total & railkv.v1.AmendmentEffects.Total.$Shape} Total
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Total.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.railkv.v1.AmendmentEffects.Total();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.currency = value;
+                                else
+                                    delete message.currency;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.amount = value;
+                                else
+                                    delete message.amount;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Total;
+            })();
+
+            return AmendmentEffects;
+        })();
+
+        v1.PreviewAmendRequest = (function() {
+
+            /**
+             * Properties of a PreviewAmendRequest.
+             * @typedef {Object} railkv.v1.PreviewAmendRequest.$Properties
+             * @property {railkv.v1.Routed.$Properties|null} [routed] PreviewAmendRequest routed
+             * @property {railkv.v1.Amend.$Properties|null} [amend] PreviewAmendRequest amend
+             * @property {railkv.v1.ReadOptions.$Properties|null} [read] PreviewAmendRequest read
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a PreviewAmendRequest.
+             * @memberof railkv.v1
+             * @interface IPreviewAmendRequest
+             * @augments railkv.v1.PreviewAmendRequest.$Properties
+             * @deprecated Use railkv.v1.PreviewAmendRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a PreviewAmendRequest.
+             * @typedef {railkv.v1.PreviewAmendRequest.$Properties} railkv.v1.PreviewAmendRequest.$Shape
+             */
+
+            /**
+             * Constructs a new PreviewAmendRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a PreviewAmendRequest.
+             * @constructor
+             * @param {railkv.v1.PreviewAmendRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const PreviewAmendRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * PreviewAmendRequest routed.
+             * @member {railkv.v1.Routed.$Properties|null|undefined} routed
+             * @memberof railkv.v1.PreviewAmendRequest
+             * @instance
+             */
+            PreviewAmendRequest.prototype.routed = null;
+
+            /**
+             * PreviewAmendRequest amend.
+             * @member {railkv.v1.Amend.$Properties|null|undefined} amend
+             * @memberof railkv.v1.PreviewAmendRequest
+             * @instance
+             */
+            PreviewAmendRequest.prototype.amend = null;
+
+            /**
+             * PreviewAmendRequest read.
+             * @member {railkv.v1.ReadOptions.$Properties|null|undefined} read
+             * @memberof railkv.v1.PreviewAmendRequest
+             * @instance
+             */
+            PreviewAmendRequest.prototype.read = null;
+
+            /**
+             * Creates a new PreviewAmendRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.PreviewAmendRequest
+             * @static
+             * @param {railkv.v1.PreviewAmendRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.PreviewAmendRequest} PreviewAmendRequest instance
+             * @type {{
+             *   (properties: railkv.v1.PreviewAmendRequest.$Shape): railkv.v1.PreviewAmendRequest & railkv.v1.PreviewAmendRequest.$Shape;
+             *   (properties?: railkv.v1.PreviewAmendRequest.$Properties): railkv.v1.PreviewAmendRequest;
+             * }}
+             */
+            PreviewAmendRequest.create = function(properties) {
+                return new PreviewAmendRequest(properties);
+            };
+
+            /**
+             * Encodes the specified PreviewAmendRequest message. Does not implicitly {@link railkv.v1.PreviewAmendRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.PreviewAmendRequest
+             * @static
+             * @param {railkv.v1.PreviewAmendRequest.$Properties} message PreviewAmendRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            PreviewAmendRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.routed != null)
+                    $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.amend != null)
+                    $root.railkv.v1.Amend.encode(message.amend, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.read != null)
+                    $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a PreviewAmendRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.PreviewAmendRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.PreviewAmendRequest & railkv.v1.PreviewAmendRequest.$Shape} PreviewAmendRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            PreviewAmendRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.PreviewAmendRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.routed = $root.railkv.v1.Routed.decode(reader, reader.size(), $undefined, _depth + 1, message.routed);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.amend = $root.railkv.v1.Amend.decode(reader, reader.size(), $undefined, _depth + 1, message.amend);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.read = $root.railkv.v1.ReadOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.read);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PreviewAmendRequest;
+        })();
+
+        v1.PreviewAmendResponse = (function() {
+
+            /**
+             * Properties of a PreviewAmendResponse.
+             * @typedef {Object} railkv.v1.PreviewAmendResponse.$Properties
+             * @property {number|null} [planVersion] PreviewAmendResponse planVersion
+             * @property {boolean|null} [changesPlan] PreviewAmendResponse changesPlan
+             * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] PreviewAmendResponse effects
+             * @property {boolean|null} [notifies] PreviewAmendResponse notifies
+             * @property {railkv.v1.AsOf.$Properties|null} [asOf] PreviewAmendResponse asOf
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a PreviewAmendResponse.
+             * @memberof railkv.v1
+             * @interface IPreviewAmendResponse
+             * @augments railkv.v1.PreviewAmendResponse.$Properties
+             * @deprecated Use railkv.v1.PreviewAmendResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a PreviewAmendResponse.
+             * @typedef {railkv.v1.PreviewAmendResponse.$Properties} railkv.v1.PreviewAmendResponse.$Shape
+             */
+
+            /**
+             * Constructs a new PreviewAmendResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a PreviewAmendResponse.
+             * @constructor
+             * @param {railkv.v1.PreviewAmendResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const PreviewAmendResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * PreviewAmendResponse planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @instance
+             */
+            PreviewAmendResponse.prototype.planVersion = 0;
+
+            /**
+             * PreviewAmendResponse changesPlan.
+             * @member {boolean} changesPlan
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @instance
+             */
+            PreviewAmendResponse.prototype.changesPlan = false;
+
+            /**
+             * PreviewAmendResponse effects.
+             * @member {railkv.v1.AmendmentEffects.$Properties|null|undefined} effects
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @instance
+             */
+            PreviewAmendResponse.prototype.effects = null;
+
+            /**
+             * PreviewAmendResponse notifies.
+             * @member {boolean} notifies
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @instance
+             */
+            PreviewAmendResponse.prototype.notifies = false;
+
+            /**
+             * PreviewAmendResponse asOf.
+             * @member {railkv.v1.AsOf.$Properties|null|undefined} asOf
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @instance
+             */
+            PreviewAmendResponse.prototype.asOf = null;
+
+            /**
+             * Creates a new PreviewAmendResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @static
+             * @param {railkv.v1.PreviewAmendResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.PreviewAmendResponse} PreviewAmendResponse instance
+             * @type {{
+             *   (properties: railkv.v1.PreviewAmendResponse.$Shape): railkv.v1.PreviewAmendResponse & railkv.v1.PreviewAmendResponse.$Shape;
+             *   (properties?: railkv.v1.PreviewAmendResponse.$Properties): railkv.v1.PreviewAmendResponse;
+             * }}
+             */
+            PreviewAmendResponse.create = function(properties) {
+                return new PreviewAmendResponse(properties);
+            };
+
+            /**
+             * Encodes the specified PreviewAmendResponse message. Does not implicitly {@link railkv.v1.PreviewAmendResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @static
+             * @param {railkv.v1.PreviewAmendResponse.$Properties} message PreviewAmendResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            PreviewAmendResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.planVersion);
+                if (message.changesPlan != null && message.changesPlan !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.changesPlan);
+                if (message.effects != null)
+                    $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.notifies != null && message.notifies !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.notifies);
+                if (message.asOf != null)
+                    $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a PreviewAmendResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.PreviewAmendResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.PreviewAmendResponse & railkv.v1.PreviewAmendResponse.$Shape} PreviewAmendResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            PreviewAmendResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.PreviewAmendResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.changesPlan = value;
+                            else
+                                delete message.changesPlan;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.notifies = value;
+                            else
+                                delete message.notifies;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.asOf = $root.railkv.v1.AsOf.decode(reader, reader.size(), $undefined, _depth + 1, message.asOf);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PreviewAmendResponse;
         })();
 
         v1.ListRunsRequest = (function() {
@@ -44391,6 +46366,10 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [fromTimezone] RunSummary fromTimezone
              * @property {string|null} [toTimezone] RunSummary toTimezone
              * @property {number|null} [closedStops] RunSummary closedStops
+             * @property {string|null} [planHash] RunSummary planHash
+             * @property {string|null} [publishedHash] RunSummary publishedHash
+             * @property {number|null} [planVersion] RunSummary planVersion
+             * @property {boolean|null} [cancelled] RunSummary cancelled
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -44495,6 +46474,38 @@ export const railkv = $root.railkv = (() => {
             RunSummary.prototype.closedStops = 0;
 
             /**
+             * RunSummary planHash.
+             * @member {string} planHash
+             * @memberof railkv.v1.RunSummary
+             * @instance
+             */
+            RunSummary.prototype.planHash = "";
+
+            /**
+             * RunSummary publishedHash.
+             * @member {string} publishedHash
+             * @memberof railkv.v1.RunSummary
+             * @instance
+             */
+            RunSummary.prototype.publishedHash = "";
+
+            /**
+             * RunSummary planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.RunSummary
+             * @instance
+             */
+            RunSummary.prototype.planVersion = 0;
+
+            /**
+             * RunSummary cancelled.
+             * @member {boolean} cancelled
+             * @memberof railkv.v1.RunSummary
+             * @instance
+             */
+            RunSummary.prototype.cancelled = false;
+
+            /**
              * Creates a new RunSummary instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RunSummary
@@ -44544,6 +46555,14 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.toTimezone);
                 if (message.closedStops != null && message.closedStops !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.closedStops);
+                if (message.planHash != null && message.planHash !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.planHash);
+                if (message.publishedHash != null && message.publishedHash !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.publishedHash);
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.planVersion);
+                if (message.cancelled != null && message.cancelled !== false)
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.cancelled);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44664,6 +46683,42 @@ export const railkv = $root.railkv = (() => {
                                 message.closedStops = value;
                             else
                                 delete message.closedStops;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.planHash = value;
+                            else
+                                delete message.planHash;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.publishedHash = value;
+                            else
+                                delete message.publishedHash;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.cancelled = value;
+                            else
+                                delete message.cancelled;
                             continue;
                         }
                     }
@@ -51279,6 +53334,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [name] FollowRequest name
              * @property {Array.<number>|null} [done] FollowRequest done
              * @property {boolean|null} [leaving] FollowRequest leaving
+             * @property {number|null} [level] FollowRequest level
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -51361,6 +53417,14 @@ export const railkv = $root.railkv = (() => {
             FollowRequest.prototype.leaving = false;
 
             /**
+             * FollowRequest level.
+             * @member {number} level
+             * @memberof railkv.v1.FollowRequest
+             * @instance
+             */
+            FollowRequest.prototype.level = 0;
+
+            /**
              * Creates a new FollowRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.FollowRequest
@@ -51404,6 +53468,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.done);
                 if (message.leaving != null && message.leaving !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.leaving);
+                if (message.level != null && message.level !== 0)
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -51510,6 +53576,15 @@ export const railkv = $root.railkv = (() => {
                                 message.leaving = value;
                             else
                                 delete message.leaving;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.level = value;
+                            else
+                                delete message.level;
                             continue;
                         }
                     }
@@ -53359,6 +55434,10 @@ export const railkv = $root.railkv = (() => {
                  * @property {string|null} [date] RunDate date
                  * @property {number|null} [pattern] RunDate pattern
                  * @property {number|null} [dayStartMs] RunDate dayStartMs
+                 * @property {string|null} [planHash] RunDate planHash
+                 * @property {string|null} [publishedHash] RunDate publishedHash
+                 * @property {number|null} [planVersion] RunDate planVersion
+                 * @property {boolean|null} [cancelled] RunDate cancelled
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -53415,6 +55494,38 @@ export const railkv = $root.railkv = (() => {
                 RunDate.prototype.dayStartMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
                 /**
+                 * RunDate planHash.
+                 * @member {string} planHash
+                 * @memberof railkv.v1.TrainRow.RunDate
+                 * @instance
+                 */
+                RunDate.prototype.planHash = "";
+
+                /**
+                 * RunDate publishedHash.
+                 * @member {string} publishedHash
+                 * @memberof railkv.v1.TrainRow.RunDate
+                 * @instance
+                 */
+                RunDate.prototype.publishedHash = "";
+
+                /**
+                 * RunDate planVersion.
+                 * @member {number} planVersion
+                 * @memberof railkv.v1.TrainRow.RunDate
+                 * @instance
+                 */
+                RunDate.prototype.planVersion = 0;
+
+                /**
+                 * RunDate cancelled.
+                 * @member {boolean} cancelled
+                 * @memberof railkv.v1.TrainRow.RunDate
+                 * @instance
+                 */
+                RunDate.prototype.cancelled = false;
+
+                /**
                  * Creates a new RunDate instance using the specified properties.
                  * @function create
                  * @memberof railkv.v1.TrainRow.RunDate
@@ -53452,6 +55563,14 @@ export const railkv = $root.railkv = (() => {
                         writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.pattern);
                     if (message.dayStartMs != null && (typeof message.dayStartMs === "object" ? message.dayStartMs.low || message.dayStartMs.high : message.dayStartMs !== 0))
                         writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.dayStartMs);
+                    if (message.planHash != null && message.planHash !== "")
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.planHash);
+                    if (message.publishedHash != null && message.publishedHash !== "")
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.publishedHash);
+                    if (message.planVersion != null && message.planVersion !== 0)
+                        writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.planVersion);
+                    if (message.cancelled != null && message.cancelled !== false)
+                        writer.uint32(/* id 7, wireType 0 =*/56).bool(message.cancelled);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -53521,6 +55640,42 @@ export const railkv = $root.railkv = (() => {
                                     message.dayStartMs = value;
                                 else
                                     delete message.dayStartMs;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.planHash = value;
+                                else
+                                    delete message.planHash;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.publishedHash = value;
+                                else
+                                    delete message.publishedHash;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.planVersion = value;
+                                else
+                                    delete message.planVersion;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.cancelled = value;
+                                else
+                                    delete message.cancelled;
                                 continue;
                             }
                         }
@@ -53798,6 +55953,10 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.Publish.$Properties|null} [plan] RunRow plan
              * @property {boolean|null} [closed] RunRow closed
              * @property {number|null} [planVersion] RunRow planVersion
+             * @property {railkv.v1.SaleTimes.$Properties|null} [sale] RunRow sale
+             * @property {Array.<railkv.v1.AmendmentRow.$Properties>|null} [amendments] RunRow amendments
+             * @property {railkv.v1.PassRow.$Properties|null} [pass] RunRow pass
+             * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] RunRow effects
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -53823,6 +55982,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const RunRow = function (properties) {
+                this.amendments = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -53852,6 +56012,38 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             RunRow.prototype.planVersion = 0;
+
+            /**
+             * RunRow sale.
+             * @member {railkv.v1.SaleTimes.$Properties|null|undefined} sale
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.sale = null;
+
+            /**
+             * RunRow amendments.
+             * @member {Array.<railkv.v1.AmendmentRow.$Properties>} amendments
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.amendments = $util.emptyArray;
+
+            /**
+             * RunRow pass.
+             * @member {railkv.v1.PassRow.$Properties|null|undefined} pass
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.pass = null;
+
+            /**
+             * RunRow effects.
+             * @member {railkv.v1.AmendmentEffects.$Properties|null|undefined} effects
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.effects = null;
 
             /**
              * Creates a new RunRow instance using the specified properties.
@@ -53891,6 +56083,15 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.closed);
                 if (message.planVersion != null && message.planVersion !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.planVersion);
+                if (message.sale != null)
+                    $root.railkv.v1.SaleTimes.encode(message.sale, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.amendments != null && message.amendments.length)
+                    for (let i = 0; i < message.amendments.length; ++i)
+                        $root.railkv.v1.AmendmentRow.encode(message.amendments[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.pass != null)
+                    $root.railkv.v1.PassRow.encode(message.pass, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.effects != null)
+                    $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -53959,6 +56160,32 @@ export const railkv = $root.railkv = (() => {
                                 delete message.planVersion;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.sale = $root.railkv.v1.SaleTimes.decode(reader, reader.size(), $undefined, _depth + 1, message.sale);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.amendments && message.amendments.length))
+                                message.amendments = [];
+                            message.amendments.push($root.railkv.v1.AmendmentRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.pass = $root.railkv.v1.PassRow.decode(reader, reader.size(), $undefined, _depth + 1, message.pass);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -53977,6 +56204,392 @@ export const railkv = $root.railkv = (() => {
             };
 
             return RunRow;
+        })();
+
+        v1.AmendmentRow = (function() {
+
+            /**
+             * Properties of an AmendmentRow.
+             * @typedef {Object} railkv.v1.AmendmentRow.$Properties
+             * @property {string|null} [reason] AmendmentRow reason
+             * @property {number|null} [atMs] AmendmentRow atMs
+             * @property {Array.<railkv.v1.StopTime.$Properties>|null} [stops] AmendmentRow stops
+             * @property {Array.<railkv.v1.Coach.$Properties>|null} [coaches] AmendmentRow coaches
+             * @property {boolean|null} [cancel] AmendmentRow cancel
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AmendmentRow.
+             * @memberof railkv.v1
+             * @interface IAmendmentRow
+             * @augments railkv.v1.AmendmentRow.$Properties
+             * @deprecated Use railkv.v1.AmendmentRow.$Properties instead.
+             */
+
+            /**
+             * Shape of an AmendmentRow.
+             * @typedef {railkv.v1.AmendmentRow.$Properties} railkv.v1.AmendmentRow.$Shape
+             */
+
+            /**
+             * Constructs a new AmendmentRow.
+             * @memberof railkv.v1
+             * @classdesc Represents an AmendmentRow.
+             * @constructor
+             * @param {railkv.v1.AmendmentRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AmendmentRow = function (properties) {
+                this.stops = [];
+                this.coaches = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AmendmentRow reason.
+             * @member {string} reason
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.reason = "";
+
+            /**
+             * AmendmentRow atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AmendmentRow stops.
+             * @member {Array.<railkv.v1.StopTime.$Properties>} stops
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.stops = $util.emptyArray;
+
+            /**
+             * AmendmentRow coaches.
+             * @member {Array.<railkv.v1.Coach.$Properties>} coaches
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.coaches = $util.emptyArray;
+
+            /**
+             * AmendmentRow cancel.
+             * @member {boolean} cancel
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.cancel = false;
+
+            /**
+             * Creates a new AmendmentRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.AmendmentRow
+             * @static
+             * @param {railkv.v1.AmendmentRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.AmendmentRow} AmendmentRow instance
+             * @type {{
+             *   (properties: railkv.v1.AmendmentRow.$Shape): railkv.v1.AmendmentRow & railkv.v1.AmendmentRow.$Shape;
+             *   (properties?: railkv.v1.AmendmentRow.$Properties): railkv.v1.AmendmentRow;
+             * }}
+             */
+            AmendmentRow.create = function(properties) {
+                return new AmendmentRow(properties);
+            };
+
+            /**
+             * Encodes the specified AmendmentRow message. Does not implicitly {@link railkv.v1.AmendmentRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.AmendmentRow
+             * @static
+             * @param {railkv.v1.AmendmentRow.$Properties} message AmendmentRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AmendmentRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.atMs);
+                if (message.stops != null && message.stops.length)
+                    for (let i = 0; i < message.stops.length; ++i)
+                        $root.railkv.v1.StopTime.encode(message.stops[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.coaches != null && message.coaches.length)
+                    for (let i = 0; i < message.coaches.length; ++i)
+                        $root.railkv.v1.Coach.encode(message.coaches[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.cancel != null && message.cancel !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.cancel);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AmendmentRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.AmendmentRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendmentRow & railkv.v1.AmendmentRow.$Shape} AmendmentRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AmendmentRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.AmendmentRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stops && message.stops.length))
+                                message.stops = [];
+                            message.stops.push($root.railkv.v1.StopTime.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.coaches && message.coaches.length))
+                                message.coaches = [];
+                            message.coaches.push($root.railkv.v1.Coach.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.cancel = value;
+                            else
+                                delete message.cancel;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AmendmentRow;
+        })();
+
+        v1.PassRow = (function() {
+
+            /**
+             * Properties of a PassRow.
+             * @typedef {Object} railkv.v1.PassRow.$Properties
+             * @property {Uint8Array|null} [afterRow] PassRow afterRow
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a PassRow.
+             * @memberof railkv.v1
+             * @interface IPassRow
+             * @augments railkv.v1.PassRow.$Properties
+             * @deprecated Use railkv.v1.PassRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a PassRow.
+             * @typedef {railkv.v1.PassRow.$Properties} railkv.v1.PassRow.$Shape
+             */
+
+            /**
+             * Constructs a new PassRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a PassRow.
+             * @constructor
+             * @param {railkv.v1.PassRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const PassRow = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * PassRow afterRow.
+             * @member {Uint8Array} afterRow
+             * @memberof railkv.v1.PassRow
+             * @instance
+             */
+            PassRow.prototype.afterRow = $util.newBuffer([]);
+
+            /**
+             * Creates a new PassRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.PassRow
+             * @static
+             * @param {railkv.v1.PassRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.PassRow} PassRow instance
+             * @type {{
+             *   (properties: railkv.v1.PassRow.$Shape): railkv.v1.PassRow & railkv.v1.PassRow.$Shape;
+             *   (properties?: railkv.v1.PassRow.$Properties): railkv.v1.PassRow;
+             * }}
+             */
+            PassRow.create = function(properties) {
+                return new PassRow(properties);
+            };
+
+            /**
+             * Encodes the specified PassRow message. Does not implicitly {@link railkv.v1.PassRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.PassRow
+             * @static
+             * @param {railkv.v1.PassRow.$Properties} message PassRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            PassRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.afterRow != null && message.afterRow.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.afterRow);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a PassRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.PassRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.PassRow & railkv.v1.PassRow.$Shape} PassRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            PassRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.PassRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.afterRow = value;
+                            else
+                                delete message.afterRow;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PassRow;
         })();
 
         v1.InventoryRow = (function() {
@@ -55004,6 +57617,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.ChangeRow.$Properties>|null} [changes] OrderRow changes
              * @property {number|null} [told] OrderRow told
              * @property {Array.<railkv.v1.Untold.$Properties>|null} [untold] OrderRow untold
+             * @property {railkv.v1.AmendedOrderRow.$Properties|null} [amended] OrderRow amended
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -55136,6 +57750,14 @@ export const railkv = $root.railkv = (() => {
             OrderRow.prototype.untold = $util.emptyArray;
 
             /**
+             * OrderRow amended.
+             * @member {railkv.v1.AmendedOrderRow.$Properties|null|undefined} amended
+             * @memberof railkv.v1.OrderRow
+             * @instance
+             */
+            OrderRow.prototype.amended = null;
+
+            /**
              * Creates a new OrderRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.OrderRow
@@ -55194,6 +57816,8 @@ export const railkv = $root.railkv = (() => {
                 if (message.untold != null && message.untold.length)
                     for (let i = 0; i < message.untold.length; ++i)
                         $root.railkv.v1.Untold.encode(message.untold[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
+                if (message.amended != null)
+                    $root.railkv.v1.AmendedOrderRow.encode(message.amended, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55345,6 +57969,12 @@ export const railkv = $root.railkv = (() => {
                             message.untold.push($root.railkv.v1.Untold.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.amended = $root.railkv.v1.AmendedOrderRow.decode(reader, reader.size(), $undefined, _depth + 1, message.amended);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -55363,6 +57993,224 @@ export const railkv = $root.railkv = (() => {
             };
 
             return OrderRow;
+        })();
+
+        v1.AmendedOrderRow = (function() {
+
+            /**
+             * Properties of an AmendedOrderRow.
+             * @typedef {Object} railkv.v1.AmendedOrderRow.$Properties
+             * @property {number|null} [boughtVersion] AmendedOrderRow boughtVersion
+             * @property {number|null} [timedVersion] AmendedOrderRow timedVersion
+             * @property {Array.<number>|null} [boughtSeats] AmendedOrderRow boughtSeats
+             * @property {number|null} [withdrawnVersion] AmendedOrderRow withdrawnVersion
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AmendedOrderRow.
+             * @memberof railkv.v1
+             * @interface IAmendedOrderRow
+             * @augments railkv.v1.AmendedOrderRow.$Properties
+             * @deprecated Use railkv.v1.AmendedOrderRow.$Properties instead.
+             */
+
+            /**
+             * Shape of an AmendedOrderRow.
+             * @typedef {railkv.v1.AmendedOrderRow.$Properties} railkv.v1.AmendedOrderRow.$Shape
+             */
+
+            /**
+             * Constructs a new AmendedOrderRow.
+             * @memberof railkv.v1
+             * @classdesc Represents an AmendedOrderRow.
+             * @constructor
+             * @param {railkv.v1.AmendedOrderRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AmendedOrderRow = function (properties) {
+                this.boughtSeats = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AmendedOrderRow boughtVersion.
+             * @member {number} boughtVersion
+             * @memberof railkv.v1.AmendedOrderRow
+             * @instance
+             */
+            AmendedOrderRow.prototype.boughtVersion = 0;
+
+            /**
+             * AmendedOrderRow timedVersion.
+             * @member {number} timedVersion
+             * @memberof railkv.v1.AmendedOrderRow
+             * @instance
+             */
+            AmendedOrderRow.prototype.timedVersion = 0;
+
+            /**
+             * AmendedOrderRow boughtSeats.
+             * @member {Array.<number>} boughtSeats
+             * @memberof railkv.v1.AmendedOrderRow
+             * @instance
+             */
+            AmendedOrderRow.prototype.boughtSeats = $util.emptyArray;
+
+            /**
+             * AmendedOrderRow withdrawnVersion.
+             * @member {number} withdrawnVersion
+             * @memberof railkv.v1.AmendedOrderRow
+             * @instance
+             */
+            AmendedOrderRow.prototype.withdrawnVersion = 0;
+
+            /**
+             * Creates a new AmendedOrderRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.AmendedOrderRow
+             * @static
+             * @param {railkv.v1.AmendedOrderRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.AmendedOrderRow} AmendedOrderRow instance
+             * @type {{
+             *   (properties: railkv.v1.AmendedOrderRow.$Shape): railkv.v1.AmendedOrderRow & railkv.v1.AmendedOrderRow.$Shape;
+             *   (properties?: railkv.v1.AmendedOrderRow.$Properties): railkv.v1.AmendedOrderRow;
+             * }}
+             */
+            AmendedOrderRow.create = function(properties) {
+                return new AmendedOrderRow(properties);
+            };
+
+            /**
+             * Encodes the specified AmendedOrderRow message. Does not implicitly {@link railkv.v1.AmendedOrderRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.AmendedOrderRow
+             * @static
+             * @param {railkv.v1.AmendedOrderRow.$Properties} message AmendedOrderRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AmendedOrderRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.boughtVersion != null && message.boughtVersion !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.boughtVersion);
+                if (message.timedVersion != null && message.timedVersion !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.timedVersion);
+                if (message.boughtSeats != null && message.boughtSeats.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.boughtSeats);
+                if (message.withdrawnVersion != null && message.withdrawnVersion !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.withdrawnVersion);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AmendedOrderRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.AmendedOrderRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.AmendedOrderRow & railkv.v1.AmendedOrderRow.$Shape} AmendedOrderRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AmendedOrderRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.AmendedOrderRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.boughtVersion = value;
+                            else
+                                delete message.boughtVersion;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.timedVersion = value;
+                            else
+                                delete message.timedVersion;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.boughtSeats && message.boughtSeats.length))
+                                    message.boughtSeats = [];
+                                reader.uint32s(message.boughtSeats);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.boughtSeats && message.boughtSeats.length))
+                                message.boughtSeats = [];
+                            message.boughtSeats.push(reader.uint32());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.withdrawnVersion = value;
+                            else
+                                delete message.withdrawnVersion;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AmendedOrderRow;
         })();
 
         v1.MoneyRow = (function() {
@@ -55985,6 +58833,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [atMs] ChangeRow atMs
              * @property {number|null} [amount] ChangeRow amount
              * @property {Array.<number>|null} [tickets] ChangeRow tickets
+             * @property {number|null} [planVersion] ChangeRow planVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -56050,6 +58899,14 @@ export const railkv = $root.railkv = (() => {
             ChangeRow.prototype.tickets = $util.emptyArray;
 
             /**
+             * ChangeRow planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.ChangeRow
+             * @instance
+             */
+            ChangeRow.prototype.planVersion = 0;
+
+            /**
              * Creates a new ChangeRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ChangeRow
@@ -56089,6 +58946,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.amount);
                 if (message.tickets != null && message.tickets.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.tickets);
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.planVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -56172,6 +59031,15 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.tickets && message.tickets.length))
                                 message.tickets = [];
                             message.tickets.push(reader.uint32());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
                             continue;
                         }
                     }

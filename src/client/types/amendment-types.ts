@@ -1,0 +1,96 @@
+/** The types for changing a published run: its sale times, its amendments and their effects on orders. */
+import type { AsOf } from '../call-options.js';
+import type { Coach, RunKey, StopTime } from './ticket-types.js';
+
+/** When the tickets of a run are on sale. */
+export interface SaleTimes {
+  /**
+   * When the sale opens, in milliseconds since the epoch: one time for the whole run, or a list with one time for each stop, which
+   * applies to passengers who board there. By default the sale is open once the run is published.
+   */
+  readonly opensMs?: number | readonly number[];
+  /** The sale closes this many seconds before the departure from the boarding stop. Defaults to 0. */
+  readonly closesBeforeS?: number;
+}
+
+/** A change to the stops or coaches of a published run. */
+export interface Amendment {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The `planVersion` that `tickets.run` returned. The amendment is rejected if the plan has changed since then. */
+  readonly baseVersion: number;
+  /** The reason that passengers are given (1 to 200 characters). */
+  readonly reason: string;
+  /**
+   * The new timetable. To drop a stop or to end short, leave stops out, or set their `boarding` and `alighting` to `none`. A dropped
+   * stop keeps its index. Stations can be added or reordered only while the run has no orders.
+   */
+  readonly stops?: readonly StopTime[];
+  /** The numbers of the coaches to remove. */
+  readonly removeCoaches?: readonly number[];
+  /**
+   * The coaches to add. To swap a coach, remove it and add one with the same number. A ticket keeps its seat if the new coach has that
+   * seat in the same class.
+   */
+  readonly addCoaches?: readonly Coach[];
+}
+
+/** The cancellation of a run. It cannot be undone. */
+export interface Cancellation {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The reason that passengers are given (1 to 200 characters). */
+  readonly reason: string;
+  /** If given, the cancellation is rejected unless the run's plan has this version. */
+  readonly baseVersion?: number;
+}
+
+/** The result of `tickets.amend` and `tickets.cancelRun`. */
+export interface Amended {
+  /** The version of the run's plan after the call. It equals `baseVersion` if the run already had the amended plan. */
+  readonly planVersion: number;
+}
+
+/** One amendment in the history of a run. */
+export interface AmendmentSummary {
+  /** The plan version that the amendment created. */
+  readonly version: number;
+  /** The reason that passengers are given. */
+  readonly reason: string;
+  /** When the amendment was made, in milliseconds since the epoch. */
+  readonly atMs: number;
+}
+
+/** A number of orders and of their passengers. */
+export interface OrderCount {
+  /** The number of orders. */
+  readonly orders: number;
+  /** The number of passengers. */
+  readonly passengers: number;
+}
+
+/** What an amendment does to the held and sold orders of a run. An order can be both retimed and reseated. */
+export interface AmendmentEffects {
+  /** All held and sold orders that were examined. */
+  readonly checked: OrderCount;
+  /** The orders whose departure or arrival time changes. */
+  readonly retimed: OrderCount;
+  /** The orders in which tickets get other seats, with the passengers who move. */
+  readonly reseated: OrderCount;
+  /** The orders that end, because their journey is not served or because their class has too few seats left. */
+  readonly withdrawn: OrderCount;
+  /** The fares that are refunded for withdrawn orders, in the smallest unit of each currency. */
+  readonly refunds: readonly { readonly currency: string; readonly amount: number }[];
+}
+
+/** The result of `tickets.previewAmend` and `tickets.previewCancelRun`. */
+export interface AmendmentPreview extends AmendmentEffects {
+  /** The present version of the run's plan. */
+  readonly planVersion: number;
+  /** False if the run already has the amended plan, so that the amendment would do nothing. */
+  readonly changesPlan: boolean;
+  /** False if the cluster's sales mode is `open`, in which buyers are not notified. */
+  readonly notifies: boolean;
+  /** How fresh this data is. */
+  readonly asOf: AsOf;
+}
