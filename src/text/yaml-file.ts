@@ -1,8 +1,15 @@
 /** Parses hand-written YAML and validates it against a zod schema. Every error names its line and column. */
-import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
-import type { z } from 'zod';
+import { type ErrorCode, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { z } from 'zod';
 import { describe } from '../env/describe.js';
 import { FileError } from './file-error.js';
+
+/** Messages for the syntax errors that are common in hand-written files. The parser's own messages do not say what to change. */
+const SYNTAX_MESSAGES: Partial<Record<ErrorCode, string>> = {
+  DUPLICATE_KEY: 'this key is given twice, and keys must be unique: remove one of the two',
+  TAB_AS_INDENT: 'the line is indented with a tab: indent it with spaces',
+  MULTIPLE_DOCS: 'a second YAML document begins here: remove the line with ---',
+};
 
 /**
  * @param path Used only in error messages.
@@ -16,12 +23,16 @@ export function parseYaml<S extends z.ZodType>(text: string, path: string, schem
     return `${path}:${line}:${col}`;
   };
   if (document.errors.length > 0)
-    throw new FileError(document.errors.map((error) => `${at(error.pos[0])}: ${firstLine(error.message)}`));
-  const parsed = schema.safeParse(plainValue(document, path));
+    throw new FileError(
+      document.errors.map(
+        (error) => `${at(error.pos[0])}: ${SYNTAX_MESSAGES[error.code] ?? firstLine(error.message)}`,
+      ),
+    );
+  const parsed = schema.safeParse(plainValue(document, path), { error: defaultMessage });
   if (parsed.success) return parsed.data;
   throw new FileError(
     parsed.error.issues.flatMap((issue) =>
-      namedPaths(issue).map(
+      namedPaths(issue, document).map(
         ({ path: where, what, message }) => `${at(offsetOf(document, where, what))}: ${message}`,
       ),
     ),
@@ -39,18 +50,45 @@ function plainValue(document: ReturnType<typeof parseDocument>, path: string): u
 
 type Path = readonly PropertyKey[];
 
+/** The messages for faults that the schema does not word itself. For unknown keys, the message is the list of valid keys. */
+function defaultMessage(issue: z.core.$ZodRawIssue): string | undefined {
+  const keys = issue.inst instanceof z.ZodObject ? Object.keys(issue.inst.shape).join(', ') : undefined;
+  if (keys === undefined) return undefined;
+  if (issue.code === 'unrecognized_keys') return `the valid keys are ${keys}`;
+  return `must be a mapping such as { key: value }, with the keys ${keys}`;
+}
+
+/** Explains a text that was not meant as a key, or as one value, but that YAML reads so. */
+function punctuationHint(text: string): string | undefined {
+  if (/[：，｛｝]/.test(text)) return 'replace the full-width punctuation, as in { key: value, key: value }';
+  return /^[A-Za-z]+(:\S| ?=)/.test(text)
+    ? 'write a colon and a space after the key, as in key: value'
+    : undefined;
+}
+
 /** Converts a zod issue into messages with paths. Each unknown key gets its own message, so that it has its own position. */
-function namedPaths(issue: z.core.$ZodIssue): { path: Path; what: 'key' | 'value'; message: string }[] {
-  const within = issue.path.length === 0 ? 'the file' : issue.path.join('.');
+function namedPaths(
+  issue: z.core.$ZodIssue,
+  document: ReturnType<typeof parseDocument>,
+): { path: Path; what: 'key' | 'value'; message: string }[] {
+  const { path } = issue;
+  const within = path.length === 0 ? 'the file' : path.join('.');
   if (issue.code === 'unrecognized_keys')
-    return issue.keys.map((key) => ({
-      path: [...issue.path, key],
-      what: 'key' as const,
-      message: `unknown key "${key}" in ${within}`,
-    }));
-  const isOther = issue.path.length === 0 && issue.code === 'invalid_type';
-  const message = isOther ? 'is not a YAML mapping: it is empty, or it is the wrong file' : issue.message;
-  return [{ path: issue.path, what: 'value', message: `${within}: ${message}` }];
+    return issue.keys.map((key) => {
+      const hint = /^\d+ ?%?$/.test(key)
+        ? 'a comma separates keys, so write a decimal number with a point, such as 7.5'
+        : (punctuationHint(key) ?? issue.message);
+      return { path: [...path, key], what: 'key', message: `unknown key "${key}" in ${within}: ${hint}` };
+    });
+  const parent: unknown = document.getIn(path.slice(0, -1), true);
+  const value: unknown = document.getIn(path);
+  let { message } = issue;
+  if (path.length === 0 && issue.code === 'invalid_type')
+    message = 'is not a YAML mapping: it is empty, or it is the wrong file';
+  else if (issue.code !== 'custom' && path.length > 0 && isMap(parent) && !document.hasIn(path))
+    message = 'is missing: add this key';
+  if (issue.code === 'invalid_type' && typeof value === 'string') message = punctuationHint(value) ?? message;
+  return [{ path, what: 'value', message: `${within}: ${message}` }];
 }
 
 /** Returns the offset of the key or value at `path`. If that does not exist, it returns the offset of the nearest ancestor. */

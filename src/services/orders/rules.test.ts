@@ -31,6 +31,36 @@ describe('rules', () => {
     expect(readRules('unpaidOrders: 4\n', 'r')).toEqual({ ...DEFAULT_RULES, unpaidOrders: 4 });
   });
 
+  it.each(['{ aDay: 0 }', 'false', 'off', 'no', '0'])('switch the free refund off with %s', (value) => {
+    expect(readRules(`freeRefund: ${value}`, 'r').freeRefund).toEqual({
+      ...DEFAULT_RULES.freeRefund,
+      aDay: 0,
+    });
+  });
+
+  it.each([
+    ['0', 0],
+    ['90 min', 90 * MINUTE],
+    ['1.5h', 90 * MINUTE],
+    ['1,5 Hours', 90 * MINUTE],
+    ['1h 30m', 90 * MINUTE],
+    ['48H', 48 * HOUR],
+    ['２天', 48 * HOUR],
+    ['30分钟', 30 * MINUTE],
+  ])('read the duration %s', (text, ms) => {
+    expect(readRules(`freeRefund:\n  before: ${text}`, 'r').freeRefund.before).toBe(ms);
+  });
+
+  it.each([
+    ['5%', 5],
+    ['7,5 %', 7.5],
+    ['"2.125"', 2.125],
+    ['２０％', 20],
+  ])('read the percentage %s', (text, percent) => {
+    const { refundFee } = readRules(`refundFee:\n  - before: 0\n    percent: ${text}`, 'r');
+    expect(refundFee).toEqual([{ before: 0, percent }]);
+  });
+
   it('shorten the hold close to departure, and never extend it beyond departure', () => {
     const times = [48 * HOUR, 2 * HOUR, 2 * HOUR - 1, 7 * MINUTE].map((left) =>
       timeToPayMs(DEFAULT_RULES, left),
@@ -46,7 +76,32 @@ describe('rules', () => {
     ['refundFee: [{ before: 1d, percent: 5 }]', 'refundFee: does not cover the time just before departure'],
     ['refundFee: [{ before: 0m, percent: 5 }, { before: 1d, percent: 5 }]', 'refundFee: is not in order'],
     ['timeToPay: [{ before: 0m, time: 48h }]', 'time: must be between 1m and 1d'],
-    ['freeRefund: { afterPaying: soon, before: 4h, aDay: 1 }', 'is not a valid duration'],
+    ['freeRefund: { afterPaying: soon, before: 4h, aDay: 1 }', '"soon" is not a valid duration'],
+    [
+      'timeToPay:\n  - { before: 0, time: 30 }',
+      'rules.yaml:2:24: timeToPay.0.time: 30 is not a valid duration: write a number and its unit',
+    ],
+    ['freeRefund: { before: 1M }', '"1M" is not a valid duration'],
+    ['freeRefund: { before: 1.500h }', '"1.500h" is not a valid duration'],
+    ['freeRefund: { before: -1h }', '"-1h" is not a valid duration'],
+    [
+      'freeRefund: sometimes',
+      'freeRefund: must be a mapping such as { key: value }, with the keys afterPaying, before, aDay',
+    ],
+    ['refundFee: [{ before: 0m, percent: 7,5 }]', 'write a decimal number with a point, such as 7.5'],
+    ['refundFee: [{ before: 0m, percent: 5 EUR }]', '"5 EUR" is not a percentage'],
+    ['refundFee: [{ before: 0m, percent: }]', 'an empty value is not a percentage'],
+    ['refundFee: [{ before: 0m, percent:5 }]', 'write a colon and a space after the key'],
+    ['refundFee:\n  - before: 0m', 'rules.yaml:2:5: refundFee.0.percent: is missing: add this key'],
+    ['refundFee: 10%', 'must be a list of rows: write, for example, [{ before: 0m, percent: 10 }]'],
+    [
+      'refund_fee: []',
+      'the valid keys are timeToPay, passengersAnOrder, unpaidOrders, droppedADay, refundFee',
+    ],
+    ['unpaidOrders：2', 'replace the full-width punctuation'],
+    ['unpaidOrders: 1.5', '1.5 is not a whole number: write 1 to 1000'],
+    ['unpaidOrders: 1\nunpaidOrders: 2', 'rules.yaml:2:1: this key is given twice'],
+    ['refundFee:\n\t- { before: 0m, percent: 5 }', 'rules.yaml:2:1: the line is indented with a tab'],
     ['unpaidOrders: [', 'rules.yaml:1'],
   ])('refuse %j with the place and the cause', (text, message) => {
     expect(refusal(text)).toContain(message);

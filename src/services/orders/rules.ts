@@ -4,34 +4,29 @@
  */
 import { z } from 'zod';
 import { FileError } from '../../text/file-error.js';
-import { formatDuration, parseDuration } from '../../text/quantities.js';
+import { formatDuration } from '../../text/quantities.js';
 import { isTimezone } from '../../text/time-zones.js';
 import { parseYaml } from '../../text/yaml-file.js';
+import { count, duration, isOff, percent } from './rule-values.js';
 
-/** These two limits are imposed by the store. */
+/** These limits are imposed by the store. An order has room for the refund fees of `ROWS_MAX` rows. */
 const PASSENGERS_MAX = 5;
 const HOLD_MS_MAX = 24 * 3_600_000;
+const ROWS_MAX = 50;
 
-const duration = z
-  .string({ error: 'must be a duration, such as 30m, 48h or 8d' })
-  .transform((text) => parseDuration(text))
-  .refine((ms) => ms !== undefined, 'is not a valid duration: use a value such as 30m, 48h or 8d')
-  .transform((ms) => ms ?? 0);
 const timeToPay = duration.refine(
   (ms) => ms >= 60_000 && ms <= HOLD_MS_MAX,
   `must be between 1m and ${formatDuration(HOLD_MS_MAX)}, the longest time that seats can be held`,
 );
-const count = (max: number) =>
-  z.int({ error: 'must be a whole number' }).min(0, 'is below 0').max(max, `is more than ${max}`);
-const timezone = z
-  .string()
-  .refine(isTimezone, 'is not a valid time zone: use a name such as Asia/Shanghai or Europe/Berlin');
+const NOT_A_TIMEZONE = 'is not a valid time zone: write a name such as Asia/Shanghai or Europe/Berlin';
+const timezone = z.string({ error: NOT_A_TIMEZONE }).refine(isTimezone, NOT_A_TIMEZONE);
 
 /** A table by time before departure. The first row whose `before` does not exceed the remaining time applies. */
-const byTimeLeft = <T extends z.ZodType<{ readonly before: number }>>(row: T) =>
+const byTimeLeft = <T extends z.ZodType<{ readonly before: number }>>(row: T, example: string) =>
   z
-    .array(row)
-    .min(1, 'must have at least one row')
+    .array(row, { error: `must be a list of rows: write, for example, [${example}]` })
+    .min(1, { error: `must have at least one row, such as ${example}`, abort: true })
+    .max(ROWS_MAX, `has more than ${ROWS_MAX} rows, the maximum: merge some of them`)
     .refine(
       (rows) => rows.every(({ before }, at) => before < (rows[at - 1]?.before ?? Number.POSITIVE_INFINITY)),
       'is not in order: sort the rows by before, longest first and without duplicates',
@@ -44,21 +39,22 @@ const byTimeLeft = <T extends z.ZodType<{ readonly before: number }>>(row: T) =>
 const rulesSchema = z
   .strictObject({
     /** How long seats are held for payment. */
-    timeToPay: byTimeLeft(z.strictObject({ before: duration, time: timeToPay })).default([
+    timeToPay: byTimeLeft(
+      z.strictObject({ before: duration, time: timeToPay }),
+      '{ before: 0m, time: 30m }',
+    ).default([
       { before: 2 * 3_600_000, time: 30 * 60_000 },
       { before: 0, time: 10 * 60_000 },
     ]),
-    passengersAnOrder: count(PASSENGERS_MAX).min(1, 'is below 1').default(PASSENGERS_MAX),
+    passengersAnOrder: count(1, PASSENGERS_MAX).default(PASSENGERS_MAX),
     /** How many unpaid orders a buyer may have at the same time. */
-    unpaidOrders: count(1_000).min(1, 'is below 1').default(1),
+    unpaidOrders: count(1, 1_000).default(1),
     /** A buyer with this many cancelled or expired orders in one calendar day cannot order again until the next day. */
-    droppedADay: count(1_000).min(1, 'is below 1').default(3),
+    droppedADay: count(1, 1_000).default(3),
     /** The percentage of the fare that the railway keeps when a ticket is refunded. */
     refundFee: byTimeLeft(
-      z.strictObject({
-        before: duration,
-        percent: z.number().min(0, 'is below 0').max(100, 'is more than 100'),
-      }),
+      z.strictObject({ before: duration, percent }),
+      '{ before: 0m, percent: 10 }',
     ).default([
       { before: 8 * 86_400_000, percent: 0 },
       { before: 48 * 3_600_000, percent: 5 },
@@ -67,8 +63,15 @@ const rulesSchema = z
     ]),
     /** A refund is free within `afterPaying` of the payment and at least `before` ahead of departure, up to `aDay` times a day. */
     freeRefund: z
-      .strictObject({ afterPaying: duration, before: duration, aDay: count(1_000) })
-      .default({ afterPaying: 30 * 60_000, before: 4 * 3_600_000, aDay: 1 }),
+      .preprocess(
+        (value) => (isOff(value) ? { aDay: 0 } : value === true ? {} : value),
+        z.strictObject({
+          afterPaying: duration.default(30 * 60_000),
+          before: duration.default(4 * 3_600_000),
+          aDay: count(0, 1_000).default(1),
+        }),
+      )
+      .prefault({}),
     /** The time zone in which the daily limits reset at midnight. */
     timezone: timezone.default('Asia/Shanghai'),
   })
