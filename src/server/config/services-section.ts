@@ -9,10 +9,14 @@ import { type LimitRow, parseLimit } from './limits.js';
 export const addressProblem = (text: string): string | undefined =>
   parseAddress(text) ? undefined : `must be host:port, such as 127.0.0.1:7201 or [::1]:7201, not "${text}"`;
 
-export const address = z.string('must be host:port').superRefine((text, context) => {
-  const problem = addressProblem(text);
-  if (problem !== undefined) context.addIssue(problem);
-});
+/** A string that `problemOf` accepts. */
+const checked = (what: string, problemOf: (text: string) => string | undefined) =>
+  z.string(`must be ${what}`).superRefine((text, context) => {
+    const problem = problemOf(text);
+    if (problem !== undefined) context.addIssue(problem);
+  });
+
+export const address = checked('host:port', addressProblem);
 
 export const file = (what: string) =>
   z.string(`must be the path of ${what}`).min(1, `must be the path of ${what}`);
@@ -37,19 +41,51 @@ const network = z.string('must be a network').refine((text) => ipaddr.isValidCID
   error: ({ input }) => `must be a network, such as 10.1.0.0/16 or fd00::/8, not "${String(input)}"`,
 });
 
+/** The source of a secret: the path of a file, or `env:NAME`. */
+export const secretSource = (what: string) => file(`a file with ${what}, or env:NAME`);
+
+/** An unescaped separator in a password ends the URL's host early, so that a part of the password would be taken for the host. */
+const passwordAdvice = (key: string): string =>
+  `. If it has a password, percent-encode the characters / ? # , and space in it (/ is %2F), or move it to a file and name that in ${key}`;
+
+const hasHost = (url: string): boolean => URL.canParse(url) && new URL(url).hostname !== '';
+
 /**
  * @returns An error message, or undefined for a valid NATS address. The message omits the address, because it may contain a
  *   password.
  */
 export const queueProblem = (text: string): string | undefined =>
-  text.split(',').every((each) => /^(nats|tls):\/\/[^\s/]+\/?$/.test(each) && URL.canParse(each))
+  text.split(',').every((each) => /^(nats|tls):\/\/[^\s/?#]+\/?$/.test(each) && hasHost(each))
     ? undefined
-    : 'must be the address of a NATS server, such as nats://127.0.0.1:4222, or several with commas between them';
+    : `must be the address of a NATS server, such as nats://127.0.0.1:4222, or several with commas between them${passwordAdvice('services.queuePasswordFrom')}`;
 
-const queue = z.string('must be the address of a NATS server').superRefine((text, context) => {
-  const problem = queueProblem(text);
-  if (problem !== undefined) context.addIssue(problem);
-});
+/** Like `queueProblem`, for the address of a mail server. */
+export const mailServerProblem = (text: string): string | undefined =>
+  /^smtps?:\/\/[^\s/?#]+([/?][^\s@#]*)?$/.test(text) && hasHost(text)
+    ? undefined
+    : `must be the address of a mail server, such as smtps://NAME@mail.example.com or smtp://mail.example.com:587${passwordAdvice('services.mail.passwordFrom')}`;
+
+export const senderProblem = (text: string): string | undefined =>
+  text.includes('@') ? undefined : 'must be the sender of e-mails, with an e-mail address';
+
+const CONNECTIONS = 'must be a number of connections from 1 to 100';
+
+/** Between braces, YAML splits an unquoted address at a comma. The error about the unknown key would then print part of the password. */
+const withoutSplitAddress = (value: unknown, context: z.RefinementCtx): unknown => {
+  if (Object.keys(value ?? {}).some((key) => key.includes('@')))
+    context.addIssue('has a value with a comma: put the value in quotes');
+  return value;
+};
+
+const mail = z.preprocess(
+  withoutSplitAddress,
+  z.strictObject({
+    server: checked('the address of a mail server', mailServerProblem),
+    from: checked('the sender of e-mails', senderProblem),
+    passwordFrom: secretSource('the password of the mail server').optional(),
+    connections: z.int(CONNECTIONS).min(1, CONNECTIONS).max(100, CONNECTIONS).optional(),
+  }),
+);
 
 const clusterId = z.string('must be the id of a cluster').min(1, 'must be the id of a cluster');
 
@@ -73,19 +109,11 @@ export const servicesSchema = z.strictObject({
     })
     .optional(),
   messages: file('a folder of message templates').optional(),
-  mail: z
-    .strictObject({
-      server: z
-        .string('must be the address of a mail server')
-        .regex(/^smtps?:\/\/\S+$/, 'must be the address of a mail server, such as smtp://mail.example:587'),
-      from: z
-        .string('must be the sender of e-mails')
-        .includes('@', 'must be the sender of e-mails, with an e-mail address'),
-    })
-    .optional(),
+  mail: mail.optional(),
   webhookNetworks: z.array(network, 'must be a list of networks').default([]),
   retryPauseMax: limit({ kind: 'duration', default: DAY_MS, min: 1_000, max: DAY_MS }),
-  queue: queue.optional(),
+  queue: checked('the address of a NATS server', queueProblem).optional(),
+  queuePasswordFrom: secretSource('the password or token of the NATS server').optional(),
   console: z.boolean('must be true or false').default(false),
 });
 

@@ -14,6 +14,8 @@ export interface MailServer {
   readonly url: string;
   /** The sender, such as `Tickets <tickets@railway.example>`. */
   readonly from: string;
+  readonly password?: string | undefined;
+  readonly connections?: number | undefined;
 }
 
 /** A permanent rejection of these SMTP commands concerns one e-mail, so it is not retried. Other rejections may be server faults. */

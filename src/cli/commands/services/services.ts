@@ -61,10 +61,12 @@ export function addServices(parent: Command, cli: Cli): void {
       '--sandbox',
       'for trials: use the sample fares and a bank that takes no real money, unless others are configured',
     )
-    .option('--smtp <url>', 'the mail server: smtps://NAME:PASSWORD@mail.example.com')
+    .option('--smtp <url>', 'the mail server: smtps://NAME@mail.example.com')
+    .option('--smtp-password-from <source>', "file with the mail server's password, or env:NAME")
     .option('--mail-from <address>', 'sender address of e-mails')
     .option('--messages <dir>', 'folder of message templates that replace the built-in ones')
     .option('--queue <url>', 'a NATS server that order events go through: nats://127.0.0.1:4222')
+    .option('--queue-password-from <source>', "file with the NATS server's password or token, or env:NAME")
     .option('--console', 'also print notifications on standard error')
     .option(
       '--cluster <host:port,...>',
@@ -118,7 +120,13 @@ async function serveWith(
   host: Invocation['host'],
 ): Promise<void> {
   const { cluster, config } = values;
-  const set = settingsOf(values, file?.config.services, file?.path ?? DEFAULT_CONFIG, shippedTexts);
+  const set = settingsOf(
+    values,
+    file?.config.services,
+    file?.path ?? DEFAULT_CONFIG,
+    shippedTexts,
+    terminal.env,
+  );
   const { ca, cert = set.cert, key = set.key, token } = values;
   const credentials = credentialsOfServices(
     { ca, cert, key, token, cluster, config, env: terminal.env },

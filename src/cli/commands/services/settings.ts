@@ -2,15 +2,16 @@
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../../edge/address.js';
 import type { ConfiguredServices } from '../../../server/config/services-section.js';
-import { addressProblem, queueProblem, servicesSchema } from '../../../server/config/services-section.js';
+import { addressProblem, servicesSchema } from '../../../server/config/services-section.js';
 import type { NotificationsOptions } from '../../../services/main/make-notifications.js';
 import type { BankSettings } from '../../../services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../services/main/run-services.js';
-import { readTemplates } from '../../../services/main/template-files.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { type NotificationValues, notificationsOf } from './notification-settings.js';
+import type { SecretSources } from './secrets.js';
 
-export interface ServicesValues {
+export interface ServicesValues extends NotificationValues {
   readonly only?: string;
   readonly clusterId?: string;
   readonly client?: string;
@@ -20,10 +21,6 @@ export interface ServicesValues {
   readonly rules?: string;
   readonly bank?: string;
   readonly bankSecret?: string;
-  readonly smtp?: string;
-  readonly mailFrom?: string;
-  readonly messages?: string;
-  readonly queue?: string;
   readonly console?: true;
   readonly sandbox?: true;
 }
@@ -51,6 +48,7 @@ const UNSET: ConfiguredServices = servicesSchema.parse({});
  * @param section The `services` section of the cluster file.
  * @param path The path of the cluster file. Relative paths in `section` are resolved against its folder.
  * @param shippedTexts The package's folder of built-in message templates.
+ * @param env The environment variables, from which secrets may be read.
  * @throws FileError or TextFileError for invalid message templates
  * @throws UsageError for a setting that is invalid, or that a selected service needs and that is missing
  */
@@ -59,6 +57,7 @@ export function settingsOf(
   section: ConfiguredServices = UNSET,
   path: string,
   shippedTexts: string,
+  env: SecretSources['env'] = {},
 ): ServicesSettings {
   const place: PathResolver = (named) => named && resolve(dirname(path), named);
   const only = onlyOf(values.only);
@@ -80,7 +79,12 @@ export function settingsOf(
     tariff: fares === undefined ? undefined : { fares, rules: values.rules ?? place(section.rules) },
     bank: only.has('orders') || only.has('payments') ? bankOf(values, section, place) : undefined,
     formerly: section.formerly,
-    notifications: notificationsOf(values, section, place, shippedTexts),
+    notifications: notificationsOf(values, section, {
+      env,
+      place,
+      shippedTexts,
+      sends: only.has('notifications'),
+    }),
     console: values.console ?? section.console,
   };
 }
@@ -127,34 +131,6 @@ function bankOf(values: ServicesValues, { bank }: ConfiguredServices, place: Pat
 }
 
 type PathResolver = (path: string | undefined) => string | undefined;
-
-function notificationsOf(
-  { smtp, mailFrom, messages, queue }: ServicesValues,
-  { mail, messages: folder, webhookNetworks, retryPauseMax, queue: configuredQueue }: ConfiguredServices,
-  place: PathResolver,
-  shippedTexts: string,
-): ServicesSettings['notifications'] {
-  const url = smtp ?? mail?.server;
-  const from = mailFrom ?? mail?.from;
-  if (url !== undefined && from === undefined)
-    throw new UsageError(
-      '--smtp is set, but the sender address is missing',
-      'add --mail-from tickets@example.com',
-    );
-  const problem = queue === undefined ? undefined : queueProblem(queue);
-  if (problem !== undefined)
-    throw new UsageError(
-      `--queue ${problem}`,
-      'correct the URL, or leave --queue out: notifications work without a queue',
-    );
-  return {
-    webhookNetworks,
-    pauseMsMax: retryPauseMax,
-    queue: queue ?? configuredQueue,
-    templates: readTemplates(shippedTexts, messages ?? place(folder)),
-    ...(url === undefined || from === undefined ? {} : { mail: { url, from } }),
-  };
-}
 
 function secretIn(path: string): string {
   try {
