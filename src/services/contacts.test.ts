@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { KvApi } from '../client/api.js';
 import type { KvInput } from '../client/kv/kv-types.js';
+import { VirtualClock } from '../client/testing/virtual-clock.js';
 import { seededRandom } from '../env/seeded-random.js';
-import { Contacts, secretBytes } from './contacts.js';
+import { Contacts, secretBytes, signingSecrets } from './contacts.js';
 import { WebhookAddresses } from './webhook-addresses.js';
 
 /** Plain keys, in memory. */
@@ -11,25 +12,27 @@ function keys() {
   const text = (value: KvInput) => (typeof value === 'string' ? value : new TextDecoder().decode(value));
   const position = { group: 1, index: 1 };
   const asOf = { ...position, ageMs: 0, nodeId: 'n1' };
-  const kv: Pick<KvApi, 'get' | 'put' | 'delete' | 'compareAndSet'> = {
+  const kv: Pick<KvApi, 'get' | 'delete' | 'compareAndSet'> = {
     async get(key) {
       const value = values.get(key);
       return value === undefined ? undefined : { value: new TextEncoder().encode(value), asOf };
-    },
-    async put(key, value) {
-      values.set(key, text(value));
-      return { position };
     },
     async delete(key) {
       return { position, found: values.delete(key) };
     },
     async compareAndSet(key, { expected, value }) {
-      const swapped = expected !== null && values.get(key) === text(expected);
+      const swapped = values.get(key) === (expected === null ? undefined : text(expected));
       if (swapped) values.set(key, text(value));
-      return { position, swapped };
+      const now = values.get(key);
+      return { position, swapped, ...(now !== undefined && { value: new TextEncoder().encode(now) }) };
     },
   };
-  return { values, contacts: new Contacts(kv, seededRandom(1), new WebhookAddresses()) };
+  const clock = new VirtualClock();
+  return {
+    values,
+    clock,
+    contacts: new Contacts(kv, { clock, random: seededRandom(1) }, new WebhookAddresses()),
+  };
 }
 
 const HOOK = 'https://agency.example/tickets';
@@ -56,13 +59,54 @@ describe('contacts', () => {
     expect(await contacts.get('alice')).toMatchObject({ language: 'en' });
   });
 
-  it('are deleted once they have neither e-mail nor webhook', async () => {
+  it('are deleted by an update that removes both addresses', async () => {
     const { contacts, values } = keys();
     await contacts.set('alice', { email: 'alice@例子.中国', webhook: '' });
     expect(await contacts.get('alice')).toEqual({ email: 'alice@例子.中国', language: 'zh' });
-    await contacts.set('alice', { email: '', language: 'en' });
+    await contacts.set('alice', { email: '', webhook: '' });
     expect([...values]).toEqual([]);
     expect(await contacts.get('alice')).toBeUndefined();
+  });
+
+  it('keep a language that is chosen before any address, or outlives the last one', async () => {
+    const { contacts } = keys();
+    await contacts.set('alice', { email: '', webhook: '', language: 'en' });
+    await contacts.set('alice', { email: 'alice@a.example' });
+    expect(await contacts.get('alice')).toEqual({ email: 'alice@a.example', language: 'en' });
+    await contacts.set('alice', { email: '' });
+    expect(await contacts.get('alice')).toEqual({ language: 'en' });
+  });
+
+  it('lose none of several concurrent changes', async () => {
+    const { contacts } = keys();
+    const updates = [{ email: 'alice@a.example' }, { webhook: HOOK }, { language: 'en' }];
+    const [, made] = await Promise.all(updates.map((update) => contacts.set('alice', update)));
+    expect(await contacts.get('alice')).toEqual(Object.assign({ secret: made?.secret }, ...updates));
+    await Promise.all([contacts.set('alice', { language: 'zh' }), contacts.webhookGone('alice', HOOK, 5)]);
+    expect(await contacts.get('alice')).toMatchObject({ language: 'zh', goneMs: 5 });
+  });
+
+  it('sign with a replaced secret for one more day, and never show it', async () => {
+    const { contacts, clock } = keys();
+    const { secret: old } = await contacts.set('alice', { webhook: HOOK });
+    const secret = `whsec_${Buffer.alloc(32, 1).toString('base64')}`;
+    expect(await contacts.set('alice', { secret })).toEqual({ webhook: HOOK, secret, language: 'zh' });
+    await contacts.set('alice', { language: 'en' });
+    const contact = (await contacts.get('alice'))!;
+    expect(signingSecrets(contact, clock.wallMs() + 86_399_000)).toEqual([secret, old]);
+    expect(signingSecrets(contact, clock.wallMs() + 86_400_000)).toEqual([secret]);
+  });
+
+  it.each(["d'arcy@a.example", 'seva@रेल.भारत', 'tua@รถไฟดี.example'])('accept %s', async (email) => {
+    const { contacts } = keys();
+    await contacts.set('alice', { email });
+    expect(await contacts.get('alice')).toMatchObject({ email });
+  });
+
+  it('stay readable if an earlier release stored an address with a control character', async () => {
+    const { contacts, values } = keys();
+    values.set('railkv/contact/alice', JSON.stringify({ email: 'a\u0001b@a.example', language: 'en' }));
+    expect(await contacts.get('alice')).toMatchObject({ language: 'en' });
   });
 
   it('disable a webhook after 410 Gone, until it is set again', async () => {
@@ -71,12 +115,16 @@ describe('contacts', () => {
     await contacts.webhookGone('alice', `${HOOK}/old`, 5);
     expect(await contacts.get('alice')).not.toHaveProperty('goneMs');
     await contacts.webhookGone('alice', HOOK, 5);
+    await contacts.set('alice', { email: 'alice@a.example' });
     expect(await contacts.get('alice')).toMatchObject({ goneMs: 5 });
     await contacts.set('alice', { webhook: HOOK });
     expect(await contacts.get('alice')).not.toHaveProperty('goneMs');
   });
 
   it.each([
+    [{ email: 'a\u0001b@a.example' }, 'contains an invisible character'],
+    [{ email: '\u200balice@a.example' }, 'contains an invisible character'],
+    [{ email: "'alice@a.example'" }, 'is not a valid e-mail address'],
     [{ email: 'alice' }, "email: 'alice' is not a valid e-mail address"],
     [{ email: 'a@b.example\nBcc: c@d.example' }, 'is not a valid e-mail address'],
     [{ email: 'a@b.example,c@d.example' }, 'is not a valid e-mail address'],

@@ -5,25 +5,33 @@
  */
 import { z } from 'zod';
 import type { KvApi } from '../client/api.js';
-import type { Random } from '../env/env.js';
+import type { Env, Random } from '../env/env.js';
+import { DAY_MS } from '../proto/dates.js';
 import { RailkvError } from '../proto/errors.js';
 import { SERVICE_KEYS } from '../proto/keys.js';
 import type { WebhookAddresses } from './webhook-addresses.js';
 
 export const LANGUAGES = ['zh', 'en'] as const;
 export type Language = (typeof LANGUAGES)[number];
+export const DEFAULT_LANGUAGE: Language = 'zh';
 
 /** The length of a generated signing secret. The Standard Webhooks specification allows 24 to 64 bytes. */
 const SECRET_BYTES = 32;
 const SECRET_BYTES_MIN = 24;
 const SECRET_BYTES_MAX = 64;
 const SECRET_PREFIX = 'whsec_';
+/** A replaced secret signs webhooks for this long beside the new one, so that the receiver can switch without losing any. */
+const OLD_SECRET_MS = DAY_MS;
+/** How often a change is applied again after a concurrent change of the same contact. */
+const TRIES_MAX = 10;
 
 /**
  * Matches one e-mail address in any script. It excludes display names, and characters that could add a second recipient to a
  * header.
  */
-const EMAIL = /^[^\s@"'`,;:<>()[\]\\]{1,64}@(?:[\p{L}\p{N}-]+\.)+[\p{L}\p{N}-]{2,63}$/u;
+const EMAIL = /^[^\s@",;:<>()[\]\\]{1,64}@(?:[\p{L}\p{M}\p{N}-]+\.)+[\p{L}\p{M}\p{N}-]{2,63}$/u;
+/** Control characters and invisible ones, except the two joiners with which Persian and Indic words are spelled. */
+const INVISIBLE = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Cs}]/u;
 const email = z
   .string()
   .max(254, 'is too long for an e-mail address')
@@ -48,29 +56,41 @@ const contactSchema = z.object({
     .optional(),
   /** The secret with which webhook requests are signed. */
   secret: secret.optional(),
-  language: language.default('zh'),
+  /** The secret that `secret` replaced, and the time until which requests are signed with it too. */
+  oldSecret: z.object({ secret, untilMs: z.number() }).optional(),
+  language: language.default(DEFAULT_LANGUAGE),
   /** The time at which the webhook responded with 410 Gone. It stays disabled until the buyer sets it again. */
   goneMs: z.number().optional(),
 });
 
 export type Contact = Readonly<z.output<typeof contactSchema>>;
 
-const updateSchema = contactSchema.extend({ language: language.optional() });
+/** Only new addresses are checked for invisible characters, because a stored one must not make the whole contact unreadable. */
+const updateSchema = contactSchema.pick({ webhook: true, secret: true }).extend({
+  email: email
+    .refine((text) => !INVISIBLE.test(text), 'contains an invisible character: type the address again')
+    .optional(),
+  language: language.optional(),
+});
 
-/** The contact details that a buyer asks to set. An empty string counts as absent, as in protobuf. */
+/** The contact details that a buyer asks to change. An absent one stays as it is. */
 export interface ContactUpdate {
+  /** An empty string removes the address. */
   readonly email?: string;
+  /** An empty string removes the webhook. Any other value also enables a webhook that was disabled. */
   readonly webhook?: string;
-  /** If absent, an unchanged webhook keeps its secret and a new webhook gets a generated one. */
+  /** If absent or empty, an unchanged webhook keeps its secret and a new webhook gets a generated one. */
   readonly secret?: string;
-  /** If absent, the language is unchanged. */
+  /** If empty, the language is unchanged. */
   readonly language?: string;
 }
 
+type WebhookSettings = Pick<Contact, 'webhook' | 'secret' | 'oldSecret' | 'goneMs'>;
+
 export class Contacts {
   constructor(
-    private readonly kv: Pick<KvApi, 'get' | 'put' | 'delete' | 'compareAndSet'>,
-    private readonly random: Random,
+    private readonly kv: Pick<KvApi, 'get' | 'delete' | 'compareAndSet'>,
+    private readonly env: Pick<Env, 'clock' | 'random'>,
     private readonly webhooks: WebhookAddresses,
   ) {}
 
@@ -87,44 +107,83 @@ export class Contacts {
   }
 
   /**
-   * Replaces the buyer's contact. If the request has neither an e-mail address nor a webhook, the contact is deleted.
+   * Changes the buyer's contact atomically. An update that removes both addresses and names no language deletes the contact.
    * @returns The new contact. It includes the secret only if this call created or changed it, because a secret is shown only
    *   once.
-   * @throws RailkvError INVALID_REQUEST
+   * @throws RailkvError INVALID_REQUEST or SERVER_BUSY
    */
-  async set(buyer: string, update: ContactUpdate): Promise<Contact> {
+  async set(buyer: string, update: ContactUpdate): Promise<Omit<Contact, 'oldSecret'>> {
     const parsed = updateSchema.safeParse(
       Object.fromEntries(Object.entries(update).filter(([, value]) => value !== undefined && value !== '')),
     );
     if (!parsed.success) throw refused(parsed.error, update);
-    const { webhook, ...named } = parsed.data;
-    if (webhook !== undefined) this.webhooks.check(webhook);
-    const before = await this.kv.get(keyOf(buyer), { read: 'linearizable' });
-    const known = before && read(before.value);
-    const updated = { ...named, language: named.language ?? known?.language ?? 'zh' };
-    if (webhook === undefined) {
-      const contact = { language: updated.language, ...(updated.email && { email: updated.email }) };
-      if (contact.email === undefined) await this.kv.delete(keyOf(buyer));
-      else await this.kv.put(keyOf(buyer), JSON.stringify(contact));
-      return contact;
+    const named = parsed.data;
+    if (named.webhook !== undefined) this.webhooks.check(named.webhook);
+    if (update.email === '' && update.webhook === '' && named.language === undefined) {
+      await this.kv.delete(keyOf(buyer));
+      return { language: DEFAULT_LANGUAGE };
     }
-    const kept = known?.webhook === webhook ? known.secret : undefined;
-    const contact = { ...updated, webhook, secret: updated.secret ?? kept ?? makeSecret(this.random) };
-    await this.kv.put(keyOf(buyer), JSON.stringify(contact));
-    const { secret: signing, ...shown } = contact;
-    return signing === kept ? shown : contact;
+    const { before, after } = await this.#change(buyer, (known): Contact => {
+      const address = update.email ?? known?.email;
+      return {
+        ...(address && { email: address }),
+        ...this.#webhookAfter(known, update),
+        language: named.language ?? known?.language ?? DEFAULT_LANGUAGE,
+      };
+    });
+    const { secret: signing, oldSecret: _, ...shown } = after;
+    return signing === undefined || signing === before?.secret ? shown : { ...shown, secret: signing };
   }
 
-  /** Disables a webhook that responded with 410 Gone, unless the buyer has changed the contact in the meantime. */
-  async webhookGone(buyer: string, webhook: string, goneMs: number): Promise<void> {
-    const kept = await this.kv.get(keyOf(buyer), { read: 'linearizable' });
-    const contact = kept && read(kept.value);
-    if (kept === undefined || contact?.webhook !== webhook) return;
-    await this.kv.compareAndSet(keyOf(buyer), {
-      expected: kept.value,
-      value: JSON.stringify({ ...contact, goneMs }),
-    });
+  #webhookAfter(known: Contact | undefined, update: ContactUpdate): WebhookSettings {
+    const webhook = update.webhook ?? known?.webhook;
+    if (!webhook) return {};
+    const nowMs = this.env.clock.wallMs();
+    const kept = webhook === known?.webhook ? known.secret : undefined;
+    const signing = update.secret || (kept ?? makeSecret(this.env.random));
+    const oldSecret =
+      known?.secret === undefined || known.secret === signing
+        ? known?.oldSecret
+        : { secret: known.secret, untilMs: nowMs + OLD_SECRET_MS };
+    return {
+      webhook,
+      secret: signing,
+      ...(oldSecret !== undefined && oldSecret.untilMs > nowMs && { oldSecret }),
+      ...(update.webhook === undefined && known?.goneMs !== undefined && { goneMs: known.goneMs }),
+    };
   }
+
+  /** Disables a webhook that responded with 410 Gone, unless the buyer has set another one in the meantime. */
+  async webhookGone(buyer: string, webhook: string, goneMs: number): Promise<void> {
+    await this.#change(buyer, (known) => (known?.webhook === webhook ? { ...known, goneMs } : undefined));
+  }
+
+  /** Stores the result of `change` with a compare-and-set. If the result is undefined, nothing is written. */
+  async #change<T extends Contact | undefined>(
+    buyer: string,
+    change: (known: Contact | undefined) => T,
+  ): Promise<{ readonly before: Contact | undefined; readonly after: T }> {
+    let stored = (await this.kv.get(keyOf(buyer), { read: 'linearizable' }))?.value;
+    for (let tries = 0; tries < TRIES_MAX; tries += 1) {
+      const before = stored && read(stored);
+      const after = change(before);
+      if (after === undefined) return { before, after };
+      const swap = { expected: stored ?? null, value: JSON.stringify(after) };
+      const { swapped, value } = await this.kv.compareAndSet(keyOf(buyer), swap);
+      if (swapped) return { before, after };
+      stored = value;
+    }
+    throw new RailkvError(
+      'SERVER_BUSY',
+      `the contact of ${buyer} has too many concurrent changes: try again`,
+    );
+  }
+}
+
+/** Returns the secrets with which a webhook request is signed at this time, the current one first. */
+export function signingSecrets({ secret: current, oldSecret }: Contact, atMs: number): readonly string[] {
+  const old = oldSecret !== undefined && oldSecret.untilMs > atMs ? oldSecret.secret : undefined;
+  return [current, old].filter((each) => each !== undefined);
 }
 
 /** The buyer's contact key holds a value that is not a valid contact. */

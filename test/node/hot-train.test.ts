@@ -29,7 +29,7 @@ it('buyers are notified once or the duplicate is counted, and an order whose mes
   for (const name of ['t1', 't2']) {
     const railkv = await connect(cluster, name);
     const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
-    const contacts = new Contacts(railkv.kv, env.random, new WebhookAddresses());
+    const contacts = new Contacts(railkv.kv, env, new WebhookAddresses());
     await cluster.finish(contacts.set('alice', { webhook: 'https://alice.example/' }));
     const notifications = new Notifications({ railkv, contacts, ways: [way], env });
     notifications.start();

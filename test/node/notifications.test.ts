@@ -37,7 +37,7 @@ afterEach(() => cluster.shutDown());
 async function service(name: string, heard: () => Promise<void> = async () => {}) {
   const railkv = await connect(cluster, name);
   const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
-  const contacts = new Contacts(railkv.kv, env.random, new WebhookAddresses());
+  const contacts = new Contacts(railkv.kv, env, new WebhookAddresses());
   const way: Channel = {
     name: 'webhook',
     receiver: (contact) => contact?.webhook,

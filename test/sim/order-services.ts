@@ -53,7 +53,11 @@ export class OrderServices {
       railkv,
       payments: this.payments,
       sendsMail: true,
-      contacts: new Contacts(railkv.kv, cluster.random.fork(), new WebhookAddresses()),
+      contacts: new Contacts(
+        railkv.kv,
+        { clock: env.clock, random: cluster.random.fork() },
+        new WebhookAddresses(),
+      ),
       tariff: () => ({ fares: this.fares, rules: this.rules }),
     });
   }

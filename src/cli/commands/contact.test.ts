@@ -1,18 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { type OrderContact, RailkvError } from '../../client/index.js';
+import type { OrderContact } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { runWith } from '../testing/fakes.js';
 
 function contacts(known: OrderContact, answer: Partial<OrderContact> = {}) {
   const set: unknown[] = [];
+  const updated: unknown[] = [];
   const orders = {
     contact: async () => known,
+    updateContact: async (changes: OrderContact) => {
+      updated.push(changes);
+      return { ...known, ...changes, ...answer };
+    },
     setContact: async (wish: Partial<OrderContact>) => {
       set.push(wish);
       return { ...wish, ...answer };
     },
   };
-  return { set, apis: { orders } };
+  return { set, updated, apis: { orders } };
 }
 
 describe('a contact', () => {
@@ -29,13 +34,16 @@ describe('a contact', () => {
   });
 
   it('is changed in part, and shows a new secret once', async () => {
-    const { apis, set } = contacts({ email: 'alice@a.example', language: 'en' }, { secret: 'whsec_AAAA' });
+    const { apis, set, updated } = contacts(
+      { email: 'alice@a.example', language: 'en' },
+      { secret: 'whsec_AAAA' },
+    );
     const ran = await runWith(['contact', '--webhook', 'https://a.example/'], apis);
-    expect(set).toEqual([{ email: 'alice@a.example', webhook: 'https://a.example/', language: 'en' }]);
+    expect(updated).toEqual([{ webhook: 'https://a.example/' }]);
     expect(ran.stdout).toContain('whsec_AAAA');
     expect(ran.stderr).toContain('the secret is shown only once');
     await runWith(['contact', '--remove'], apis);
-    expect(set[1]).toEqual({});
+    expect(set).toEqual([{}]);
     expect(await runWith(['contact', '--remove', '--email', 'a@b.example'], apis)).toMatchObject({
       code: EXIT.usage,
     });
@@ -45,16 +53,6 @@ describe('a contact', () => {
     const { apis } = contacts({}, { mailWaits: true });
     const ran = await runWith(['contact', '--email', 'alice@a.example'], apis);
     expect(ran.stdout).toContain('alice@a.example  waiting: the railway has no mail server yet');
-  });
-
-  it('can be set again if the stored value is corrupt', async () => {
-    const { apis, set } = contacts({});
-    apis.orders.contact = async () => {
-      throw new RailkvError('INTERNAL', 'no contact', { metadata: { field: 'contact' } });
-    };
-    expect(await runWith(['contact', '--email', 'alice@a.example'], apis)).toMatchObject({ code: EXIT.ok });
-    expect(set).toEqual([{ email: 'alice@a.example', webhook: '', language: '' }]);
-    expect(await runWith(['contact'], apis)).not.toMatchObject({ code: EXIT.ok });
   });
 
   it('reports that none is set', async () => {

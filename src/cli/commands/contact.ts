@@ -1,6 +1,6 @@
 /** `railkv contact`: shows or sets the addresses to which a buyer's notifications are sent. */
 import type { Command } from 'commander';
-import { type OrderContact, RailkvError } from '../../client/index.js';
+import type { OrderContact } from '../../client/index.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
@@ -20,7 +20,9 @@ export function addContact(parent: Command, cli: Cli): void {
   const command = parent
     .command('contact')
     .helpGroup('Tickets:')
-    .description('Set where notifications about your orders are sent. Without options, show the settings.')
+    .description(
+      'Set where notifications about your orders are sent. Omitted settings stay as they are. Without options, show them.',
+    )
     .option('--email <address>', "e-mail address; '' removes it")
     .option('--webhook <address>', "https URL that receives signed events; '' removes it")
     .option('--language <zh|en>', 'language of the e-mails')
@@ -46,18 +48,13 @@ export function addContact(parent: Command, cli: Cli): void {
         const client = await invocation.client();
         const call = { ...invocation.call, ...buyerOf(values) };
         if (remove) return shown(await client.orders.setContact({}, call), invocation);
-        const known = await client.orders.contact(call).catch((error: unknown): OrderContact => {
-          const isGarbled = error instanceof RailkvError && error.metadata['field'] === 'contact';
-          if (isGarbled && changes) return {};
-          throw error;
-        });
-        if (!changes) return shown(known, invocation);
-        const contact = {
-          email: email ?? known.email ?? '',
-          webhook: webhook ?? known.webhook ?? '',
-          language: language ?? known.language ?? '',
+        if (!changes) return shown(await client.orders.contact(call), invocation);
+        const named = {
+          ...(email !== undefined && { email }),
+          ...(webhook !== undefined && { webhook }),
+          ...(language !== undefined && { language }),
         };
-        return shown(await client.orders.setContact(contact, call), invocation);
+        return shown(await client.orders.updateContact(named, call), invocation);
       });
     });
 }

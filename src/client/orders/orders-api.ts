@@ -58,11 +58,21 @@ export interface OrdersApi {
   contact(options?: CallOptions & BuyerOption): Promise<OrderContact>;
 
   /**
-   * Replaces the buyer's contact details. If the call generates a webhook secret, the result contains it. It is never returned
-   * again.
+   * Replaces the buyer's contact details: an omitted e-mail address or webhook is removed, and `{}` deletes the contact. If the call
+   * generates a webhook secret, the result contains it. It is never returned again.
    * @throws RailkvError INVALID_REQUEST.
    */
   setContact(contact: Partial<OrderContact>, options?: CallOptions & BuyerOption): Promise<OrderContact>;
+
+  /**
+   * Atomically changes the given contact details, and leaves the others as they are. `''` removes the e-mail address or the webhook.
+   * The result is that of `setContact`.
+   * @throws RailkvError INVALID_REQUEST.
+   */
+  updateContact(
+    changes: Pick<OrderContact, 'email' | 'webhook' | 'secret' | 'language'>,
+    options?: CallOptions & BuyerOption,
+  ): Promise<OrderContact>;
 }
 
 /** The fares of one trip. */

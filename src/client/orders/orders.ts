@@ -168,6 +168,27 @@ export class Orders implements OrdersApi {
     return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
   }
 
+  /** The contact is read first, because a service of release 1eea501 ignores the `keep` fields and stores the values that it gets. */
+  async updateContact(
+    { email, webhook, secret = '', language = '' }: OrderContact,
+    options: CallOptions & BuyerOption = {},
+  ): Promise<OrderContact> {
+    const known = await this.contact(options).catch((error: unknown): OrderContact => {
+      if (error instanceof RailkvError && error.metadata['field'] === 'contact') return {}; // The stored value is corrupt.
+      throw error;
+    });
+    const message = {
+      buyer: options.buyer ?? '',
+      email: email ?? known.email ?? '',
+      webhook: webhook ?? known.webhook ?? '',
+      keepEmail: email === undefined,
+      keepWebhook: webhook === undefined,
+      secret,
+      language,
+    };
+    return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
+  }
+
   /**
    * Cancels or refunds with retries. If an attempt took effect but its response was lost, the retry is rejected with
    * `alreadyDoneReason`. That counts as success.

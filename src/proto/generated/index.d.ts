@@ -20155,6 +20155,12 @@ export namespace railkv {
             /** Contact mailWaits. */
             mailWaits: boolean;
 
+            /** Contact keepEmail. */
+            keepEmail: boolean;
+
+            /** Contact keepWebhook. */
+            keepWebhook: boolean;
+
             /**
              * Creates a new Contact instance using the specified properties.
              * @param [properties] Properties to set
@@ -20207,6 +20213,12 @@ export namespace railkv {
 
                 /** Contact mailWaits */
                 mailWaits?: (boolean|null);
+
+                /** Contact keepEmail */
+                keepEmail?: (boolean|null);
+
+                /** Contact keepWebhook */
+                keepWebhook?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20881,6 +20893,9 @@ export namespace railkv {
             /** ResendRequest buyer. */
             buyer: string;
 
+            /** ResendRequest onlyFailed. */
+            onlyFailed: boolean;
+
             /**
              * Creates a new ResendRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -20918,6 +20933,9 @@ export namespace railkv {
 
                 /** ResendRequest buyer */
                 buyer?: (string|null);
+
+                /** ResendRequest onlyFailed */
+                onlyFailed?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -51257,6 +51257,8 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [language] Contact language
              * @property {number|null} [webhookGoneMs] Contact webhookGoneMs
              * @property {boolean|null} [mailWaits] Contact mailWaits
+             * @property {boolean|null} [keepEmail] Contact keepEmail
+             * @property {boolean|null} [keepWebhook] Contact keepWebhook
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -51345,6 +51347,22 @@ export const railkv = $root.railkv = (() => {
             Contact.prototype.mailWaits = false;
 
             /**
+             * Contact keepEmail.
+             * @member {boolean} keepEmail
+             * @memberof railkv.v1.Contact
+             * @instance
+             */
+            Contact.prototype.keepEmail = false;
+
+            /**
+             * Contact keepWebhook.
+             * @member {boolean} keepWebhook
+             * @memberof railkv.v1.Contact
+             * @instance
+             */
+            Contact.prototype.keepWebhook = false;
+
+            /**
              * Creates a new Contact instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Contact
@@ -51390,6 +51408,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.webhookGoneMs);
                 if (message.mailWaits != null && message.mailWaits !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.mailWaits);
+                if (message.keepEmail != null && message.keepEmail !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.keepEmail);
+                if (message.keepWebhook != null && message.keepWebhook !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.keepWebhook);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -51495,6 +51517,24 @@ export const railkv = $root.railkv = (() => {
                                 message.mailWaits = value;
                             else
                                 delete message.mailWaits;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.keepEmail = value;
+                            else
+                                delete message.keepEmail;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.keepWebhook = value;
+                            else
+                                delete message.keepWebhook;
                             continue;
                         }
                     }
@@ -53142,6 +53182,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.ResendRequest.$Properties
              * @property {string|null} [id] ResendRequest id
              * @property {string|null} [buyer] ResendRequest buyer
+             * @property {boolean|null} [onlyFailed] ResendRequest onlyFailed
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -53190,6 +53231,14 @@ export const railkv = $root.railkv = (() => {
             ResendRequest.prototype.buyer = "";
 
             /**
+             * ResendRequest onlyFailed.
+             * @member {boolean} onlyFailed
+             * @memberof railkv.v1.ResendRequest
+             * @instance
+             */
+            ResendRequest.prototype.onlyFailed = false;
+
+            /**
              * Creates a new ResendRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ResendRequest
@@ -53225,6 +53274,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
                 if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
+                if (message.onlyFailed != null && message.onlyFailed !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.onlyFailed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -53285,6 +53336,15 @@ export const railkv = $root.railkv = (() => {
                                 message.buyer = value;
                             else
                                 delete message.buyer;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.onlyFailed = value;
+                            else
+                                delete message.onlyFailed;
                             continue;
                         }
                     }

@@ -25,6 +25,8 @@ export interface NotificationsOptions {
   readonly show?: (line: string) => void;
   /** The NATS server through which order events pass, such as `nats://127.0.0.1:4222`. If absent, no queue is used. */
   readonly queue?: string | undefined;
+  /** The password of the user that `queue` names, or a token if it names none. */
+  readonly queuePassword?: string | undefined;
 }
 
 interface NotificationsSurroundings {
@@ -40,7 +42,7 @@ export async function makeNotifications(
 ): Promise<Notifications> {
   const { railkv, clusterId, env } = surroundings;
   const addresses = new WebhookAddresses(webhookNetworks);
-  const contacts = new Contacts(railkv.kv, env.random, addresses);
+  const contacts = new Contacts(railkv.kv, env, addresses);
   const ways = [
     new WebhookChannel(webhookSend(addresses), contacts, env.clock, clusterId),
     new MailChannel(mail && new MailClient(mail), templates),

@@ -43,7 +43,7 @@ export function factoriesOf({ formerly, tariff, bank, notifications }: ServicesS
       new Orders({
         railkv,
         payments,
-        contacts: new Contacts(railkv.kv, env.random, new WebhookAddresses(notifications.webhookNetworks)),
+        contacts: new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks)),
         sendsMail: notifications.mail !== undefined,
         tariff: tariff ?? fail('the order service needs fares'),
         clock: env.clock,

@@ -48,7 +48,7 @@ export class WebhookChannel implements Channel {
     }
     const { status } = answer;
     if (status >= 200 && status < 300) return undefined;
-    const pauseMs = retryAfterMs(answer);
+    const pauseMs = retryAfterMs(answer, this.clock.wallMs());
     if (status !== GONE) return { why: `it answered ${status}`, ...(pauseMs !== undefined && { pauseMs }) };
     await this.contacts.webhookGone(message.buyer, webhook, atMs);
     return { why: 'it answered 410, and is switched off until it is set again', final: true };

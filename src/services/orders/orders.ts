@@ -161,13 +161,13 @@ export class Orders implements OrdersService {
   async setContact(caller: Caller, request: pb.Contact.$Properties): Promise<pb.Contact.$Properties> {
     const buyer = buyerOf(caller, request);
     const { email, webhook, secret, language } = request;
-    const wish = {
-      email: email ?? '',
-      webhook: webhook ?? '',
+    const update = {
+      ...(request.keepEmail !== true && { email: email ?? '' }),
+      ...(request.keepWebhook !== true && { webhook: webhook ?? '' }),
       secret: secret ?? '',
       language: language ?? '',
     };
-    return this.#shown(buyer, await this.options.contacts.set(buyer, wish));
+    return this.#shown(buyer, await this.options.contacts.set(buyer, update));
   }
 
   async getContact(

@@ -57,7 +57,7 @@ export class EveryoneIsTold implements CanonListener, Checker {
     for (const sent of entry.commands) {
       const { command, answer } = sent;
       if (command === undefined || answer.refusal || answer.repeated === true) continue;
-      const buyer = CONTACT.exec(command.kvPut?.key ?? '')?.[1];
+      const buyer = CONTACT.exec(command.kvCompareAndSet?.key ?? '')?.[1];
       if (buyer !== undefined) this.#reachable.add(buyer);
       else for (const what of this.#follow(sent)) this.#note(sent, { what, ...positionOf(entry) });
     }

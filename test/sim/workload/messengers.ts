@@ -19,14 +19,18 @@ export async function startMessengers(
   buyers: readonly string[],
 ): Promise<ServiceProcesses<Notifications>> {
   const client = await world.connect('contacts');
-  const contacts = new Contacts(client.kv, random.fork(), new WebhookAddresses());
+  const contacts = new Contacts(
+    client.kv,
+    { clock: world.clock, random: random.fork() },
+    new WebhookAddresses(),
+  );
   for (const buyer of buyers)
     if (random.chance(REACHABLE))
       await untilDone(world, () => contacts.set(buyer, { webhook: webhookOf(buyer) }));
   const webhooks = new Webhooks(world, random.fork());
   const messengers = new ServiceProcesses(world, random.fork(), 'messenger', (process) => {
     const { railkv, env, clock } = process;
-    const contactsOfIts = new Contacts(railkv.kv, env.random, new WebhookAddresses());
+    const contactsOfIts = new Contacts(railkv.kv, env, new WebhookAddresses());
     const way = new WebhookChannel(process.calling(webhooks.post), contactsOfIts, clock, 'sim');
     return new Notifications({ railkv, contacts: contactsOfIts, ways: [way], env });
   });

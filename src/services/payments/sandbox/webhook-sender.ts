@@ -53,7 +53,7 @@ export class WebhookSender {
       const answer = await this.send({ method: 'POST', url, ...webhook }).catch(() => undefined);
       if (answer === undefined) this.#avoid(url);
       else if (answer.status >= 200 && answer.status < 300) return this.delivered(line);
-      else askedMs ??= retryAfterMs(answer);
+      else askedMs ??= retryAfterMs(answer, this.clock.wallMs());
     }
     const pauseMs = askedMs === undefined ? PAUSES_MS[failures] : Math.max(askedMs, SECOND_MS);
     const counted = askedMs === undefined ? failures + 1 : failures;
