@@ -44,21 +44,31 @@ export interface ClusterView {
 
 export const NODE_TIMEOUT_MS = 2_000;
 
-/** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
+/**
+ * @param detail With `groups: false` the view has no groups, which makes it cheap to take in a large cluster.
+ * @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller.
+ */
 export async function viewCluster(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
+  detail = { groups: true },
 ): Promise<ClusterView> {
   const cluster = await client.cluster.describe(call);
   const timeoutMs = call.timeoutMs ?? NODE_TIMEOUT_MS;
-  const nodes = await Promise.all(cluster.nodes.map((node) => askNode(client, node, timeoutMs)));
+  const nodes = await Promise.all(
+    cluster.nodes.map((node) => askNode(client, node, { ...detail, timeoutMs })),
+  );
   throwWhereAllRefuse(nodes.map(({ silence }) => silence));
   return { cluster, nodes, groups: groupsOf(nodes) };
 }
 
-async function askNode(client: RailkvClient, node: ClusterNode, timeoutMs: number): Promise<NodeView> {
+async function askNode(
+  client: RailkvClient,
+  node: ClusterNode,
+  call: { readonly groups: boolean; readonly timeoutMs: number },
+): Promise<NodeView> {
   try {
-    const status = await client.cluster.nodeStatus(node.nodeId, { groups: true, timeoutMs });
+    const status = await client.cluster.nodeStatus(node.nodeId, call);
     return { node, status, silence: undefined };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;

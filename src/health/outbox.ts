@@ -1,22 +1,58 @@
 /**
  * Summarises the outbox (pending payments, refunds and notifications) for `railkv status` and `railkv doctor`. It reports a
- * problem if no service processes the outbox, or if a task needs manual action.
+ * problem if no service processes the outbox, or if a task is late or needs manual action.
  */
 
-import type { OwedFigures } from '../client/index.js';
+import { type OwedFigures, type RailkvClient, RailkvError } from '../client/index.js';
+import { NO_CONTACT } from '../proto/order-reports.js';
+import { escapeControls, escapeControlsInLines } from '../text/escape.js';
 import { formatElapsed, plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
-import type { ClusterView } from './cluster-view.js';
+import { type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
 import type { Problem } from './problem.js';
+import { isMissing, type ServiceView } from './services.js';
+
+export interface OutboxView extends ClusterView {
+  readonly services: readonly ServiceView[];
+  /** The reason why one notification was given up. Undefined if there is none, or if the caller may not read orders. */
+  readonly givenUp: string | undefined;
+}
 
 /** Returns a command that starts the services with a sandbox bank. It works for any cluster without further configuration. */
 export const tryServices = (clusterId: string): string =>
   `railkv services --cluster-id ${shellWord(clusterId)} --sandbox`;
 
+/** Returns the next step for a cluster in which no process runs the order or the payment service. */
+export const startServices = (clusterId: string): string =>
+  `start railkv services (docs/operations.md#services); if it has exited, the end of its log has the cause; for a trial with sample fares and a test bank: ${tryServices(clusterId)}`;
+
 /** A task that waits this long with no service connected is a problem, because a running service picks it up within seconds. */
 const UNATTENDED_MS = 60_000;
 /** A payment or refund that is pending for this long is a problem, because payment providers finish them within minutes. */
 const MONEY_LATE_MS = 15 * 60_000;
+/** A notification that is pending for this long is a problem, because the first two attempts are made within seconds. */
+const MESSAGES_LATE_MS = 5 * 60_000;
+
+/** Reads the reason why one notification was given up, as an example. */
+export async function askGivenUp(
+  client: RailkvClient,
+  view: ClusterView,
+  { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
+): Promise<string | undefined> {
+  if (outboxStatsOf(view).untold === 0) return undefined;
+  try {
+    const { orders } = await client.ledger.listOutbox({
+      kinds: ['messages'],
+      givenUp: true,
+      limit: 1,
+      timeoutMs,
+    });
+    return orders[0]?.order.untold?.findLast(({ failure }) => failure !== NO_CONTACT)?.failure;
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return undefined;
+  }
+}
 
 /** Adds up the outbox statistics. Each node reports those of the groups that it leads. */
 export function outboxStatsOf({ nodes }: ClusterView): OwedFigures {
@@ -36,13 +72,7 @@ export function outboxStatsOf({ nodes }: ClusterView): OwedFigures {
 }
 
 /** Describes the pending tasks, or returns an empty string if there are none. */
-export function describeOutbox({
-  money,
-  messages,
-  untold,
-  moneyWaitsMs,
-  messagesWaitMs,
-}: OwedFigures): string {
+export function describeOutbox({ money, messages, moneyWaitsMs, messagesWaitMs }: OwedFigures): string {
   const waiting = [
     messages === 0
       ? ''
@@ -50,57 +80,85 @@ export function describeOutbox({
     money === 0
       ? ''
       : `${plural(money, 'order')} with a pending payment or refund (the oldest for ${formatElapsed(moneyWaitsMs)}: railkv payments)`,
-    untold === 0 ? '' : `${plural(untold, 'order')} with an undeliverable notification: railkv messages`,
   ];
   return waiting.map((each) => (each === '' ? '' : `${each}\n`)).join('');
 }
 
-export function orderProblems(view: ClusterView): Problem[] {
+export function outboxProblems(view: OutboxView): Problem[] {
   const owed = outboxStatsOf(view);
-  const { sales, services, clusterId } = view.cluster;
-  const orders = `start the services with a test bank: ${tryServices(clusterId)}; for production, see docs/operations.md#services`;
-  const problem = (kind: Problem['kind'], message: string, next: string): Problem => ({
-    kind,
-    subject: 'orders',
-    message,
-    next,
-  });
-  const found: Problem[] = [];
-  if (sales === 'paid' && services.length === 0)
-    found.push(
-      problem(
-        'no-order-service',
-        'the sales mode is paid, but no order service is connected to this cluster, so buyers cannot order',
-        orders,
-      ),
-    );
-  const waitsMs = Math.max(owed.moneyWaitsMs, owed.messagesWaitMs);
-  const owing = owed.money + owed.messages;
-  if (owed.followers === 0 && waitsMs > UNATTENDED_MS)
-    found.push(
-      problem(
-        'orders-unattended',
-        `${plural(owing, 'order')} ${owing === 1 ? 'has' : 'have'} pending payments, refunds or notifications, the oldest for ${formatElapsed(waitsMs)}, and no service is processing them`,
-        owed.money > 0
-          ? orders
-          : `start the notification service: railkv services --cluster-id ${shellWord(clusterId)} --only notifications${sales === 'told' ? '; to turn notifications off for future orders: railkv sales open' : ''}`,
-      ),
-    );
-  else if (owed.moneyWaitsMs > MONEY_LATE_MS)
-    found.push(
-      problem(
-        'money-late',
-        `payments or refunds of ${plural(owed.money, 'order')} are still pending, the oldest for ${formatElapsed(owed.moneyWaitsMs)}`,
-        "check the provider's responses: railkv payments, and the log of railkv services",
-      ),
-    );
-  if (owed.failedMoney > 0)
-    found.push(
-      problem(
-        'money-failed',
-        `the refund of ${plural(owed.failedMoney, 'order')} failed`,
-        'find the cause, then retry: railkv payments --failed',
-      ),
-    );
-  return found;
+  // Every service process has a stream open to announce its address, so an open stream does not prove that tasks are consumed.
+  const isUnattended = (service: string, waitsMs: number): boolean =>
+    waitsMs > UNATTENDED_MS &&
+    (owed.followers === 0 || (view.services.length > 0 && isMissing(view.services, service)));
+  const noPayments = isUnattended('payments', owed.moneyWaitsMs);
+  const noNotifications = isUnattended('notifications', owed.messagesWaitMs);
+  return [
+    noPayments ? moneyUnattended(owed, view) : moneyLate(owed),
+    moneyFailed(owed),
+    noNotifications ? messagesUnattended(owed, view) : messagesLate(owed, view),
+    messagesGivenUp(owed, view),
+  ].flatMap((found) => (found === undefined ? [] : [{ ...found, subject: 'orders' }]));
+}
+
+type Found = Omit<Problem, 'subject'> | undefined;
+
+function moneyUnattended({ money, moneyWaitsMs }: OwedFigures, { cluster }: OutboxView): Found {
+  return {
+    kind: 'orders-unattended',
+    message: `payments or refunds of ${plural(money, 'order')} are pending, the oldest for ${formatElapsed(moneyWaitsMs)}, and no service is processing them`,
+    next: startServices(cluster.clusterId),
+  };
+}
+
+function moneyLate({ money, moneyWaitsMs }: OwedFigures): Found {
+  if (moneyWaitsMs <= MONEY_LATE_MS) return undefined;
+  return {
+    kind: 'money-late',
+    message: `payments or refunds of ${plural(money, 'order')} are still pending, the oldest for ${formatElapsed(moneyWaitsMs)}`,
+    next: "check the provider's responses: railkv payments, and the log of railkv services",
+  };
+}
+
+function moneyFailed({ failedMoney }: OwedFigures): Found {
+  if (failedMoney === 0) return undefined;
+  return {
+    kind: 'money-failed',
+    message: `the refund of ${plural(failedMoney, 'order')} failed`,
+    next: 'find the cause, then retry: railkv payments --failed',
+  };
+}
+
+function messagesUnattended({ messages, messagesWaitMs }: OwedFigures, { cluster }: OutboxView): Found {
+  return {
+    kind: 'orders-unattended',
+    message: `notifications of ${plural(messages, 'order')} are pending, the oldest for ${formatElapsed(messagesWaitMs)}, and no service is processing them`,
+    next: `start the notification service: railkv services --cluster-id ${shellWord(cluster.clusterId)} --only notifications${cluster.sales === 'told' ? '; to turn notifications off for future orders: railkv sales open' : ''}`,
+  };
+}
+
+function messagesLate({ messages, messagesWaitMs }: OwedFigures, { services }: OutboxView): Found {
+  if (messagesWaitMs <= MESSAGES_LATE_MS) return undefined;
+  const fault = services
+    .flatMap(({ status }) => status?.faults ?? [])
+    .find(({ kind }) => /^(queue|mail)-/.test(kind));
+  const cause = fault?.cause ?? 'the queue, the mail server or the webhook of a buyer has not accepted them';
+  return {
+    kind: 'messages-late',
+    message: `notifications of ${plural(messages, 'order')} are still pending, the oldest for ${formatElapsed(messagesWaitMs)}: ${escapeControlsInLines(cause)}`,
+    next:
+      fault === undefined
+        ? 'look for failed deliveries in the log of railkv services; a delivery is retried for three days'
+        : 'resolve the fault of the services; the notifications are then sent automatically',
+  };
+}
+
+function messagesGivenUp({ untold }: OwedFigures, { givenUp }: OutboxView): Found {
+  if (untold === 0) return undefined;
+  const cause =
+    givenUp === undefined ? '' : `${untold === 1 ? ':' : ', for example:'} ${escapeControls(givenUp)}`;
+  return {
+    kind: 'messages-given-up',
+    message: `notifications of ${plural(untold, 'order')} were given up${cause}`,
+    next: 'list them with their causes, and resend them: railkv messages',
+  };
 }

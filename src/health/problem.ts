@@ -1,5 +1,8 @@
 /** A problem in the cluster, as `railkv status` and `railkv doctor` report it. */
 
+/** The kind of a fault that a service process reports. The set is open, because the process may be newer than this program. */
+export type FaultKind = string & { readonly brand: 'FaultKind' };
+
 export interface Problem {
   /** These values appear in JSON output and must not change. */
   readonly kind:
@@ -14,10 +17,19 @@ export interface Problem {
     | 'certificate'
     | 'versions-differ'
     | 'no-order-service'
+    | 'no-payment-service'
+    | 'service-silent'
+    | 'no-fares'
+    | 'timetable-ended'
+    | 'nothing-on-sale'
+    | 'search-failed'
     | 'orders-unattended'
     | 'money-late'
-    | 'money-failed';
-  /** The affected node or group, or `cluster` or `orders`. */
+    | 'money-failed'
+    | 'messages-late'
+    | 'messages-given-up'
+    | FaultKind;
+  /** The affected node, group or service processes, or `cluster`, `orders` or `timetable`. */
   readonly subject: string;
   readonly message: string;
   readonly next: string;

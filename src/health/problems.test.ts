@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { fakeClient, runWith } from '../cli/testing/fakes.js';
-import { sampleCluster, sampleGroup, sampleNode } from '../cli/testing/samples.js';
-import { RailkvError } from '../client/index.js';
+import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../cli/testing/samples.js';
+import { type RailkvClient, RailkvError } from '../client/index.js';
 import { EXIT } from '../proto/exit-codes.js';
 import { lineKey, prefixEnd } from '../proto/keys.js';
 import { viewCluster } from './cluster-view.js';
 import { problemsOf } from './problems.js';
+import { viewSales } from './sales.js';
 
 type Nodes = Readonly<Record<string, ReturnType<typeof sampleNode> | undefined>>;
 
@@ -29,6 +30,8 @@ function apisOf(nodes: Nodes) {
           : Promise.resolve(status);
       },
     },
+    tickets: sampleTimetable(),
+    ledger: { listOutbox: () => Promise.reject(new RailkvError('PERMISSION_DENIED', 'not for a reader')) },
     operations: {
       nodes: () => Promise.resolve({ nodes: [] } as never),
       operators: () => Promise.resolve({ operators: [], more: false } as never),
@@ -36,8 +39,11 @@ function apisOf(nodes: Nodes) {
   };
 }
 
+const viewOf = async (client: RailkvClient, call: object) =>
+  viewSales(client, await viewCluster(client, call), call);
+
 async function kindsOf(nodes: Nodes): Promise<string[]> {
-  const view = await viewCluster(fakeClient(apisOf(nodes)), {});
+  const view = await viewOf(fakeClient(apisOf(nodes)), {});
   return problemsOf(view).map((problem) => `${problem.kind} ${problem.subject}`);
 }
 
@@ -84,24 +90,30 @@ describe('the status of a cluster', () => {
       return { ...all, n3 };
     };
     const hourMs = 3_600_000;
-    expect(await kindsOf(owing({ messages: 3, messagesWaitMs: hourMs, followers: 1 }))).toEqual([]);
+    expect(await kindsOf(owing({ messages: 3, messagesWaitMs: hourMs, followers: 1 }))).toEqual([
+      'messages-late orders',
+    ]);
+    expect(await kindsOf(owing({ messages: 3, messagesWaitMs: 90_000, followers: 1 }))).toEqual([]);
     expect(await kindsOf(owing({ messages: 3, messagesWaitMs: hourMs }))).toEqual([
       'orders-unattended orders',
     ]);
     const nextOf = async (nodes: Nodes) =>
-      problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {})).map(({ next }) => next);
+      problemsOf(await viewOf(fakeClient(apisOf(nodes)), {})).map(({ next }) => next);
     expect(await nextOf(owing({ messages: 3, messagesWaitMs: hourMs }))).toEqual([
       expect.stringMatching(
         /^start the notification service: railkv services --cluster-id \S+ --only notifications/,
       ),
     ]);
     expect(await nextOf(owing({ money: 1, moneyWaitsMs: hourMs }))).toEqual([
-      expect.stringMatching(/: railkv services --cluster-id \S+ --sandbox;/),
+      expect.stringMatching(/: railkv services --cluster-id \S+ --sandbox$/),
     ]);
     expect(await kindsOf(owing({ money: 1, moneyWaitsMs: hourMs, followers: 1 }))).toEqual([
       'money-late orders',
     ]);
-    expect(await kindsOf(owing({ failedMoney: 1, untold: 2 }))).toEqual(['money-failed orders']);
+    expect(await kindsOf(owing({ failedMoney: 1, untold: 2 }))).toEqual([
+      'money-failed orders',
+      'messages-given-up orders',
+    ]);
     const { stdout } = await runWith(
       ['status'],
       apisOf(owing({ messages: 3, messagesWaitMs: hourMs, followers: 1 })),
@@ -115,7 +127,7 @@ describe('the status of a cluster', () => {
       { epoch: 2, lostNodes: ['n3'] },
     ];
     const n1 = sampleNode('n1', [sampleGroup(0, 1, 1), sampleGroup(2, 1, 3)], { recoveries });
-    const view = await viewCluster(fakeClient(apisOf({ n1, n2: undefined, n3: undefined })), {});
+    const view = await viewOf(fakeClient(apisOf({ n1, n2: undefined, n3: undefined })), {});
     const problems = problemsOf(view);
     const of = (subject: string) => problems.find((problem) => problem.subject === subject);
     expect(of('n2')?.message).toContain('declared lost in recovery epoch 1');
@@ -124,7 +136,7 @@ describe('the status of a cluster', () => {
     expect(of('group 2')?.next).toContain('railkv recover plan --lost n2,n3');
     expect(problems.map(({ next }) => next).join(' ')).not.toMatch(/start (it|n2|n3)/);
     const half = sampleNode('n1', [sampleGroup(2, 1, 3)], { recoveries: recoveries.slice(0, 1) });
-    const mixed = problemsOf(await viewCluster(fakeClient(apisOf({ n1: half })), {}));
+    const mixed = problemsOf(await viewOf(fakeClient(apisOf({ n1: half })), {}));
     expect(mixed.find(({ subject }) => subject === 'group 2')?.next).toMatch(
       /^start n3: .*; n2 was declared lost .recovery epoch 1. and must not come back/,
     );
@@ -145,7 +157,7 @@ describe('the status of a cluster', () => {
 
   it('explains the effect of a leaderless placement group, and how to recover it', async () => {
     const nodes = { n1: undefined, n2: undefined, n3: all['n3'] };
-    const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
+    const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     const placement = problems.find(({ subject }) => subject === 'group 0');
     expect(placement?.message).toContain('but sales continue');
     expect(placement?.next).toContain('railkv recover plan');
@@ -158,7 +170,7 @@ describe('the status of a cluster', () => {
       n2: undefined,
       n3: sampleNode('n3', [sampleGroup(2, 3, 3, told)]),
     };
-    const view = await viewCluster(fakeClient(apisOf(nodes)), {});
+    const view = await viewOf(fakeClient(apisOf(nodes)), {});
     const problems = problemsOf(view).filter(({ kind }) => kind === 'replicas-differ');
     expect(problems).toHaveLength(1);
     expect(problems[0]?.next).toContain('n2');
@@ -168,7 +180,7 @@ describe('the status of a cluster', () => {
     const told = { dispute: 'as of entry 17 replicas have different rows' };
     const differing = ([1, 2] as const).map((id) => sampleNode(`n${id}`, [sampleGroup(2, id, 2, told)]));
     const nodes = { n1: differing[0], n2: differing[1], n3: sampleNode('n3', [sampleGroup(0, 3, 1)]) };
-    const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
+    const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     const next = problems.find(({ kind }) => kind === 'replicas-differ')?.next ?? '';
     expect(next).toContain('n3 cannot break the tie');
     expect(next).toContain('railkv group remove-replica 2 --node NODE --ack-quorum 1');
@@ -179,7 +191,7 @@ describe('the status of a cluster', () => {
     const told = { dispute: 'as of entry 17 replicas have different rows' };
     const differing = ([1, 2] as const).map((id) => sampleNode(`n${id}`, [sampleGroup(0, id, 2, told)]));
     const nodes = { n1: differing[0], n2: differing[1], n3: sampleNode('n3', []) };
-    const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
+    const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     const next = problems.find(({ kind }) => kind === 'replicas-differ')?.next ?? '';
     expect(next).toMatch(/remove-replica 0 --node n3\); then .*remove-replica 0 --node NODE$/);
   });
@@ -187,7 +199,7 @@ describe('the status of a cluster', () => {
   it('reports that corrupt replicas are replaced, and does not suggest starting a running node', async () => {
     const broken = (id: 1 | 2) => sampleGroup(2, id, 3, { role: 'damaged', damage: 'entry 17: CRC' });
     const nodes = { ...all, n1: sampleNode('n1', [broken(1)]), n2: sampleNode('n2', [broken(2)]) };
-    const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
+    const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     expect(problems.find(({ kind }) => kind === 'sales-refused')?.next).toBe(
       'corrupt replicas are replaced automatically if a node can host them; to check the progress: railkv group why 2',
     );
@@ -199,7 +211,7 @@ describe('the status of a cluster', () => {
     const nodes = Object.fromEntries(
       ([1, 2, 3] as const).map((id) => [`n${id}`, sampleNode(`n${id}`, [sampleGroup(2, id, 2, told)])]),
     );
-    const problems = problemsOf(await viewCluster(fakeClient(apisOf(nodes)), {}));
+    const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     const next = problems.find(({ kind }) => kind === 'replicas-differ')?.next ?? '';
     expect(next).toMatch(/remove-replica 2 --node NODE$/);
   });
@@ -212,7 +224,7 @@ describe('the status of a cluster', () => {
 
   it('believes the leader of the highest term', async () => {
     const deposed = sampleGroup(2, 1, 1, { term: 1 });
-    const view = await viewCluster(
+    const view = await viewOf(
       fakeClient(apisOf({ ...all, n1: sampleNode('n1', [sampleGroup(0, 1, 1), deposed]) })),
       {},
     );

@@ -12,8 +12,9 @@ import {
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
-import { orderProblems } from './outbox.js';
+import { outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
+import { type SalesView, salesProblems } from './sales.js';
 
 /**
  * Clock skew above this is reported, because it makes seat holds expire late and timestamps confusing. Nodes stop proposing log
@@ -29,13 +30,33 @@ const RELOAD_SHARE_MAX = 0.2;
 
 /**
  * Whether a problem makes `railkv status` exit with code 5. Mixed versions do not, because they are the normal state during a
- * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade.
+ * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade. A cluster
+ * that has nothing on sale is healthy too.
  */
-export const needsAttention = ({ kind }: Problem): boolean => kind !== 'versions-differ';
+export const needsAttention = ({ kind }: Problem): boolean =>
+  kind !== 'versions-differ' && kind !== 'nothing-on-sale';
 
-export const problemsOf = (view: ClusterView): Problem[] => [...nodeProblems(view), ...orderProblems(view)];
+export const problemsOf = (view: SalesView): Problem[] => [
+  ...nodeProblems(view),
+  ...salesProblems(view),
+  ...outboxProblems(view),
+];
 
-/** Returns the problems of nodes and groups. `orderProblems` covers pending payments, refunds and notifications. */
+/**
+ * Returns the problems for the screen of `railkv start`. A backlog in the outbox is left out if services are connected, because they
+ * have only just subscribed to it.
+ * @param notStarted Why the services did not start. It replaces the general report that no order service is connected.
+ */
+export function problemsAtStart(view: SalesView, notStarted: Problem | undefined): Problem[] {
+  return [
+    ...(notStarted === undefined ? [] : [notStarted]),
+    ...nodeProblems(view),
+    ...salesProblems(view).filter(({ kind }) => kind !== notStarted?.kind),
+    ...(view.services.length === 0 ? outboxProblems(view) : []),
+  ].filter(needsAttention);
+}
+
+/** Returns the problems of nodes and groups. */
 export function nodeProblems(view: ClusterView): Problem[] {
   const unreachable = new Set(
     view.nodes.filter((each) => each.status === undefined).map((each) => each.node.nodeId),

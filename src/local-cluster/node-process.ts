@@ -63,7 +63,11 @@ export function spawnRailkv(
   child.stderr?.setEncoding('utf8').on('data', (text: string) => onStderr?.(text));
   const exited = new Promise<NodeExit>((resolve) => {
     child.once('error', () => resolve({ code: null, signal: null }));
-    child.once('exit', (code, signal) => resolve({ code, signal }));
+    // 'close' follows 'exit' once standard error has been read to its end, where a process that fails writes the cause.
+    child.once(
+      onStderr === undefined ? 'exit' : 'close',
+      (code: number | null, signal: NodeJS.Signals | null) => resolve({ code, signal }),
+    );
   });
   return { pid: child.pid, exited, signal: (signal) => void child.kill(signal) };
 }

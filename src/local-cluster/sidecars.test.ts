@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -37,21 +37,32 @@ it('does not charge or notify the buyers of a restored cluster until its id is c
   const { clusterId } = sampleCluster;
   const start = async (services: object, isFirst = false): Promise<string> => {
     const around = aroundOf({ cluster: { sales: 'paid' }, file: 'new.yaml', services });
-    const lines = await around.start(fakeClient({ cluster }), isFirst);
+    const { problem } = await around.start(fakeClient({ cluster }), isFirst);
     await around.stop();
-    return lines.join();
+    return `${problem?.message}; ${problem?.next}`;
   };
   markRestored(directory, 'main-1', 'another');
-  expect(await start({ bank: {} })).toContain('not served yet: services exited');
+  expect(await start({ bank: {} })).toContain('not served: services exited');
   rmSync(join(directory, 'services.log'));
   markRestored(directory, 'main-1', clusterId);
   expect(await start({ bank: {} })).toContain(
-    `restored from a snapshot of main-1. If it replaces that cluster, add clusterId: ${clusterId}`,
+    `restored from a snapshot of main-1; if it replaces that cluster, add clusterId: ${clusterId}`,
   );
   expect(existsSync(join(directory, 'services.log'))).toBe(false);
-  expect(await start({ bank: {}, clusterId })).toContain('not served yet: services exited');
+  expect(await start({ bank: {}, clusterId })).toContain('not served: services exited');
   await start({ bank: {} }, true); // recreated in the same directory
-  expect(await start({ bank: {} })).toContain('not served yet: services exited');
+  expect(await start({ bank: {} })).toContain('not served: services exited');
+});
+
+it('reports the error with which the services exited, and its next step', async () => {
+  const error = 'error: fares.csv:2: no fare\nfares.csv:3: no class (USAGE)\n next: correct the file\n';
+  const program = `process.stderr.write(${JSON.stringify(`a warning\n${error}`)}); process.exitCode = 2;`;
+  writeFileSync(join(directory, 'no-program.js'), program);
+  const around = aroundOf({ cluster: { sales: 'paid' }, services: { bank: {} } });
+  const { problem } = await around.start(fakeClient({ cluster }), false);
+  await around.stop();
+  expect(problem).toMatchObject({ kind: 'no-order-service', next: 'correct the file' });
+  expect(problem?.message).toMatch(/not served: fares.csv:2: no fare\nfares.csv:3: no class \(USAGE\)$/);
 });
 
 it('turns on notifications for a new cluster, but keeps the sales mode of one that requires payment', async () => {
@@ -84,7 +95,7 @@ it('starts although the cluster is too busy to respond, and reports that the ser
     wait: async () => {},
     say: () => {},
   });
-  const lines = await around.start({ cluster: { describe } } as unknown as RailkvClient, true);
+  const { lines } = await around.start({ cluster: { describe } } as unknown as RailkvClient, true);
   expect(lines).toEqual([expect.stringMatching(/may be unavailable: nothing was done in time/)]);
   await around.stop();
 });

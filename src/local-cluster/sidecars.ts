@@ -8,16 +8,24 @@
 import { appendFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type RailkvClient, RailkvError } from '../client/index.js';
+import type { Problem } from '../health/problem.js';
 import { pb } from '../proto/index.js';
 import type { ClusterFile } from './cluster-file.js';
 import { restoredFrom, unmarkRestored } from './data-directory.js';
 import { describeExit, type NodeProcess, spawnRailkv } from './node-process.js';
 import { Supervisor } from './supervisor.js';
 
+/** The outcome of starting the sidecars, for the start screen. */
+export interface SidecarReport {
+  readonly lines: readonly string[];
+  /** Why the services are not running. */
+  readonly problem?: Problem;
+}
+
 /** The part of `Sidecars` that the start sequence uses. */
 export interface SidecarRunner {
-  /** Starts the sidecars and waits until the services accept orders. @returns lines for the start screen */
-  start(client: RailkvClient, isFirst: boolean): Promise<readonly string[]>;
+  /** Starts the sidecars and waits until the services accept orders. */
+  start(client: RailkvClient, isFirst: boolean): Promise<SidecarReport>;
   stop(): Promise<void>;
 }
 
@@ -38,34 +46,52 @@ const POLL_MS = 100;
 const STOP_TIMEOUT_MS = 15_000;
 /** The prefix of the notifications that the services print on standard error with --console. */
 const MESSAGE = 'message to ';
+/** The error with which a railkv command exits: its message, and the next step if it has one. */
+const ERROR = /(?:^|\n)error: (.*?)(?:\n next: (.*))?$/s;
+const STDERR_KEPT_MAX = 16 * 1024;
+
+const notServed = (cause: string, next: string): SidecarReport => ({
+  lines: [],
+  problem: {
+    kind: 'no-order-service',
+    subject: 'orders',
+    message: `orders, payments and notifications are not served: ${cause}`,
+    next,
+  },
+});
 
 export class Sidecars implements SidecarRunner {
   readonly #running: Supervisor[] = [];
   readonly #deaths = new Map<string, string>();
+  /** The end of the standard error of the latest services process, without the notifications. */
+  #stderr = '';
   #isShown = false;
 
   constructor(private readonly options: SidecarOptions) {}
 
-  async start(client: RailkvClient, isFirst: boolean): Promise<readonly string[]> {
+  async start(client: RailkvClient, isFirst: boolean): Promise<SidecarReport> {
     try {
       return await this.#start(client, isFirst);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      return [`orders, payments and notifications may be unavailable: ${error.message}; try railkv status`];
+      return {
+        lines: [`orders, payments and notifications may be unavailable: ${error.message}; try railkv status`],
+      };
     } finally {
       this.#isShown = true;
     }
   }
 
-  async #start(client: RailkvClient, isFirst: boolean): Promise<readonly string[]> {
+  async #start(client: RailkvClient, isFirst: boolean): Promise<SidecarReport> {
     const { file, freePort } = this.options;
     const { clusterId } = await client.cluster.describe();
     if (isFirst) unmarkRestored(file.places.data);
     const from = restoredFrom(file.places.data, clusterId);
     if (from !== undefined && file.config.services?.clusterId === undefined)
-      return [
-        `orders, payments and notifications are not served: this cluster was restored from a snapshot of ${from}. If it replaces that cluster, add clusterId: ${clusterId} and formerly: [${from}] under services in ${file.config.file}`,
-      ];
+      return notServed(
+        `this cluster was restored from a snapshot of ${from}`,
+        `if it replaces that cluster, add clusterId: ${clusterId} and formerly: [${from}] under services in ${file.config.file}`,
+      );
     if (isFirst && file.config.cluster.sales === 'open')
       await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_TOLD });
     let bank: string | undefined;
@@ -86,15 +112,27 @@ export class Sidecars implements SidecarRunner {
     }, 'services');
     const [why] = this.#deaths.values();
     if (served === undefined && why !== undefined) await services.stop(STOP_TIMEOUT_MS);
-    if (served === undefined)
-      return [`orders and payments are not served yet: ${why ?? `see ${file.places.logOf('services')}`}`];
-    return [
+    if (served === undefined) {
+      const { cause, next } = this.#lastError();
+      return notServed(
+        cause ?? why ?? 'the services have not connected to the cluster yet',
+        next ?? `read ${file.places.logOf('services')}`,
+      );
+    }
+    const lines = [
       `orders, payments and notifications: served on ${served}, by process ${services.running()[0]?.pid ?? '-'}`,
       bank === undefined
         ? 'payments go through the bank that the cluster file names'
         : `the bank at http://${bank} takes no real money`,
       'notifications to buyers are shown here',
     ];
+    return { lines };
+  }
+
+  /** Returns the error that the latest services process printed before it exited, such as the faulty line of a fare file. */
+  #lastError(): { readonly cause: string | undefined; readonly next: string | undefined } {
+    const [, cause, next] = ERROR.exec(this.#stderr.trimEnd()) ?? [];
+    return { cause, next };
   }
 
   #run(id: string, spawn: (log: string) => NodeProcess): Supervisor {
@@ -104,10 +142,14 @@ export class Sidecars implements SidecarRunner {
       spawn: ({ log }) => spawn(log),
       restart: true,
       wait,
-      onDeath: ({ node, exit }) => {
+      onDeath: ({ node, exit, willRestart }) => {
         const why = `${id} ${describeExit(exit)}; its log: ${node.log}`;
         this.#deaths.set(id, why);
-        if (this.#isShown) say(`${why}\n`);
+        if (!this.#isShown) return;
+        const cause = id === 'services' ? this.#lastError().cause : undefined;
+        say(`${why}\n${cause === undefined ? '' : `  ${cause}\n`}`);
+        if (!willRestart)
+          say(`${id} is not restarted any more: remove the cause, and run railkv start again\n`);
       },
       onRestart: (_, pid) => {
         if (this.#isShown) say(`${id} was restarted, as process ${pid ?? '?'}: nothing is lost\n`);
@@ -147,11 +189,15 @@ export class Sidecars implements SidecarRunner {
       ...(set?.rules === undefined ? ['--rules', rules] : []),
       ...(bank === undefined ? [] : ['--bank', `http://${bank}`, '--bank-secret', this.#secret]),
     ];
+    this.#stderr = '';
     return spawnRailkv(main, args, log, (text) => {
       const lines = text.split(/(?<=\n)/);
       for (const line of lines) {
         if (line.startsWith(MESSAGE)) say(line);
-        else appendFileSync(log, line);
+        else {
+          appendFileSync(log, line);
+          this.#stderr = (this.#stderr + line).slice(-STDERR_KEPT_MAX);
+        }
       }
     });
   }

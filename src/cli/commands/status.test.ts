@@ -9,7 +9,7 @@ import { DAY_MS } from '../../proto/dates.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { lineKey, prefixEnd, trainKey } from '../../proto/keys.js';
 import { type FakeApis, runWith } from '../testing/fakes.js';
-import { sampleCluster, sampleGroup, sampleNode } from '../testing/samples.js';
+import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../testing/samples.js';
 
 const NOW = sampleNode('n1', []).wallClockMs;
 
@@ -37,7 +37,7 @@ function clusterOf(seen: Seen): FakeApis {
       nodeStatus: (node) =>
         silent.includes(node) ? silence() : Promise.resolve(sampleNode(node, [], status[node])),
     },
-    tickets: { lines: () => Promise.resolve([]) },
+    tickets: sampleTimetable(),
     operations: {
       nodes: () =>
         nodes === undefined

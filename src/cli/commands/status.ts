@@ -2,7 +2,6 @@
 import type { Command } from 'commander';
 import { type AheadGroup, aheadGroups } from '../../health/ahead-groups.js';
 import {
-  type ClusterView,
   clusterLevel,
   type GroupView,
   type NodeView,
@@ -13,6 +12,7 @@ import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
 import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
 import type { Problem } from '../../health/problem.js';
 import { needsAttention, problemsOf } from '../../health/problems.js';
+import { type SalesView, viewSales } from '../../health/sales.js';
 import { askUnseen } from '../../health/unseen-groups.js';
 import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { EXIT } from '../../proto/exit-codes.js';
@@ -28,31 +28,56 @@ import { nodeJson, renderNodes } from '../output/node-table.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { describeRunningOperators } from './operator/format.js';
 
+const NOTES = `"nothing needs attention" means that a passenger can buy: the nodes and the services work, and a train is on sale.
+-o json shows the kind of each problem.`;
+
+interface StatusValues {
+  readonly groups?: true;
+  readonly ignore?: string;
+}
+
 export function addStatus(parent: Command, cli: Cli): void {
   const command = parent
     .command('status')
     .helpGroup('Cluster:')
     .description('Show problems, nodes and groups. Exit code 5 if something needs attention.')
-    .option('--groups', 'list every group with its replicas');
+    .option('--groups', 'list every group with its replicas')
+    .option(
+      '--ignore <kinds>',
+      'comma-separated kinds of problems to show as notes, which do not change the exit code',
+    );
   clusterOptions(command)
-    .addHelpText('after', examples(['railkv status', 'railkv status --groups', 'railkv status -o json']))
-    .action((values: { readonly groups?: true }) =>
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv status',
+          'railkv status --groups',
+          'railkv status --ignore messages-late,messages-given-up',
+          'railkv status -o json',
+        ],
+        NOTES,
+      ),
+    )
+    .action((values: StatusValues) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
         const { call } = invocation;
         const [view, placement] = await Promise.all([
-          viewCluster(client, call).then((taken) => askUnseen(client, taken, call)),
+          viewCluster(client, call)
+            .then((taken) => askUnseen(client, taken, call))
+            .then((taken) => viewSales(client, taken, call)),
           askPlacement(client, call),
         ]);
-        return present(view, placement, values.groups === true, invocation);
+        return present(view, placement, values, invocation);
       }),
     );
 }
 
 function present(
-  view: ClusterView,
+  view: SalesView,
   placement: PlacementStatus | PlacementUnavailable,
-  withGroups: boolean,
+  { groups: withGroups, ignore = '' }: StatusValues,
   { colours, terminal, pasteable }: Invocation,
 ): Result {
   const { cluster, nodes, groups } = view;
@@ -61,6 +86,8 @@ function present(
     ...problem,
     next: pasteable(nextOfLeaving(problem, said) ?? problem.next),
   }));
+  const ignored = ignore.split(',').map((kind) => kind.trim());
+  const counts = (problem: Problem): boolean => needsAttention(problem) && !ignored.includes(problem.kind);
   const weaker = weakerGroups(view);
   const ahead = aheadGroups(view);
   const owed = outboxStatsOf(view);
@@ -69,8 +96,9 @@ function present(
     .map(({ group }) => group);
   return {
     human: [
-      renderProblems(problems, colours, terminal.columns),
-      `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(cluster)}\n`,
+      problems.some(counts) ? '' : `${colours.green('ok')} ${verdictOf(problems)}\n`,
+      renderProblems(problems, counts, colours, terminal.columns),
+      `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(view)}\n`,
       renderNodes(nodes, said, colours, terminal.columns),
       `\n${summary(groups)}\n`,
       hanging(pasteable(describeOutbox(owed)), 0, terminal.columns),
@@ -88,6 +116,10 @@ function present(
       level: clusterLevel(nodes) ?? null,
       sales: cluster.sales,
       services: [...cluster.services],
+      serviceProcesses: view.services.map(({ address, status }) => ({
+        address,
+        services: status === undefined ? null : [...status.services],
+      })),
       owed: { ...owed },
       problems: problems.map((problem) => ({ ...problem })),
       maintenance: said === undefined ? null : { ...said.maintenance },
@@ -100,7 +132,7 @@ function present(
       migratingGroups: migrating,
       ...(withGroups ? { groups: groups.map(groupJson) } : {}),
     },
-    exitCode: problems.some(needsAttention) ? EXIT.attention : EXIT.ok,
+    exitCode: problems.some(counts) ? EXIT.attention : EXIT.ok,
   };
 }
 
@@ -117,23 +149,40 @@ function nextOfLeaving(
   return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
 }
 
-/** Describes the sales mode, unless it is `open` and no order service is running. */
-function salesOf({ sales, services }: ClusterView['cluster']): string {
+/** Describes the sales mode and the service processes, unless the mode is `open` and there is no such process. */
+function salesOf({ cluster: { sales }, services }: SalesView): string {
   if (sales === 'open' && services.length === 0) return '';
-  return `sales mode ${salesModeName(sales)}${services.length === 0 ? '' : `, order services at ${services.join(', ')}`}\n`;
+  const processes = services.map(({ address, status }) => {
+    const isOld = status !== undefined && status.faults === undefined;
+    return `services at ${address}: ${status?.services.join(', ') ?? 'unreachable'}${isOld ? ' (an older version, which does not report its faults)' : ''}\n`;
+  });
+  return `sales mode ${salesModeName(sales)}\n${processes.join('')}`;
+}
+
+/** Sums up a cluster in which no problem counts. "nothing needs attention" is kept for one in which a passenger can buy. */
+function verdictOf(problems: readonly Problem[]): string {
+  if (problems.some(needsAttention)) return 'apart from the ignored problems';
+  return problems.some(({ kind }) => kind === 'nothing-on-sale')
+    ? 'the cluster is healthy, but nothing is on sale'
+    : 'nothing needs attention';
 }
 
 /** At most this many problems of one kind are listed. The rest are only counted. */
 const SHOWN_PER_KIND = 5;
 
-function renderProblems(problems: readonly Problem[], colours: Colours, width: number | undefined): string {
-  const shown = problems.some(needsAttention) ? [] : [`${colours.green('ok')} nothing needs attention\n`];
-  if (problems.length === 0) return shown.join('');
+function renderProblems(
+  problems: readonly Problem[],
+  counts: (problem: Problem) => boolean,
+  colours: Colours,
+  width: number | undefined,
+): string {
+  if (problems.length === 0) return '';
+  const shown: string[] = [];
   for (const kind of new Set(problems.map((problem) => problem.kind))) {
     const alike = problems.filter((problem) => problem.kind === kind);
     for (const problem of alike.slice(0, SHOWN_PER_KIND)) {
       shown.push(
-        `${needsAttention(problem) ? colours.red('problem:') : colours.yellow('   note:')} ${hanging(problem.message, 9, width)}\n   ${colours.cyan('next:')} ${hanging(problem.next, 9, width)}\n`,
+        `${counts(problem) ? colours.red('problem:') : colours.yellow('   note:')} ${hanging(problem.message, 9, width)}\n   ${colours.cyan('next:')} ${hanging(problem.next, 9, width)}\n`,
       );
     }
     if (alike.length > SHOWN_PER_KIND)

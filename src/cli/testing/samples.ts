@@ -1,5 +1,15 @@
 /** Sample SDK values for CLI tests. */
-import type { Cluster, GroupStatus, NodeStatus, Offer, Order, RunPlan } from '../../client/index.js';
+import type {
+  Cluster,
+  GroupStatus,
+  NodeStatus,
+  Offer,
+  Order,
+  RunDetail,
+  RunPlan,
+  TicketsApi,
+} from '../../client/index.js';
+import { each } from './fakes.js';
 
 const HOUR = 3_600_000;
 /** 09:00 in Shanghai on 2026-12-01. */
@@ -50,6 +60,20 @@ export function samplePlan(line: string, train: string, date = '2026-12-01'): Ru
     coaches: [{ number: 1, class: 'second', rows: 2, letters: 'ABCDF' }],
     dayStartMs: Date.UTC(2026, 10, 30, 16),
     timezone: 'Asia/Shanghai',
+  };
+}
+
+/** A timetable with one line and one run, which is on sale and has free seats unless `over` says otherwise. */
+export function sampleTimetable(over: Partial<RunDetail> = {}): Pick<TicketsApi, 'lines' | 'runs' | 'run'> {
+  const { asOf, from, to } = sampleOffer();
+  const inventory = [{ class: 'second', published: 10, free: [10], held: [0], sold: [0] }];
+  const detail = { ...samplePlan('jinghu', 'G101'), open: true, planVersion: 1, inventory, asOf, ...over };
+  const [departureMs, arrivalMs] = [detail.dayStartMs + 32_400_000, detail.dayStartMs + 49_680_000];
+  return {
+    lines: async () => [{ line: 'jinghu', name: 'jinghu', group: 2 }],
+    runs: () =>
+      each([{ run: detail.run, fromName: from.name, toName: to.name, departureMs, arrivalMs, stops: 2 }]),
+    run: async () => detail,
   };
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type FakeApis, fakeClient, runWith } from '../../cli/testing/fakes.js';
-import { sampleCluster, sampleGroup, sampleNode } from '../../cli/testing/samples.js';
+import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../../cli/testing/samples.js';
 import type { GroupStatus, KeyRange, NodeStatus, Route } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { lineKey, prefixEnd, SPACE_PLAIN, trainKey } from '../../proto/keys.js';
@@ -52,6 +52,7 @@ function apisOf(fault: Fault): FakeApis {
       },
     },
     tickets: {
+      ...sampleTimetable(),
       lines: () =>
         Promise.resolve((fault.lines ?? ['jinghu']).map((line) => ({ line, name: line, group: 2 }))),
     },

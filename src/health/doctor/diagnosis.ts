@@ -1,6 +1,7 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
-import { orderProblems } from '../outbox.js';
-import { nodeProblems } from '../problems.js';
+import { outboxProblems } from '../outbox.js';
+import { needsAttention, nodeProblems } from '../problems.js';
+import { salesProblems } from '../sales.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 import { checkHolds } from './holds.js';
@@ -35,7 +36,12 @@ const CHECKS: readonly Check[] = [
   {
     claim: 'somebody looks after what orders owe',
     title: 'pending payments, refunds and notifications are being processed',
-    run: ({ view }) => orderProblems(view),
+    run: ({ view }) => outboxProblems(view),
+  },
+  {
+    claim: 'the services work, and nothing blocks sales',
+    title: 'the services work, and no fault keeps passengers from buying',
+    run: ({ view }) => salesProblems(view).filter(needsAttention),
   },
 ];
 

@@ -1,10 +1,11 @@
 /** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
 import type { RailkvClient, Route } from '../../client/index.js';
-import { type ClusterView, viewCluster } from '../cluster-view.js';
+import { viewCluster } from '../cluster-view.js';
+import { type SalesView, viewSales } from '../sales.js';
 import { withUnseen } from '../unseen-groups.js';
 
 export interface Examination {
-  readonly view: ClusterView;
+  readonly view: SalesView;
   /** The routing table of the placement group (group 0), in key order. It includes the route of group 0 itself. */
   readonly routes: readonly Route[];
   /** The ids of all registered railway lines. */
@@ -19,6 +20,6 @@ export async function examine(
   // Read the routes first. A concurrent change then makes the nodes newer than the routes, which is normal and not reported.
   const routes = await client.cluster.routes(undefined, call);
   const lines = await client.tickets.lines(call);
-  const view = withUnseen(await viewCluster(client, call), routes);
+  const view = await viewSales(client, withUnseen(await viewCluster(client, call), routes), call);
   return { view, routes, lines: lines.map(({ line }) => line) };
 }

@@ -14,7 +14,13 @@ import type { StopSignal } from '../../../server/main/stop-signals.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { coloursFor } from '../../output/colour.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
-import { sampleCluster, sampleGroup, sampleNode, sampleOffer } from '../../testing/samples.js';
+import {
+  sampleCluster,
+  sampleGroup,
+  sampleNode,
+  sampleOffer,
+  sampleTimetable,
+} from '../../testing/samples.js';
 import { startCluster } from './flow.js';
 
 const YAML = `cluster: { name: test, replicas: 3, ackQuorum: 2 }
@@ -70,6 +76,7 @@ class Machine {
             : Promise.resolve(statuses[node]!),
       },
       tickets: {
+        ...sampleTimetable(),
         lines: () => Promise.resolve([{ line: 'jinghu', name: '京沪高速线', group: 2 }]),
         runs: () =>
           each([
@@ -78,7 +85,7 @@ class Machine {
               fromName: '北京南',
               toName: '上海虹桥',
               departureMs: 0,
-              arrivalMs: 0,
+              arrivalMs: Number.MAX_SAFE_INTEGER,
               stops: 5,
             },
           ]),
@@ -91,7 +98,7 @@ class Machine {
   readonly around: SidecarRunner = {
     start: async (_, isFirst) => {
       this.done.push(`services${isFirst ? ' of a new cluster' : ''}`);
-      return ['orders are served on 127.0.0.1:7401'];
+      return { lines: ['orders are served on 127.0.0.1:7401'] };
     },
     stop: async () => void this.done.push(`services end before ${this.nodes.signals.length} nodes`),
   };

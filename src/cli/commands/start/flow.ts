@@ -4,7 +4,10 @@
  * injected through `StartMachine`.
  */
 import type { RailkvClient } from '../../../client/index.js';
-import { nodeProblems, problemsOf } from '../../../health/problems.js';
+import type { Problem } from '../../../health/problem.js';
+import { problemsAtStart } from '../../../health/problems.js';
+import { viewSales } from '../../../health/sales.js';
+import { watchServices } from '../../../health/watch.js';
 import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import {
   markSamplePending,
@@ -28,7 +31,7 @@ import type { Colours } from '../../output/colour.js';
 import { errorReportOf, renderError } from '../../output/errors.js';
 import type { Terminal } from '../../terminal.js';
 import { newInFile, othersOf } from './file-node.js';
-import { renderScreen } from './screen.js';
+import { renderProblem, renderResolved, renderScreen } from './screen.js';
 import { suggestCommands } from './suggestions.js';
 
 export interface StartOptions {
@@ -103,7 +106,8 @@ class Start {
         if (this.#machine.signals.isAsked()) return await this.#stop();
         throw this.#notReady(readiness.missing);
       }
-      await this.#present(readiness, startedMs);
+      const shown = await this.#present(readiness, startedMs);
+      if (this.#machine.sidecars !== undefined) await this.#watch(shown);
     } catch (error) {
       await this.#machine.sidecars?.stop();
       await this.#supervisor.stop(STOP_TIMEOUT_MS);
@@ -185,7 +189,11 @@ class Start {
     });
   }
 
-  async #present(readiness: Extract<Readiness, { kind: 'ready' }>, startedMs: number): Promise<void> {
+  /** Shows the start screen, and returns the problems on it. */
+  async #present(
+    readiness: Extract<Readiness, { kind: 'ready' }>,
+    startedMs: number,
+  ): Promise<readonly Problem[]> {
     const { client } = readiness;
     const { terminal, colours, version, today, command, prelude, nowMs } = this.#machine;
     const { config, places } = this.#options.file;
@@ -193,20 +201,21 @@ class Start {
       const { view, published } = await this.#withSample(readiness);
       const lines = await client.tickets.lines();
       const services = await this.#machine.sidecars?.start(client, this.#isFirst);
+      const cluster = await client.cluster.describe().catch(() => view.cluster); // The services have connected meanwhile.
+      const problems = problemsAtStart(await viewSales(client, { ...view, cluster }, {}), services?.problem);
       terminal.out(
         renderScreen(
           {
             version,
             view,
-            // The services have only just subscribed to the outbox, so a backlog there is not a problem yet.
-            problems: services === undefined ? problemsOf(view) : nodeProblems(view),
+            problems,
             nodes: config.nodes,
             pids: new Map(this.#supervisor.running().map(({ id, pid }) => [id, pid])),
             lines: lines.map(({ line }) => line),
             data: places.data,
             logs: places.logs,
             published,
-            services: services ?? [],
+            services: services?.lines ?? [],
             tryNext: [
               ...prelude,
               ...(await suggestCommands(
@@ -221,9 +230,24 @@ class Start {
           colours,
         ),
       );
+      return problems;
     } finally {
       await client.close();
     }
+  }
+
+  /** Prints each problem of the services when it begins and when it ends, until a stop signal arrives. */
+  async #watch(shown: readonly Problem[]): Promise<void> {
+    const { connect, colours, wait, signals } = this.#machine;
+    const seeds = this.#options.file.config.nodes.map(({ client }) => client);
+    await watchServices({
+      connect: () => connect(seeds),
+      shown,
+      began: (problem) => this.#say(renderProblem(problem, colours)),
+      ended: (problem) => this.#say(renderResolved(problem, colours)),
+      wait,
+      stopped: signals.asked,
+    });
   }
 
   /** Publishes the sample timetable if the first start left it pending, then waits for the new groups to elect leaders. */

@@ -28,9 +28,12 @@ export interface Screen {
 }
 
 const LINES_NAMED = 6;
+const PROBLEMS_SHOWN = 3;
 
 export function renderScreen(screen: Screen, colours: Colours): string {
   const { view, problems } = screen;
+  const attention =
+    problems.length === 0 ? '' : `, but with ${plural(problems.length, 'problem')} (see above)`;
   return [
     `${colours.bold('railkv')} ${screen.version}  cluster ${colours.bold(view.cluster.clusterId)}\n\n`,
     indent(renderNodes(screen, colours)),
@@ -40,18 +43,20 @@ export function renderScreen(screen: Screen, colours: Colours): string {
     ...screen.services.map((line) => `  ${line}\n`),
     `  data ${screen.data}\n`,
     `  logs ${screen.logs}\n`,
-    ...problems
-      .slice(0, 3)
-      .map(
-        (each) =>
-          `  ${colours.red('problem:')} ${each.message}\n     ${colours.cyan('next:')} ${each.next}\n`,
-      ),
+    ...problems.slice(0, PROBLEMS_SHOWN).map((each) => indent(renderProblem(each, colours))),
+    problems.length > PROBLEMS_SHOWN ? `  and ${problems.length - PROBLEMS_SHOWN} more: railkv status\n` : '',
     '\n  Try next, in another terminal:\n',
     ...screen.tryNext.map((command) => `    ${colours.cyan(command)}\n`),
     '\n',
-    `ready: ${plural(screen.pids.size, 'node')}, ${plural(view.groups.length, 'group')} with leaders in ${formatElapsed(screen.elapsedMs)}; Ctrl-C stops all\n`,
+    `ready: ${plural(screen.pids.size, 'node')}, ${plural(view.groups.length, 'group')} with leaders in ${formatElapsed(screen.elapsedMs)}${attention}; Ctrl-C stops all\n`,
   ].join('');
 }
+
+export const renderProblem = ({ message, next }: Problem, colours: Colours): string =>
+  `${colours.red('problem:')} ${message.replaceAll('\n', '\n         ')}\n   ${colours.cyan('next:')} ${next}\n`;
+
+export const renderResolved = ({ kind }: Problem, colours: Colours): string =>
+  `${colours.green('resolved:')} ${kind}\n`;
 
 function renderNodes(screen: Screen, colours: Colours): string {
   return renderTable(

@@ -1,0 +1,202 @@
+/** The reasons why passengers cannot buy although every node is well, as `status`, `doctor` and the screen of `start` report them. */
+import { describe, expect, it } from 'vitest';
+import { each, type FakeApis, fakeClient, runWith } from '../cli/testing/fakes.js';
+import {
+  DEPARTURE,
+  sampleCluster,
+  sampleNode,
+  sampleOrder,
+  sampleTimetable,
+} from '../cli/testing/samples.js';
+import {
+  type Cluster,
+  type OwedFigures,
+  RailkvError,
+  type ServiceFault,
+  type ServiceStatus,
+  type TicketsApi,
+} from '../client/index.js';
+import { DAY_MS } from '../proto/dates.js';
+import { EXIT } from '../proto/exit-codes.js';
+import type { Problem } from './problem.js';
+import { watchServices } from './watch.js';
+
+const running = (services: string, ...faults: ServiceFault[]): ServiceStatus => ({
+  services: services.split(','),
+  faults,
+});
+const ALL = 'orders,payments,notifications';
+const NO_BANK = {
+  kind: 'provider-unreachable',
+  cause: 'the bank refuses connections',
+  next: 'start the bank',
+};
+const wrongFares = (line: number) => ({
+  kind: 'fares-rejected',
+  cause: `fares.csv:${line}`,
+  next: 'correct it',
+});
+
+interface Shop {
+  readonly sales?: Cluster['sales'];
+  /** The status of each process by its address. Undefined if the process does not respond. */
+  readonly processes?: Record<string, ServiceStatus | undefined>;
+  readonly tickets?: Partial<TicketsApi>;
+  readonly owed?: Partial<OwedFigures>;
+  readonly fare?: number | null;
+}
+
+function apisOf(shop: Shop): FakeApis {
+  const { sales = 'paid', processes = { 'a:1': running(ALL) }, tickets, owed, fare = 500 } = shop;
+  const node = sampleNode('n1', []);
+  const untold = [{ revision: 1, failure: 'mail: 550 5.1.1 no such user' }];
+  return {
+    cluster: {
+      describe: async () => ({
+        ...sampleCluster,
+        nodes: sampleCluster.nodes.slice(0, 1),
+        sales,
+        services: Object.keys(processes),
+      }),
+      routes: async () => [],
+      nodeStatus: async () => ({ ...node, owed: { ...node.owed, followers: 1, ...owed } }),
+      serviceStatus: async (address) =>
+        processes[address] ?? Promise.reject(new RailkvError('UNREACHABLE', 'connection refused')),
+    },
+    tickets: { ...sampleTimetable(), ...tickets },
+    orders: {
+      fares: async () => [
+        { currency: 'EUR', classes: fare === null ? [] : [{ class: 'second', amount: fare }] },
+      ],
+    },
+    ledger: { listOutbox: async () => ({ orders: [{ order: { ...sampleOrder(), untold } }] }) as never },
+    operations: {
+      nodes: async () => ({ nodes: [] }) as never,
+      operators: async () => ({ operators: [] }) as never,
+    },
+  };
+}
+
+async function statusOf(shop: Shop, ...flags: string[]) {
+  const { stdout, code } = await runWith(['status', ...flags], apisOf(shop));
+  const json = await runWith(['status', '-o', 'json'], apisOf(shop));
+  const { problems } = JSON.parse(json.stdout) as { problems: Problem[] };
+  return { stdout, code, kinds: problems.map(({ kind }) => kind) };
+}
+
+describe('railkv status', () => {
+  it.each<[string, Shop]>([
+    ['one process runs all services', {}],
+    ['the services are spread', { processes: { 'a:1': running('orders'), 'b:1': running('payments') } }],
+    ['an older process runs them', { processes: { 'a:1': { ...running(ALL), faults: undefined } } }],
+    ['tickets have no price and no service runs', { sales: 'told', processes: {} }],
+  ])('needs no attention when %s', async (_, shop) => {
+    const { stdout, code } = await statusOf(shop);
+    expect(stdout).toMatch(/^ok nothing needs attention/);
+    expect(code).toBe(EXIT.ok);
+  });
+
+  it.each<[string, string, Shop]>([
+    ['no-order-service', 'the sales mode is paid', { processes: {} }],
+    ['no-order-service', 'a:1 runs only notifications', { processes: { 'a:1': running('notifications') } }],
+    ['no-payment-service', 'cannot pay', { processes: { 'a:1': running('orders,notifications') } }],
+    ['service-silent', 'connection refused', { processes: { 'a:1': undefined } }],
+    [
+      'provider-unreachable',
+      'the bank refuses connections (services at a:1, b:1)',
+      { processes: { 'a:1': running(ALL, NO_BANK), 'b:1': running(ALL, NO_BANK) } },
+    ],
+    [
+      'newer-kind',
+      'start the bank',
+      { processes: { 'a:1': running(ALL, { ...NO_BANK, kind: 'newer-kind' }) } },
+    ],
+    ['no-fares', 'railkv fares check', { fare: null }],
+    ['timetable-ended', 'has departed', { tickets: sampleTimetable({ dayStartMs: DEPARTURE - 9 * DAY_MS }) }],
+    [
+      'search-failed',
+      'too busy',
+      { tickets: { run: () => Promise.reject(new RailkvError('SERVER_BUSY', 'too busy')) } },
+    ],
+    [
+      'orders-unattended',
+      '--only notifications',
+      { processes: { 'a:1': running('orders,payments') }, owed: { messages: 1, messagesWaitMs: 90_000 } },
+    ],
+    ['messages-late', 'the oldest for 6m', { owed: { messages: 1, messagesWaitMs: 360_000 } }],
+    ['messages-given-up', 'given up: mail: 550 5.1.1 no such user', { owed: { untold: 1 } }],
+  ])('reports %s: %s', async (kind, text, shop) => {
+    const { stdout, code, kinds } = await statusOf(shop);
+    expect(kinds).toEqual([kind]);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(text);
+    expect(stdout).not.toContain('nothing needs attention');
+    expect(code).toBe(EXIT.attention);
+    const doctor = await runWith(['doctor', '--recheck', '0', '-o', 'json'], apisOf(shop));
+    expect(JSON.parse(doctor.stdout).findings).toContainEqual(expect.objectContaining({ kind }));
+  });
+
+  it.each<[string, Partial<TicketsApi>]>([
+    ['no train is published', { lines: async () => [] }],
+    ['no train is published', { runs: () => each([]) }],
+    ['is closed', sampleTimetable({ open: false })],
+    [
+      'sold out',
+      sampleTimetable({ inventory: [{ class: 'second', published: 1, free: [0], held: [0], sold: [1] }] }),
+    ],
+  ])('exits with 0, but says that nothing is on sale: %s', async (text, tickets) => {
+    const { stdout, code } = await statusOf({ tickets });
+    expect(stdout).toMatch(/^ok the cluster is healthy, but nothing is on sale/);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(text);
+    expect(code).toBe(EXIT.ok);
+  });
+
+  it('shows an ignored kind as a note, and still counts the other kinds', async () => {
+    const owed = { untold: 1 };
+    const ignoring = await statusOf({ owed }, '--ignore', 'messages-late, messages-given-up');
+    expect(ignoring.stdout).toMatch(/^ok apart from the ignored problems\n +note: notifications of 1 order/);
+    expect(ignoring.code).toBe(EXIT.ok);
+    expect((await statusOf({ owed, fare: null }, '--ignore', 'messages-given-up')).code).toBe(EXIT.attention);
+  });
+});
+
+describe('the watch of railkv start', () => {
+  /** Runs one poll for each list of faults, and returns what was reported. */
+  async function watched(polls: ServiceFault[][], shown: Problem[] = []): Promise<string[]> {
+    const processes = { 'a:1': running(ALL) };
+    const client = fakeClient(apisOf({ processes }));
+    const said: string[] = [];
+    let stop = (): void => {};
+    await watchServices({
+      connect: async () => client,
+      shown,
+      began: ({ message }) => said.push(message.replace(/ \(.*/, '')),
+      ended: ({ kind }) => said.push(`ended ${kind}`),
+      wait: () => {
+        const faults = polls.shift();
+        processes['a:1'] = running(ALL, ...(faults ?? []));
+        return faults === undefined ? new Promise(() => stop()) : Promise.resolve();
+      },
+      stopped: new Promise<void>((resolve) => (stop = resolve)),
+    });
+    expect(client.closed).toBe(true);
+    return said;
+  }
+
+  it('reports a fault once when it begins and once when it ends, and not one that a single poll saw', async () => {
+    const bank = [NO_BANK];
+    expect(await watched([bank, [], [], bank, bank, [], bank, [], []])).toEqual([
+      NO_BANK.cause,
+      'ended provider-unreachable',
+    ]);
+  });
+
+  it('reports each wrong edit of a file', async () => {
+    const [first, second] = [[wrongFares(2)], [wrongFares(7)]];
+    expect(await watched([first, first, second, second, second])).toEqual(['fares.csv:2', 'fares.csv:7']);
+  });
+
+  it('does not repeat the start screen, and ends only the problems that it can observe', async () => {
+    const shown = ['provider-unreachable', 'low-disk'].map((kind) => ({ kind }) as Problem);
+    expect(await watched([[NO_BANK], [NO_BANK], [], []], shown)).toEqual(['ended provider-unreachable']);
+  });
+});

@@ -1,0 +1,129 @@
+/** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
+import { type Line, type RailkvClient, RailkvError } from '../client/index.js';
+import { plural } from '../text/format.js';
+import { shellWord } from '../text/shell-word.js';
+import { type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { type Blocker, findBlocker } from './on-sale.js';
+import { askGivenUp, type OutboxView, startServices } from './outbox.js';
+import type { Problem } from './problem.js';
+import { askServices, isMissing, isServed, serviceProblems } from './services.js';
+
+export interface SalesView extends OutboxView {
+  /** Undefined if the lines could not be read. */
+  readonly lines: readonly Line[] | undefined;
+  /** Why no run can be bought, or the error that ended the search. Undefined if a run can be bought. */
+  readonly blocker: Blocker | RailkvError | undefined;
+}
+
+/** Adds the service processes and the state of the timetable to a view of the nodes. */
+export async function viewSales(
+  client: RailkvClient,
+  view: ClusterView,
+  { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
+): Promise<SalesView> {
+  const call = { timeoutMs };
+  const [services, givenUp] = await Promise.all([
+    askServices(client, view.cluster.services, call),
+    askGivenUp(client, view, call),
+  ]);
+  const known = { ...view, services, givenUp };
+  let lines: readonly Line[] | undefined;
+  try {
+    lines = await client.tickets.lines(call);
+    // A group without a leader is reported anyway, and reading from it would only wait for the timeout.
+    if (view.groups.some(({ leader }) => leader === undefined))
+      return { ...known, lines, blocker: undefined };
+    const blocker = await findBlocker(client, {
+      lines,
+      needsFare: (line) => isServed(services, 'orders') && (view.cluster.sales === 'paid' || hasFares(line)),
+      nowMs: Math.max(0, ...view.nodes.map(({ status }) => status?.wallClockMs ?? 0)),
+      timeoutMs,
+    });
+    return { ...known, lines, blocker };
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return { ...known, lines, blocker: error };
+  }
+}
+
+const hasFares = (_line: Line): boolean => false;
+
+export const salesProblems = (view: SalesView): Problem[] => [
+  ...missingServices(view),
+  ...serviceProblems(view.services),
+  ...nothingOnSale(view),
+];
+
+function missingServices({ cluster: { sales, clusterId }, services, lines = [] }: SalesView): Problem[] {
+  const priced = lines.filter(hasFares).length;
+  if (isMissing(services, 'orders') && (sales === 'paid' || priced > 0)) {
+    const need =
+      sales === 'paid'
+        ? 'the sales mode is paid'
+        : `${plural(priced, 'line')} ${priced === 1 ? 'has' : 'have'} fares`;
+    const others = services.map(
+      ({ address, status }) => `${address} runs only ${status?.services.join(' and ')}`,
+    );
+    return [
+      {
+        kind: 'no-order-service',
+        subject: 'orders',
+        message: `${need}, but no order service is connected to this cluster${others.length === 0 ? '' : ` (${others.join('; ')})`}, so buyers cannot order`,
+        next: startServices(clusterId),
+      },
+    ];
+  }
+  if (isServed(services, 'orders') && isMissing(services, 'payments'))
+    return [
+      {
+        kind: 'no-payment-service',
+        subject: 'orders',
+        message: 'no payment service is connected to this cluster, so buyers can order but cannot pay',
+        next: `start one: railkv services --cluster-id ${shellWord(clusterId)} --only payments`,
+      },
+    ];
+  return [];
+}
+
+const IMPORT = 'railkv timetable import FEED';
+
+/**
+ * An empty timetable, closed sales and sold-out trains are normal states of a healthy cluster, so they have a kind of their own that
+ * does not need attention.
+ */
+const BLOCKED: Readonly<Record<Blocker, Omit<Problem, 'subject'>>> = {
+  'no-runs': { kind: 'nothing-on-sale', message: 'no train is published yet', next: IMPORT },
+  departed: {
+    kind: 'timetable-ended',
+    message: 'every published train has departed, so buyers have nothing to buy',
+    next: `publish later dates: ${IMPORT}`,
+  },
+  closed: {
+    kind: 'nothing-on-sale',
+    message: 'the sale of every train that has not departed is closed',
+    next: 'to open a sale: railkv sale open --help',
+  },
+  'sold-out': {
+    kind: 'nothing-on-sale',
+    message: 'every train on sale is sold out',
+    next: `publish more trains or dates: ${IMPORT}`,
+  },
+  'no-fare': {
+    kind: 'no-fares',
+    message: 'the order service has no fare for any train on sale, so buyers cannot order',
+    next: 'compare the fares with the timetable: railkv fares check',
+  },
+};
+
+function nothingOnSale({ blocker }: SalesView): Problem[] {
+  if (blocker === undefined) return [];
+  if (!(blocker instanceof RailkvError)) return [{ subject: 'timetable', ...BLOCKED[blocker] }];
+  return [
+    {
+      kind: 'search-failed',
+      subject: 'timetable',
+      message: `a search for a train on sale failed, so buyers' searches may fail too: ${blocker.message}`,
+      next: 'resolve any other problem first; if there is none, look for overload: railkv top',
+    },
+  ];
+}

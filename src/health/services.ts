@@ -1,0 +1,74 @@
+/** Asks every connected service process for its status, and reports the processes that do not respond or that have faults. */
+import { type RailkvClient, RailkvError, type ServiceFault, type ServiceStatus } from '../client/index.js';
+import { escapeControlsInLines } from '../text/escape.js';
+import { NODE_TIMEOUT_MS } from './cluster-view.js';
+import type { FaultKind, Problem } from './problem.js';
+
+export interface ServiceView {
+  readonly address: string;
+  /** Undefined if the process did not respond. `silence` then holds the error. */
+  readonly status: ServiceStatus | undefined;
+  readonly silence: RailkvError | undefined;
+}
+
+export function askServices(
+  client: RailkvClient,
+  addresses: readonly string[],
+  { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
+): Promise<ServiceView[]> {
+  return Promise.all(
+    addresses.map(async (address) => {
+      try {
+        const status = await client.cluster.serviceStatus(address, { timeoutMs });
+        return { address, status, silence: undefined };
+      } catch (error) {
+        if (!(error instanceof RailkvError)) throw error;
+        return { address, status: undefined, silence: error };
+      }
+    }),
+  );
+}
+
+/** Whether a process that responded runs the service. */
+export const isServed = (services: readonly ServiceView[], name: string): boolean =>
+  services.some(({ status }) => status?.services.includes(name));
+
+/** Whether it is certain that no process runs the service. A process that did not respond might run it. */
+export const isMissing = (services: readonly ServiceView[], name: string): boolean =>
+  services.every(({ status }) => status?.services.includes(name) === false);
+
+export const serviceProblems = (services: readonly ServiceView[]): Problem[] => [
+  ...services.flatMap(unreachable),
+  ...faultsOf(services),
+];
+
+function unreachable({ address, silence }: ServiceView): Problem[] {
+  if (silence === undefined) return [];
+  return [
+    {
+      kind: 'service-silent',
+      subject: address,
+      message: `the nodes send buyers to the service process at ${address}, but calls to it fail: ${silence.message}`,
+      next: 'check that buyers can reach this address (--advertise sets it) and that the certificate of the services is valid for it; if the process hangs, restart it',
+    },
+  ];
+}
+
+/** Reports a fault once, even if several processes have it, as they do when they share a provider or a fare file. */
+function faultsOf(services: readonly ServiceView[]): Problem[] {
+  const found = new Map<string, { readonly fault: ServiceFault; readonly addresses: string[] }>();
+  for (const { address, status } of services)
+    for (const fault of status?.faults ?? []) {
+      const key = `${fault.kind} ${fault.cause}`;
+      found.set(key, { fault, addresses: [...(found.get(key)?.addresses ?? []), address] });
+    }
+  return [...found.values()].map(({ fault, addresses }) => {
+    const subject = addresses.toSorted().join(', ');
+    return {
+      kind: fault.kind as FaultKind,
+      subject,
+      message: `${escapeControlsInLines(fault.cause)} (services at ${subject})`,
+      next: escapeControlsInLines(fault.next),
+    };
+  });
+}
