@@ -18,3 +18,7 @@ it('does not know non-currencies or withdrawn currencies', () => {
     Array(7).fill(undefined),
   );
 });
+
+it('knows the Caribbean guilder, and no unit of account', () => {
+  expect(['XCG', 'XDR', 'XSU', 'XUA'].map(currencyDigits)).toEqual([2, undefined, undefined, undefined]);
+});

@@ -6,10 +6,26 @@ import type { Order } from './types/ticket-types.js';
 /** Matches the ISO 4217 entries that are not currencies, such as precious metals and test codes. */
 const NO_MONEY = /^zz/i;
 
+/** Units of account, which the list gives no decimal places because they have no smallest unit. */
+const UNITS_OF_ACCOUNT: ReadonlySet<string> = new Set(['XDR', 'XSU', 'XUA']);
+/** The decimal places of currencies that ISO 4217 has added since `CURRENCY_LIST_DATE`. */
+const ADDED: ReadonlyMap<string, number> = new Map([['XCG', 2]]);
+
+/** The publication date of the ISO 4217 list that railkv uses. */
+export const CURRENCY_LIST_DATE: string = currencies.publishDate;
+
+/** Returns the codes and English names of all known currencies. */
+export function knownCurrencies(): readonly { readonly code: string; readonly name: string }[] {
+  return [...new Set([...currencies.codes(), ...ADDED.keys()])]
+    .filter((code) => currencyDigits(code) !== undefined)
+    .map((code) => ({ code, name: currencies.code(code)?.currency ?? code }));
+}
+
 /** Returns the currency's number of decimal places, or undefined if the currency is unknown. */
 export function currencyDigits(currency: string): number | undefined {
   const found = /^[A-Z]{3}$/.test(currency) ? currencies.code(currency) : undefined;
-  return found === undefined || NO_MONEY.test(found.countries[0] ?? '') ? undefined : found.digits;
+  if (found === undefined) return ADDED.get(currency);
+  return UNITS_OF_ACCOUNT.has(currency) || NO_MONEY.test(found.countries[0] ?? '') ? undefined : found.digits;
 }
 
 /** Formats an amount in the currency's smallest unit for display. For example, `formatAmount(55300, 'CNY')` returns `CNY 553.00`. */

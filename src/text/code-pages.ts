@@ -23,8 +23,11 @@ const NARROW = [
 /** The double-byte code pages. */
 const WIDE = ['gb18030', 'big5', 'shift_jis', 'euc-kr'];
 const READINGS_SHOWN = 4;
-/** A Big5 text of at least this many bytes is expected to have a character whose second byte is below 0x7f. */
+/** A Big5 text with at least this many bytes in double-byte characters is expected to have a character whose second byte is below 0x7f. */
 const BIG5_BYTES = 32;
+/** The first byte from which Big5 has only rarely used characters, and the share of them that a real text may have. */
+const BIG5_RARE_FROM = 0xc7;
+const BIG5_RARE_SHARE_MAX = 1 / 3;
 
 /** The text cannot be decoded, or its encoding is ambiguous. */
 export class EncodingError extends Error {
@@ -34,6 +37,8 @@ export class EncodingError extends Error {
     /** The line number, starting at 1. */
     readonly line: number,
     message: string,
+    /** The code pages in which the text is plausible. */
+    readonly candidates: readonly string[] = [],
   ) {
     super(message);
   }
@@ -60,7 +65,7 @@ export function codePageOf(samples: Samples): string {
 
 /** Checks the samples against the code page that the user specified. @throws EncodingError if they are not valid in it */
 export function checkCodePage(samples: Samples, page: string): void {
-  if (!WIDE.includes(page)) refuseMixture(samples, 0);
+  if (!isWide(page)) refuseMixture(samples, 0);
   for (const [piece, line] of samples)
     if (read(piece, page).includes('\ufffd'))
       throw new EncodingError(line, `invalid ${page} byte in "${read(piece, page)}"`);
@@ -70,7 +75,18 @@ function read(bytes: string, page: string): string {
   return iconv.decode(Buffer.from(bytes, 'latin1'), page).normalize('NFC');
 }
 
-const isUnicode = (piece: string): boolean => isUtf8(Buffer.from(piece, 'latin1'));
+/** Asks the codec, because each double-byte page has several names, such as gbk, gb2312 and cp936. All of them have 中. */
+const isWide = (page: string): boolean => iconv.encode('中', page).length > 1;
+
+/** True if the bytes are plausible text in UTF-8. Some double-byte words are valid UTF-8 by chance, such as 泰山 in GBK. */
+function isUnicode(piece: string): boolean {
+  const bytes = Buffer.from(piece, 'latin1');
+  return isUtf8(bytes) && !BY_CHANCE.test(bytes.toString('utf8'));
+}
+
+/** Matches two adjacent characters of which one is a phonetic letter, a modifier or a lone accent. */
+const BY_CHANCE =
+  /(^|[^\p{L}\p{M}])[\u0300-\u036f]|[\u0180-\u02ff][\u0250-\u07ff]|[\u0080-\u00ff][\u0250-\u0258\u025a-\u02af]/u;
 
 /**
  * Rejects a file that mixes UTF-8 with another encoding, because one of the two parts would be decoded wrongly.
@@ -86,7 +102,11 @@ function refuseMixture(samples: Samples, chance: number): void {
 /** True if a double-byte code page is plausible. A single byte above 0x7f between two ASCII letters rules it out. */
 function fitsWide(bytes: string, page: string): boolean {
   if (/[A-Za-z][\x80-\xff][A-Za-z]/.test(bytes)) return false;
-  return page !== 'big5' || bytes.length < BIG5_BYTES || /[\x81-\xfe][\x40-\x7e]/.test(bytes);
+  if (page !== 'big5') return true;
+  const characters = bytes.match(/[\x81-\xfe]./gs) ?? [];
+  const rare = characters.filter((pair) => pair.charCodeAt(0) >= BIG5_RARE_FROM).length;
+  if (rare > 1 && rare > characters.length * BIG5_RARE_SHARE_MAX) return false;
+  return characters.length * 2 < BIG5_BYTES || characters.some((pair) => pair.charCodeAt(1) < 0x7f);
 }
 
 const ALPHABETS = ['Latin', 'Cyrillic', 'Greek', 'Hebrew', 'scx=Arabic', 'Thai', 'Hangul'];
@@ -95,11 +115,13 @@ const NONSENSE: readonly RegExp[] = [
   /[\p{Cn}\p{Co}\ufffd\u0080-\u009f\u02c6-\u02dd\ufb00-\ufb06\uff61-\uff9f]/u,
   // A non-ASCII symbol or digit next to a letter, a combining mark without a base letter, or a capital inside a word.
   /[\p{L}\p{M}](?![°\p{ASCII}])[\p{S}\p{N}]|(?![°\p{ASCII}])[\p{S}\p{N}][\p{L}\p{M}]/u,
-  /\p{L}(?![’–·])[^\p{ASCII}\p{L}\p{M}]\p{L}/u,
+  // Punctuation inside a word. Chinese and Japanese have no spaces around their own punctuation.
+  /\p{L}(?![’–·“”‘…—\u3000-\u3011\u30fb\uff01-\uff1f])[^\p{ASCII}\p{L}\p{M}]\p{L}/u,
   /(^|[^\p{L}\p{M}])\p{M}/u,
   /\p{Ll}(?![A-Z])\p{Lu}|[A-Z](?![A-Z])\p{Lu}\p{Ll}/u,
   // Letters from two scripts in one word.
-  /[a-z]\p{Script=Han}|\p{Script=Han}[a-z]|\p{Script=Han}\p{Script=Hangul}|\p{Script=Hangul}\p{Script=Han}/u,
+  /[a-z]\p{Script=Han}(?!\p{Script=Han})|(?<!\p{Script=Han})\p{Script=Han}[a-z]/u,
+  /\p{Script=Han}\p{Script=Hangul}|\p{Script=Hangul}\p{Script=Han}/u,
   new RegExp(
     ALPHABETS.flatMap((a) => ALPHABETS.filter((b) => b !== a).map((b) => `${script(a)}${script(b)}`)).join(
       '|',
@@ -130,5 +152,5 @@ function undecided(samples: Samples, pages: readonly string[]): EncodingError {
     .reverse()
     .slice(0, READINGS_SHOWN)
     .map(([text, page]) => `"${text.trim()}" in ${page}`);
-  return new EncodingError(line, `the text is not UTF-8, and may be ${shown.join(', ')}`);
+  return new EncodingError(line, `the text is not UTF-8, and may be ${shown.join(', ')}`, pages);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decimalNumber } from './decimal.js';
+import { decimalMarkOf, decimalNumber } from './decimal.js';
 
 it.each([
   ['553', '553'],
@@ -15,23 +15,27 @@ it.each([
   ['-5', '-5'],
   ['− 5,50', '-5.50'],
   ['+5', '5'],
+  ['1,23,456.00', '123456.00'],
 ])('reads %s', (text, value) => {
   expect(decimalNumber(text)).toBe(value);
 });
 
-it.each([
-  '',
-  '-',
-  '1,748',
-  '1.748',
-  '5.5.5',
-  '1,23,456.00',
-  '5,53E+02',
-  '¥553',
-  '(5.00)',
-  'free',
-  '.5',
-  '5.',
-])('rejects %j', (text) => {
-  expect(decimalNumber(text)).toBeUndefined();
+it.each(['', '-', '1,748', '1.748', '5.5.5', '1,23,45.00', '5,53E+02', '¥553', '(5.00)', 'free', '.5', '5.'])(
+  'rejects %j',
+  (text) => {
+    expect(decimalNumber(text)).toBeUndefined();
+  },
+);
+
+it('reads an ambiguous number with a known decimal mark, which changes no other number', () => {
+  expect(['12.500', '12,500', '12,50'].map((text) => decimalNumber(text, '.'))).toEqual([
+    '12.500',
+    '12500',
+    '12.50',
+  ]);
+});
+
+it('finds the decimal mark of a column only if its unambiguous numbers agree', () => {
+  const columns = [['1,748', '5.50'], ['0,414'], ['1.234.567'], ['1,748', '5'], ['5.50', '5,50']];
+  expect(columns.map(decimalMarkOf)).toEqual(['.', ',', ',', undefined, undefined]);
 });

@@ -13,7 +13,7 @@ export interface TableForm {
   readonly charactersAbove: number;
 }
 
-const SEPARATORS = [',', ';', '\t', '|'];
+export const SEPARATORS = [',', ';', '\t', '|'];
 /** How many lines are searched for the header. */
 const LINES_ABOVE_MAX = 50;
 

@@ -36,7 +36,7 @@ const SPREADSHEET_ARTIFACTS = /[\p{Cc}\u00ad\u200b\u200e\u200f\u2060\ufeff]|^="|
  * Removes the artifacts that spreadsheets and data tools leave in a cell: line breaks, tabs, invisible characters, the `="007"`
  * wrapper that preserves leading zeros, and the fraction in 12.0. Tools write the id 12 that way if its column has empty cells.
  */
-function cleanCell(text: string): string {
+export function cleanCell(text: string): string {
   const shown = text
     .replace(INVISIBLE, '')
     .replace(/ *\p{Cc}[\p{Cc} ]*/gu, ' ')
@@ -173,10 +173,16 @@ async function encodingOf(source: TableSource): Promise<string> {
   }
 }
 
+/** Decodes the text and converts CRLF to LF, because the parser counts a CRLF inside quotes as two lines. */
 async function* decoded(bytes: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<string, undefined> {
   const decoder = decoderOf(encoding);
-  for await (const chunk of bytes) yield decoder.write(chunk);
-  yield decoder.end() ?? '';
+  let held = '';
+  for await (const chunk of bytes) {
+    const text = held + decoder.write(chunk);
+    held = text.endsWith('\r') ? '\r' : '';
+    yield text.slice(0, text.length - held.length).replaceAll('\r\n', '\n');
+  }
+  yield (held + (decoder.end() ?? '')).replaceAll('\r\n', '\n');
   return undefined;
 }
 
@@ -197,7 +203,7 @@ async function* records(
     skipEmptyLines: true,
     skipRecordsWithEmptyValues: true,
     trim: true,
-    recordDelimiter: ['\r\n', '\n', '\r'],
+    recordDelimiter: ['\n', '\r'],
     maxRecordSize: 1 << 20,
   });
   // The callback can ignore errors, because `pipeline` forwards them to the parser and the loop below throws them.
