@@ -1,6 +1,6 @@
 /**
- * The in-memory model of a railway's fares, which fare files and GTFS feeds are read into. Stations, lines and classes are kept as
- * they were written, because only the cluster's timetable can say what they refer to (see `fares.ts`).
+ * The in-memory model of a railway's fares, which fare files are read into. Stations, lines and classes are kept as
+ * they were written, because only the cluster's timetable can say what they refer to (see `resolve-fares.ts`).
  *
  * Amounts are integers in the currency's smallest unit. Each `at` is the location of a row, such as `fares.csv:3`.
  */
@@ -11,26 +11,24 @@ export interface FareTable {
   readonly pairs: readonly PairFare[];
   readonly rates: readonly Rate[];
   readonly positions: readonly Position[];
+  /** The fares of a GTFS feed. They apply to journeys for which the tables have none. */
+  readonly feed?: FareSource;
   /** What was left out or assumed while reading, one sentence each, starting with the file's name. */
   readonly notes: readonly string[];
 }
 
-/** The fixed fare between two stations, or between two sets of stations such as fare zones. */
+/** The fixed fare between two stations. */
 export interface PairFare {
   readonly at: string;
   /** The id or name of a line. If empty, the fare applies to every line. */
   readonly line: string;
-  /** Station codes or names, in any form that a search accepts. An empty list means every station. */
-  readonly from: readonly string[];
-  readonly to: readonly string[];
-  /** If empty, the fare applies to every class. */
+  /** A station's code or name, in any form that a search accepts. */
+  readonly from: string;
+  readonly to: string;
+  /** Empty if the table has no classes. Such a fare can only price a train that has one class. */
   readonly class: string;
   /** Undefined if the journey is deliberately not sold. */
   readonly amount: number | undefined;
-  /** If true, the fare does not apply to the reverse journey. */
-  readonly oneWay?: boolean;
-  /** If true, the row does not say which class it is for, so it cannot price a train that has several classes. */
-  readonly lacksClass?: boolean;
 }
 
 /** The price of distance in one class. */
@@ -57,4 +55,25 @@ export interface Position {
   readonly line: string;
   readonly station: string;
   readonly km: number;
+}
+
+/** The origin or destination of a journey. `station` is the station's code. */
+export interface FareStop {
+  readonly station: string;
+  readonly name: string;
+}
+
+export interface FareTrip {
+  readonly line: string;
+  readonly train: string;
+  readonly from: FareStop;
+  readonly to: FareStop;
+}
+
+/** Fares that are computed from rules, and are the same in every class. */
+export interface FareSource {
+  /** A code or name of each station that the source knows. They determine which lines it covers. */
+  readonly stations: readonly string[];
+  /** Returns the fare, the reason why the journey has none, or undefined if the source does not know the journey. */
+  of(trip: FareTrip): { readonly amount: number; readonly at: string } | { readonly why: string } | undefined;
 }

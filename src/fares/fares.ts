@@ -1,0 +1,154 @@
+/** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
+import { classKey } from './class-names.js';
+import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
+import { stationNamesOf, type TimetableNames } from './timetable-names.js';
+
+/** A journey on a train that has the given classes. */
+export interface Journey extends FareTrip {
+  readonly classes: readonly string[];
+}
+
+/** One passenger's fare in the currency's smallest unit, or the reason why there is none. */
+export type Quote =
+  | { readonly kind: 'fare'; readonly amount: number }
+  | {
+      /** `conflict` means that the rows allow more than one price. `not-sold` means that a row withholds the journey. */
+      readonly kind: 'missing' | 'conflict' | 'not-sold';
+      /** Names the rows concerned. Empty if no row concerns the journey. */
+      readonly why: string;
+    };
+
+export class Fares {
+  /** The names that the table uses for each station code. */
+  readonly #namesOf = new Map<string, string[]>();
+  /** Keyed by line id, station names and class. The next map is keyed by line id and station name. */
+  readonly #pairs = new Map<string, PairFare[]>();
+  readonly #positions = new Map<string, Position[]>();
+  readonly #rates: ReadonlyMap<string, Rate>;
+
+  constructor(
+    readonly table: FareTable,
+    readonly names: TimetableNames,
+  ) {
+    for (const name of stationNamesOf(table))
+      for (const { code } of names.station(name).stations) append(this.#namesOf, code, name);
+    const idsOf = (line: string): readonly string[] => (line === '' ? [''] : names.lineIds(line));
+    for (const pair of table.pairs)
+      for (const id of idsOf(pair.line))
+        append(this.#pairs, key(id, pair.from, pair.to, classKey(pair.class)), pair);
+    for (const position of table.positions)
+      for (const id of idsOf(position.line)) append(this.#positions, key(id, position.station), position);
+    this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
+  }
+
+  quote(journey: Journey, className: string): Quote {
+    const wanted = classKey(className);
+    return (
+      this.#byPair(journey, wanted) ??
+      this.#byDistance(journey, wanted) ??
+      this.#byFeed(journey) ?? { kind: 'missing', why: '' }
+    );
+  }
+
+  /** A fare for this line takes precedence over one for any line, and a fare for this direction over one for the reverse. */
+  #byPair({ line, from, to, classes }: Journey, wanted: string): Quote | undefined {
+    const between = (id: string, a: FareStop, b: FareStop, className: string): readonly PairFare[] =>
+      this.#names(a).flatMap((x) =>
+        this.#names(b).flatMap((y) => this.#pairs.get(key(id, x, y, className)) ?? []),
+      );
+    for (const className of [wanted, ''])
+      for (const id of [line, ''])
+        for (const [a, b] of [
+          [from, to],
+          [to, from],
+        ] as const) {
+          const rows = between(id, a, b, className);
+          if (rows[0] !== undefined) return this.#quoteOf(rows[0], rows, classes);
+        }
+    return undefined;
+  }
+
+  #quoteOf(first: PairFare, rows: readonly PairFare[], classes: readonly string[]): Quote {
+    const other = rows.find(({ amount }) => amount !== first.amount);
+    if (other !== undefined)
+      return conflict(`${first.at} and ${other.at} give different fares for the same stations: remove one`);
+    const ambiguity = this.#ambiguity(first.at, first.from) ?? this.#ambiguity(first.at, first.to);
+    if (ambiguity !== undefined) return ambiguity;
+    if (first.amount === undefined)
+      return { kind: 'not-sold', why: `${first.at} marks the journey as not sold` };
+    if (first.class === '' && classes.length > 1)
+      return conflict(
+        `${first.at} names no class, and the train has ${classes.join(', ')}: add a column class`,
+      );
+    return { kind: 'fare', amount: first.amount };
+  }
+
+  #byDistance({ line, from, to }: Journey, wanted: string): Quote | undefined {
+    const rate = this.#rates.get(wanted);
+    const ends = [this.#positionsOf(line, from), this.#positionsOf(line, to)] as const;
+    const [[begins], [finishes]] = ends;
+    if (rate === undefined || begins === undefined || finishes === undefined) return undefined;
+    for (const [first, rows] of [
+      [begins, ends[0]],
+      [finishes, ends[1]],
+    ] as const) {
+      const other = rows.find(({ km }) => km !== first.km);
+      if (other !== undefined)
+        return conflict(
+          `${first.at} and ${other.at} give different positions for the same station: remove one`,
+        );
+      const ambiguity = this.#ambiguity(first.at, first.station);
+      if (ambiguity !== undefined) return ambiguity;
+    }
+    if (begins === finishes && from.station !== to.station)
+      return conflict(
+        `${begins.at} gives one position for two stations called ${begins.station}: use their codes`,
+      );
+    return { kind: 'fare', amount: byRate(rate, Math.abs(finishes.km - begins.km)) };
+  }
+
+  /** A station's position on this line takes precedence over its position on any line. */
+  #positionsOf(line: string, stop: FareStop): readonly Position[] {
+    const on = (id: string) => this.#names(stop).flatMap((name) => this.#positions.get(key(id, name)) ?? []);
+    const own = on(line);
+    return own.length > 0 ? own : on('');
+  }
+
+  #byFeed(journey: Journey): Quote | undefined {
+    const found = this.table.feed?.of(journey);
+    if (found === undefined) return undefined;
+    return 'why' in found ? { kind: 'missing', why: found.why } : { kind: 'fare', amount: found.amount };
+  }
+
+  #ambiguity(at: string, name: string): Quote | undefined {
+    const { isAmbiguous, stations } = this.names.station(name);
+    if (!isAmbiguous) return undefined;
+    return conflict(
+      `${at}: '${name}' may be ${stations.map((each) => each.name).join(' or ')}: write the exact name or the code`,
+    );
+  }
+
+  #names({ station }: FareStop): readonly string[] {
+    return this.#namesOf.get(station) ?? [];
+  }
+}
+
+const key = (...parts: readonly string[]): string => JSON.stringify(parts);
+
+const conflict = (why: string): Quote => ({ kind: 'conflict', why });
+
+function append<T>(lists: Map<string, T[]>, name: string, item: T): void {
+  const list = lists.get(name);
+  if (list === undefined) lists.set(name, [item]);
+  else list.push(item);
+}
+
+/** Charges each kilometre at the price of its band, and rounds the sum. The minimum fare is one `step`. */
+function byRate({ bands, step }: Rate, km: number): number {
+  const exact = bands.reduce((sum, { fromKm, perKm }, at) => {
+    const end = Math.min(km, bands[at + 1]?.fromKm ?? km);
+    return sum + Math.max(0, end - fromKm) * perKm;
+  }, 0);
+  // The epsilon makes an exact half round up despite floating-point error.
+  return Math.max(1, Math.round(exact / step + 1e-9)) * step;
+}
