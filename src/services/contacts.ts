@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { KvApi } from '../client/api.js';
-import type { Env, Random } from '../env/env.js';
+import type { Clock, Random } from '../env/env.js';
 import { DAY_MS } from '../proto/dates.js';
 import { RailkvError } from '../proto/errors.js';
 import { SERVICE_KEYS } from '../proto/keys.js';
@@ -90,7 +90,7 @@ type WebhookSettings = Pick<Contact, 'webhook' | 'secret' | 'oldSecret' | 'goneM
 export class Contacts {
   constructor(
     private readonly kv: Pick<KvApi, 'get' | 'delete' | 'compareAndSet'>,
-    private readonly env: Pick<Env, 'clock' | 'random'>,
+    private readonly env: { readonly clock: Pick<Clock, 'wallMs'>; readonly random: Random },
     private readonly webhooks: WebhookAddresses,
   ) {}
 

@@ -21,7 +21,7 @@ export async function startMessengers(
   const client = await world.connect('contacts');
   const contacts = new Contacts(
     client.kv,
-    { clock: world.clock, random: random.fork() },
+    { clock: { wallMs: () => world.wallMs }, random: random.fork() },
     new WebhookAddresses(),
   );
   for (const buyer of buyers)
