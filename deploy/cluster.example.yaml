@@ -8,3 +8,10 @@ nodes:
   - { id: n1, peer: '10.79.0.11:7101', client: '10.79.0.11:7201', http: '10.79.0.11:7301', zone: a, host: m1 }
   - { id: n2, peer: '10.79.0.12:7101', client: '10.79.0.12:7201', http: '10.79.0.12:7301', zone: b, host: m2 }
   - { id: n3, peer: '10.79.0.13:7101', client: '10.79.0.13:7201', http: '10.79.0.13:7301', zone: c, host: m3 }
+services:
+  client: '10.79.0.21:7401'
+  http: '10.79.0.21:7402'
+  cert: certs/services.crt
+  fares: fares
+  bank: { address: 'http://10.79.0.31:7500', secret: bank/secret }
+  console: true

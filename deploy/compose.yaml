@@ -1,13 +1,14 @@
-# Three nodes on one machine, for evaluation. In production, run one node per machine.
+# Three nodes, the services and a sandbox bank on one machine, for evaluation. In production, run one node per machine.
 # With railkv installed, run these commands as root in this folder:
-#   mkdir -p site && cp cluster.example.yaml site/cluster.yaml
+#   mkdir -p site/bank && cp cluster.example.yaml site/cluster.yaml && cp -r ../examples/sample-fares site/fares
 #   railkv cert ca --cluster-name look --dir site/certs && railkv cert client operator --role operator --dir site/certs
 #   for n in 1 2 3; do railkv cert node n$n --host 10.79.0.1$n --dir site/certs; done
-#   railkv init --config site/cluster.yaml
+#   railkv cert client services --role service --host 10.79.0.21 --dir site/certs
+#   railkv init --config site/cluster.yaml           # prints the id of the cluster
 #   for n in 1 2 3; do mkdir -p site/n$n && mv site/data/n$n site/n$n/; done
 #   rm site/certs/*-ca.key && chown -R 10001 site     # 10001 is the image's user. Keep the CA keys elsewhere.
-#   podman-compose up      (or docker compose up)
-x-node: &node
+#   CLUSTER_ID=look-... podman-compose up            (or docker compose up)
+x-railkv: &railkv
   image: railkv
   build: { context: .., dockerfile: deploy/Containerfile }
   restart: on-failure
@@ -25,18 +26,40 @@ networks:
 
 services:
   n1:
-    <<: *node
-    environment: { NODE: n1, HTTP_ADDRESS: '10.79.0.11:7301' }
+    <<: *railkv
+    command: [serve, --config, /etc/railkv/cluster.yaml, --node, n1]
+    environment: { HTTP_ADDRESS: '10.79.0.11:7301' }
     networks: { railkv: { ipv4_address: 10.79.0.11 } }
     volumes: ['./site/cluster.yaml:/etc/railkv/cluster.yaml:ro', './site/certs:/etc/railkv/certs:ro', './site/n1:/etc/railkv/data']
     ports: ['7201:7201']
   n2:
-    <<: *node
-    environment: { NODE: n2, HTTP_ADDRESS: '10.79.0.12:7301' }
+    <<: *railkv
+    command: [serve, --config, /etc/railkv/cluster.yaml, --node, n2]
+    environment: { HTTP_ADDRESS: '10.79.0.12:7301' }
     networks: { railkv: { ipv4_address: 10.79.0.12 } }
     volumes: ['./site/cluster.yaml:/etc/railkv/cluster.yaml:ro', './site/certs:/etc/railkv/certs:ro', './site/n2:/etc/railkv/data']
   n3:
-    <<: *node
-    environment: { NODE: n3, HTTP_ADDRESS: '10.79.0.13:7301' }
+    <<: *railkv
+    command: [serve, --config, /etc/railkv/cluster.yaml, --node, n3]
+    environment: { HTTP_ADDRESS: '10.79.0.13:7301' }
     networks: { railkv: { ipv4_address: 10.79.0.13 } }
     volumes: ['./site/cluster.yaml:/etc/railkv/cluster.yaml:ro', './site/certs:/etc/railkv/certs:ro', './site/n3:/etc/railkv/data']
+  services:
+    <<: *railkv
+    command: [services, --config, /etc/railkv/cluster.yaml, --cluster-id, '${CLUSTER_ID:?set it to the id that railkv init printed}']
+    # The bank creates its secret at its first start. Until then this process exits, and is restarted.
+    depends_on: [bank]
+    environment: { HTTP_ADDRESS: '10.79.0.21:7402' }
+    networks: { railkv: { ipv4_address: 10.79.0.21 } }
+    volumes:
+      - ./site/cluster.yaml:/etc/railkv/cluster.yaml:ro
+      - ./site/certs:/etc/railkv/certs:ro
+      - ./site/fares:/etc/railkv/fares:ro
+      - ./site/bank:/etc/railkv/bank:ro
+  # It takes no real money.
+  bank:
+    <<: *railkv
+    command: [payments, sandbox, --directory, /etc/railkv/bank, --listen, '10.79.0.31:7500']
+    healthcheck: { disable: true }
+    networks: { railkv: { ipv4_address: 10.79.0.31 } }
+    volumes: ['./site/bank:/etc/railkv/bank']
