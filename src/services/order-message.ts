@@ -1,5 +1,6 @@
 /** Converts an SDK `Order` to the protobuf messages that the services return. The client's `orderFrom` is the inverse. */
 import type { OfferStop, Order } from '../client/index.js';
+import { encodeRefundTerms } from '../client/tickets/refund-terms.js';
 import { pb } from '../proto/index.js';
 
 export function orderMessage(order: Order): pb.Order.$Properties {
@@ -25,7 +26,12 @@ export function orderMessage(order: Order): pb.Order.$Properties {
     departureMs: order.departureMs,
     arrivalMs: order.arrivalMs,
     ...(money && {
-      money: { ...money, fares: [...money.fares], debts: money.debts.map((debt) => ({ ...debt })) },
+      money: {
+        ...money,
+        fares: [...money.fares],
+        debts: money.debts.map((debt) => ({ ...debt })),
+        refundTerms: money.refundTerms ? encodeRefundTerms(money.refundTerms) : null,
+      },
     }),
     changes: changes.map(({ passengers = [], ...change }) => ({ ...change, passengerIds: [...passengers] })),
     told: order.told ?? 0,

@@ -114,7 +114,10 @@ async function scrubNode(
 ): Promise<NodeScrub> {
   const done: ScrubProgress[] = [];
   try {
-    for await (const progress of client.cluster.scrub(nodeId, { ...call, groups })) {
+    for await (const progress of client.cluster.scrub(nodeId, {
+      ...call,
+      ...(groups.length > 0 && { groups }),
+    })) {
       onProgress(progress);
       if (progress.done) done.push(progress);
     }

@@ -92,6 +92,7 @@ export class ClusterCalls implements ClusterApi {
     node: string,
     options: CallOptions & { readonly groups?: readonly number[] } = {},
   ): AsyncGenerator<ScrubProgress, void, undefined> {
+    if (options.groups?.length === 0) return; // An empty list selects nothing, but the node would read it as all groups.
     const deadline = this.context.readDeadline({ timeoutMs: SCAN_TIMEOUT_MS, ...options });
     const address = await this.#address(node, deadline);
     const request = { groups: [...(options.groups ?? [])] };

@@ -6,6 +6,7 @@
  */
 import type { RailkvError } from '../../proto/errors.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
+import type { RefundTerms } from '../types/money-types.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
@@ -78,6 +79,8 @@ export interface Price {
   readonly fares: readonly number[];
   /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
+  /** The refund terms that the order keeps. Below cluster level 15 they are not stored. */
+  readonly refundTerms?: RefundTerms;
 }
 
 /** A payment that the provider reports as received. */
@@ -94,7 +97,7 @@ export interface ReceivedPayment {
 export interface RefundRequest {
   /** The amount to refund, in the currency's smallest unit. It may be 0. */
   readonly owed: number;
-  /** The ids of the passengers whose tickets are cancelled. Defaults to all passengers. */
+  /** The ids of the passengers whose tickets are cancelled. Defaults to all passengers. An empty list is rejected. */
   readonly passengers?: readonly string[];
 }
 
@@ -156,7 +159,7 @@ export interface OutboxTask {
 
 /** Options of `ledger.listOutbox`. */
 export interface ListOutboxOptions extends CallOptions {
-  /** The kinds of tasks to list. Defaults to both. */
+  /** The kinds of tasks to list. Defaults to both. An empty list selects nothing. */
   readonly kinds?: readonly OutboxKind[];
   /** Lists only dead letters: tasks that were given up and need an operator. */
   readonly givenUp?: boolean;

@@ -7,6 +7,8 @@ import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
 import { amountOf, numberOf } from '../tickets/money-results.js';
 import type { OrderCommands, OrderOptions } from '../tickets/order-commands.js';
+import { selectedPassengers } from '../tickets/refund-selection.js';
+import { encodeRefundTerms } from '../tickets/refund-terms.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 import type {
   FollowOptions,
@@ -35,7 +37,7 @@ export class Ledger implements LedgerApi {
   ) {}
 
   async hold(request: HoldRequest & Price & OrderOptions & HoldOptions): Promise<Order> {
-    const { holdMs, fares, currency } = request;
+    const { holdMs, fares, currency, refundTerms } = request;
     if (!(holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
     if (fares.length !== request.passengers.length)
       throw new RailkvError(
@@ -43,7 +45,11 @@ export class Ledger implements LedgerApi {
         `${fares.length} fares for ${request.passengers.length} passengers: give one for each`,
         { metadata: { field: 'fares' } },
       );
-    const price = { fares: fares.map((fare) => amountOf(fare, 'fares')), currency };
+    const price = {
+      fares: fares.map((fare) => amountOf(fare, 'fares')),
+      currency,
+      refundTerms: refundTerms ? encodeRefundTerms(refundTerms) : null,
+    };
     await this.placement.requireLevel(
       LEVEL_OF.ledger,
       'the order has a price',
@@ -72,14 +78,12 @@ export class Ledger implements LedgerApi {
     return this.orders.change(reference, (order) => ({ unpaid: { order, payment } }), options);
   }
 
-  refund(
-    reference: string,
-    { owed, passengers = [] }: RefundRequest,
-    options: OrderOptions = {},
-  ): Promise<Order> {
+  refund(reference: string, refund: RefundRequest, options: OrderOptions = {}): Promise<Order> {
     return this.orders.change(
       reference,
-      (order) => ({ refund: { order, passengerIds: [...passengers], owed: amountOf(owed, 'owed') } }),
+      (order) => ({
+        refund: { order, passengerIds: selectedPassengers(refund), owed: amountOf(refund.owed, 'owed') },
+      }),
       options,
     );
   }
@@ -114,14 +118,15 @@ export class Ledger implements LedgerApi {
 
   /** Queries every node, because each one knows only the outbox of the groups that it leads. */
   async listOutbox({
-    kinds = [],
+    kinds,
     givenUp = false,
     limit = DEFAULT_LIST_LIMIT,
     ...call
   }: ListOutboxOptions = {}): Promise<OutboxList> {
+    if (kinds?.length === 0) return { orders: [], waiting: 0, givenUp: 0 };
     const { directory, transport } = this.context;
     const deadline = this.context.readDeadline(call);
-    const [only, other] = kinds;
+    const [only, other] = new Set(kinds);
     const kind = only !== undefined && other === undefined ? OUTBOX_KINDS[only] : 0;
     const nodes = [...directory.nodes];
     const answers = await Promise.allSettled(

@@ -3,6 +3,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { FailedNotification, OrderChange, OrderMoney, RefundRecord } from '../types/money-types.js';
 import type { Order } from '../types/ticket-types.js';
+import { decodeRefundTerms } from './refund-terms.js';
 
 type LedgerFields = Pick<Order, 'money' | 'changes' | 'told' | 'untold'>;
 
@@ -30,6 +31,7 @@ function moneyFrom(money: pb.Money.$Properties): OrderMoney {
     state: known(MONEY_STATES, money.state, 'payment'),
     paid: money.paid ?? 0,
     debts: (money.debts ?? []).map((debt) => refundRecordFrom(debt, money.currency)),
+    ...(money.refundTerms?.length && { refundTerms: decodeRefundTerms(money.refundTerms) }),
   };
 }
 

@@ -17,6 +17,22 @@ export interface OrderMoney {
   readonly paid: number;
   /** The order's refund records: pending, completed and failed. */
   readonly debts: readonly RefundRecord[];
+  /**
+   * The refund terms under which the order was sold. Absent if it was sold by an older order service or below cluster level 15. The
+   * order service's current rules then apply.
+   */
+  readonly refundTerms?: RefundTerms;
+}
+
+/** What it costs to refund a ticket. An order stores durations in whole seconds, and percentages with four decimals. */
+export interface RefundTerms {
+  /**
+   * The fees, as percentages of the fare. They are sorted by `beforeMs`, longest first, and the last one has `beforeMs: 0`. The first
+   * fee whose `beforeMs` is at most the time until departure applies.
+   */
+  readonly fees: readonly { readonly beforeMs: number; readonly percent: number }[];
+  /** A refund is free within `afterPayingMs` of the payment and at least `beforeMs` before departure, up to `perDay` times a day. */
+  readonly free: { readonly afterPayingMs: number; readonly beforeMs: number; readonly perDay: number };
 }
 
 /** An amount that must be refunded, or has been. */

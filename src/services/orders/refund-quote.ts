@@ -1,9 +1,8 @@
 /** Computes the refund amount and the fee for returning tickets at a given time. Amounts are in the currency's smallest unit. */
 import { formatAmount } from '../../client/currency.js';
-import type { Order } from '../../client/index.js';
+import type { Order, RefundTerms } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { formatDuration } from '../../text/quantities.js';
-import { type Rules, rowAt } from './rules.js';
 
 export interface Quote {
   /** The amount that was paid for these tickets. */
@@ -40,6 +39,10 @@ export function soldTickets({ tickets, state }: Order, asked: readonly string[])
   throw new RailkvError('NOT_SOLD', `the order is ${state}, so it has no sold tickets to refund`);
 }
 
+/** The fares that were paid for the tickets of these passengers. It is empty if the order has no price. */
+export const faresOf = ({ tickets, money }: Order, passengers: readonly string[]): readonly number[] =>
+  (money?.fares ?? []).filter((_, at) => passengers.includes(tickets[at]?.passengerId ?? ''));
+
 /**
  * @param freeLeft Whether the buyer still has a free refund left today.
  * @throws RailkvError DEPARTED, or any error of `soldTickets`.
@@ -47,13 +50,14 @@ export function soldTickets({ tickets, state }: Order, asked: readonly string[])
 export function quoteRefund(
   order: Order,
   asked: readonly string[],
-  rules: Rules,
+  terms: RefundTerms,
   nowMs: number,
   freeLeft: boolean,
 ): Quote {
   const passengers = soldTickets(order, asked);
   const { money, departureMs } = order;
-  if (money === undefined)
+  const fares = faresOf(order, passengers);
+  if (money === undefined || fares.length === 0)
     return {
       paid: 0,
       fee: 0,
@@ -66,40 +70,41 @@ export function quoteRefund(
     };
   const leftMs = departureMs - nowMs;
   if (leftMs <= 0)
-    throw new RailkvError('DEPARTED', 'the train has departed, so its tickets can no longer be refunded');
+    throw new RailkvError(
+      'DEPARTED',
+      "the train has departed, so only the railway's staff can refund its tickets",
+    );
   const { currency } = money;
-  const fares = order.tickets.flatMap(({ passengerId }, at) =>
-    passengers.includes(passengerId) ? [money.fares[at] ?? 0] : [],
-  );
   const paid = sum(fares);
   const feeOf = (percent: number): number => sum(fares.map((fare) => Math.round((fare * percent) / 100)));
-  const row = rowAt(rules.refundFee, leftMs);
+  const row = terms.fees.find(({ beforeMs }) => leftMs >= beforeMs);
   const fee = feeOf(row?.percent ?? 0);
   const quoted = { paid, currency, passengers };
-  const freeUntilMs = freeUntil(order, rules);
+  const freeUntilMs = freeUntil(order, terms);
   if (fee > 0 && freeLeft && nowMs < freeUntilMs)
     return {
       ...quoted,
       fee: 0,
       back: paid,
-      rule: `free within ${formatDuration(rules.freeRefund.afterPaying)} of paying; later ${formatAmount(paid - fee, currency)}, less ${row?.percent} %`,
+      rule: `free within ${formatDuration(terms.free.afterPayingMs)} of paying; later ${formatAmount(paid - fee, currency)}, less ${row?.percent} %`,
       goodUntilMs: freeUntilMs,
       free: true,
     };
-  const next = rules.refundFee.find(({ before }) => before < (row?.before ?? 0));
-  const untilMs = next === undefined ? departureMs : departureMs - (row?.before ?? 0);
+  const next = terms.fees.find(({ beforeMs }) => beforeMs < (row?.beforeMs ?? 0));
+  const untilMs = next === undefined ? departureMs : departureMs - (row?.beforeMs ?? 0);
   const later =
     next === undefined
       ? ''
-      : `; less than ${formatDuration(row?.before ?? 0)} before departure ${formatAmount(paid - feeOf(next.percent), currency)}`;
+      : `; less than ${formatDuration(row?.beforeMs ?? 0)} before departure ${formatAmount(paid - feeOf(next.percent), currency)}`;
   const kept = fee === 0 ? 'without a fee' : `less ${row?.percent} %`;
   return { ...quoted, fee, back: paid - fee, rule: `${kept}${later}`, goodUntilMs: untilMs, free: false };
 }
 
 /** The time until which the order qualifies for a free refund: shortly after payment, and not too close to departure. */
-export function freeUntil({ changes = [], createdMs, departureMs }: Order, { freeRefund }: Rules): number {
+export function freeUntil({ changes = [], createdMs, departureMs }: Order, { free }: RefundTerms): number {
   const paidMs = changes.find(({ kind }) => kind === 'sold')?.atMs ?? createdMs;
-  return Math.min(paidMs + freeRefund.afterPaying, departureMs - freeRefund.before);
+  return Math.min(paidMs + free.afterPayingMs, departureMs - free.beforeMs);
 }
 
-const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
+export const sum = (amounts: readonly number[]): number =>
+  amounts.reduce((total, amount) => total + amount, 0);

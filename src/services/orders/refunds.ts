@@ -1,12 +1,12 @@
 /** Refunds tickets at the quoted amount. The store refunds each ticket only once, so one of two concurrent refunds is rejected. */
 import { formatAmount } from '../../client/currency.js';
-import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
+import type { CallOptions, Order, RailkvClient, RefundTerms } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
-import { freeUntil, type Quote, quoteRefund } from './refund-quote.js';
-import type { Rules } from './rules.js';
+import { faresOf, freeUntil, type Quote, quoteRefund, soldTickets, sum } from './refund-quote.js';
+import { type Rules, refundTermsOf } from './rules.js';
 
 /** A request to refund tickets of an order. */
 export interface TicketReturn {
@@ -14,9 +14,13 @@ export interface TicketReturn {
   readonly buyer: string;
   /** The passengers whose tickets are refunded. If it is empty, all sold tickets are refunded. */
   readonly asked: readonly string[];
+  /** The current rules. Their refund terms apply only to an order that has none of its own. */
   readonly rules: Rules;
   readonly call: CallOptions;
 }
+
+const termsOf = ({ order, rules }: TicketReturn): RefundTerms =>
+  order.money?.refundTerms ?? refundTermsOf(rules);
 
 export class Refunds {
   constructor(
@@ -49,8 +53,6 @@ export class Refunds {
     };
     const page = await this.#freeOnes(returned);
     const { passengers, free } = checked(page);
-    if (order.money === undefined)
-      return await this.railkv.tickets.refund(reference, { ...call, buyer, passengers });
     if (free && page !== undefined) {
       // Record the free refund first, so that two concurrent refunds cannot both use the buyer's last free one.
       const again = async (): Promise<Page> => {
@@ -60,25 +62,44 @@ export class Refunds {
       };
       await this.listed.addFree(buyer, page, { reference, atMs: this.clock.wallMs() }, again, call);
     }
-    return await this.railkv.ledger.refund(reference, { owed: back, passengers }, { ...call, buyer });
+    return await this.#record(returned, passengers, back);
   }
 
-  #quote({ order, asked, rules }: TicketReturn, page: Page | undefined): Quote {
+  /**
+   * Refunds the whole fare of the tickets, whatever their terms, and also after departure. It uses none of the buyer's free refunds.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED
+   */
+  async makeInFull(returned: TicketReturn): Promise<Order> {
+    const passengers = soldTickets(returned.order, returned.asked);
+    return await this.#record(returned, passengers, sum(faresOf(returned.order, passengers)));
+  }
+
+  #record({ order, buyer, call }: TicketReturn, passengers: readonly string[], owed: number): Promise<Order> {
+    const { tickets, ledger } = this.railkv;
+    return order.money === undefined
+      ? tickets.refund(order.reference, { ...call, buyer, passengers })
+      : ledger.refund(order.reference, { owed, passengers }, { ...call, buyer });
+  }
+
+  #quote(returned: TicketReturn, page: Page | undefined): Quote {
+    const { order, asked, rules } = returned;
+    const terms = termsOf(returned);
     const nowMs = this.clock.wallMs();
     const today = dateIn(rules.timezone, nowMs);
     const others = (page?.free ?? []).filter(
       ({ reference, atMs }) => reference !== order.reference && dateIn(rules.timezone, atMs) === today,
     );
-    const freeLeft = page !== undefined && others.length < rules.freeRefund.aDay;
-    return quoteRefund(order, asked, rules, nowMs, freeLeft);
+    const freeLeft = page !== undefined && others.length < terms.free.perDay;
+    return quoteRefund(order, asked, terms, nowMs, freeLeft);
   }
 
   /**
    * Reads the page that lists the buyer's recent free refunds. Returns undefined, without reading, if this order cannot get a free
    * refund.
    */
-  async #freeOnes({ order, buyer, rules, call }: TicketReturn): Promise<Page | undefined> {
-    const isLate = order.money === undefined || this.clock.wallMs() >= freeUntil(order, rules);
+  async #freeOnes(returned: TicketReturn): Promise<Page | undefined> {
+    const { order, buyer, call } = returned;
+    const isLate = order.money === undefined || this.clock.wallMs() >= freeUntil(order, termsOf(returned));
     return isLate ? undefined : await this.listed.newest(buyer, call);
   }
 }

@@ -3,6 +3,7 @@
  * 12306, China Railway's booking system.
  */
 import { z } from 'zod';
+import type { RefundTerms } from '../../client/index.js';
 import { FileError } from '../../text/file-error.js';
 import { formatDuration } from '../../text/quantities.js';
 import { isTimezone } from '../../text/time-zones.js';
@@ -95,13 +96,11 @@ export function readRules(text: string, path: string): Rules {
 
 /** How long seats are held for payment when departure is `leftMs` away. A hold never lasts beyond departure. */
 export function timeToPayMs(rules: Rules, leftMs: number): number {
-  return Math.min(leftMs, rowAt(rules.timeToPay, leftMs)?.time ?? 0);
+  return Math.min(leftMs, rules.timeToPay.find(({ before }) => leftMs >= before)?.time ?? 0);
 }
 
-/** Returns the row that applies when departure is `leftMs` away. */
-export function rowAt<T extends { readonly before: number }>(
-  rows: readonly T[],
-  leftMs: number,
-): T | undefined {
-  return rows.find(({ before }) => leftMs >= before);
-}
+/** The part of the rules that an order keeps from its sale on. */
+export const refundTermsOf = ({ refundFee, freeRefund }: Rules): RefundTerms => ({
+  fees: refundFee.map(({ before, percent }) => ({ beforeMs: before, percent })),
+  free: { afterPayingMs: freeRefund.afterPaying, beforeMs: freeRefund.before, perDay: freeRefund.aDay },
+});

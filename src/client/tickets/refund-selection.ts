@@ -1,0 +1,16 @@
+/** Encodes which passengers of an order are refunded. */
+import { RailkvError } from '../../proto/errors.js';
+
+/**
+ * Returns the `passenger_ids` of a refund request. Protobuf cannot tell an empty list from an absent one, and an absent one means all
+ * passengers. An empty selection is therefore rejected before it is sent.
+ * @throws RailkvError INVALID_REQUEST.
+ */
+export function selectedPassengers({ passengers }: { readonly passengers?: readonly string[] }): string[] {
+  if (passengers?.length !== 0) return [...(passengers ?? [])];
+  throw new RailkvError(
+    'INVALID_REQUEST',
+    'passengers is empty, so nothing was refunded: name at least one passenger, or omit passengers to refund all tickets',
+    { metadata: { field: 'passengers' } },
+  );
+}
