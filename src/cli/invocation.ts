@@ -15,7 +15,8 @@ import { type CommonValues, timeoutMs } from './options.js';
 import { type Colours, coloursFor } from './output/colour.js';
 import { errorReportOf, renderError, renderErrorJson, renderNext } from './output/errors.js';
 import { type Json, renderJson } from './output/json.js';
-import { pasteable } from './output/pasteable.js';
+import { NEXT_STEPS } from './output/next-steps.js';
+import { pasteable, withTypedOrder } from './output/pasteable.js';
 import { findSecurity } from './security.js';
 import { findSeeds } from './seeds.js';
 import { OutputLost, type Terminal } from './terminal.js';
@@ -52,7 +53,7 @@ export interface Invocation {
   client(): Promise<RailkvClient>;
   /** Prints a remark to standard error, unless the output format is JSON. */
   note(text: string): void;
-  /** Adds this command's cluster and caller options to every railkv command that `text` suggests. */
+  /** Adds this command's cluster, caller and buyer options to every railkv command that `text` suggests. */
   pasteable(text: string): string;
 }
 
@@ -81,7 +82,12 @@ export async function invoke(
   const asideColours = coloursFor(terminal.errIsTty, terminal.env);
   const complain = (error: unknown): void => {
     const found = errorReportOf(error, changes);
-    const complaint = { ...found, next: found.next && suggested(found.next) };
+    const { next } = found;
+    const isFixed = Object.values(NEXT_STEPS).some((fixed) => fixed === next);
+    const complaint = {
+      ...found,
+      next: next && suggested(isFixed ? withTypedOrder(next, command) : next),
+    };
     ending(complaint.exitCode);
     if (json && !(error instanceof OutputLost)) terminal.out(renderErrorJson(complaint));
     else aside(renderError(complaint, asideColours));

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../client/index.js';
 import { FakeTerminal, runWith } from '../testing/fakes.js';
@@ -17,6 +18,36 @@ describe('a suggested command', () => {
     const cancel = () => Promise.reject(new RailkvError('ALREADY_CANCELLED', 'it was cancelled'));
     const { stderr } = await runWith(['cancel', REF, '--buyer', 'alice'], { tickets: { cancel } });
     expect(stderr).toContain(`railkv order ${REF} --buyer alice\n`);
+  });
+
+  it.each(['REFERENCE;echo;', 'REFERENCE-1', "x' railkv order ;echo;", '$&$(echo)', "a\n railkv order 'b"])(
+    'passes the buyer name %j to the shell as one unchanged word',
+    async (buyer) => {
+      const cancel = () => Promise.reject(new RailkvError('NOT_A_HOLD', 'it is sold'));
+      const given = ['--as', 'kiosk;echo', '--buyer', buyer];
+      for (const [typed, suggested] of [
+        ['order', 'refund'],
+        ['cancel', 'order'],
+      ] as const) {
+        const { stderr } = await runWith([typed, REF, ...given], { tickets: { ...tickets, cancel } });
+        const line = stderr.slice(stderr.indexOf('railkv '));
+        const words = execFileSync('bash', ['-c', `railkv() { printf '%s\\0' "$@"; }; ${line}`]).toString();
+        expect(words.split('\0')).toEqual([suggested, '--as', 'kiosk;echo', REF, '--buyer', buyer, '']);
+      }
+    },
+  );
+
+  it('keeps an order key that looks like the placeholder', async () => {
+    const reference = 'jinghu/G1/2026-12-01/REFERENCE-1';
+    const order = () => Promise.resolve(sampleOrder({ reference }));
+    const { stderr } = await runWith(['order', reference], { tickets: { order } });
+    expect(stderr).toBe(` next: railkv refund ${reference}\n`);
+  });
+
+  it('names the buyer for whom a seller acts', async () => {
+    const list = () => Promise.resolve({ orders: [], unanswered: [], next: 7 });
+    const { stderr } = await runWith(['orders', '--buyer', 'alice'], { orders: { list } });
+    expect(stderr).toContain('railkv orders --buyer alice --before 7\n');
   });
 
   it('is unchanged if no options were typed', async () => {

@@ -1,30 +1,54 @@
-/** Makes suggested commands ready to paste, by adding the cluster and caller options of the command that the user typed. */
+/**
+ * Makes suggested commands ready to paste, by adding the cluster, caller and buyer options of the command that the user typed.
+ *
+ * Suggestions contain quoted data that other people chose, such as buyer names. Nothing here reads or changes quoted text, because
+ * a quote that is inserted into a quoted word would end it, and the shell would run the rest.
+ */
 import type { Command, Option } from 'commander';
 import { shellWord } from '../../text/shell-word.js';
 
 /** The options that are copied from the user's command into suggested commands, by their names in commander's `opts()`. */
-const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as'] as const;
+const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as', 'buyer'] as const;
 type Repeated = (typeof REPEATED)[number];
+
+/** A word in either of the two quoted forms that `shellWord` produces. */
+const QUOTED_WORD = /(?<=^|\s)(?:\$'(?:\\.|[^'\\\n])*'|'[^'\n]*'(?:\\''[^'\n]*')*)/g;
+const COMMAND_START = /(?<![\w/.-])railkv (?=[a-z])/g;
 
 /** Whether the user typed any option in `REPEATED`. If so, the other commands must be loaded to find out which options they accept. */
 export const repeatsOptions = (typed: Command): boolean => givenTo(typed).length > 0;
 
-/**
- * Adds the typed options to each command in `text`, such as `railkv group show 2`, and replaces REFERENCE with the typed order
- * reference.
- */
+/** Adds the typed options to each command in `text`, such as `railkv group show 2`. */
 export function pasteable(text: string, typed: Command): string {
-  return repeated(
-    text.replaceAll(/\bREFERENCE\b/g, (word) => typedOrder(typed) ?? word),
-    typed,
-  );
+  const given = givenTo(typed);
+  const first = text.search(COMMAND_START);
+  if (given.length === 0 || first < 0) return text;
+  // The mask keeps every offset. Text before the first command is prose, in which an apostrophe does not begin a quoted word.
+  const masked =
+    ' '.repeat(first) + text.slice(first).replace(QUOTED_WORD, (word) => '_'.repeat(word.length));
+  const starts = [...masked.matchAll(COMMAND_START)].map(({ index }) => index);
+  const commands = starts.map((start, at) => {
+    const suggested = masked.slice(start, starts[at + 1]);
+    const { command, end } = commandIn(suggested, rootOf(typed));
+    const options = given.flatMap(({ name, value }) => {
+      const flag = takes(command, name, suggested) ? optionOf(command, name)?.long : undefined;
+      return flag == null || suggested.includes(` ${flag} `) ? [] : ` ${flag} ${shellWord(value)}`;
+    });
+    return `${text.slice(start, start + end)}${options.join('')}${text.slice(start + end, starts[at + 1])}`;
+  });
+  return `${text.slice(0, first)}${commands.join('')}`;
 }
 
-function typedOrder(typed: Command): string | undefined {
+/**
+ * Replaces the placeholder REFERENCE with the order that the user typed, if any.
+ * @param fixed One of railkv's own texts. It must not contain any data, because data may contain the placeholder too.
+ */
+export function withTypedOrder(fixed: string, typed: Command): string {
   const reference = typed.args[typed.registeredArguments.findIndex((each) => each.name() === 'reference')];
+  if (reference === undefined) return fixed;
   const buyer: unknown = typed.getOptionValue('buyer');
-  if (reference === undefined) return undefined;
-  return `${shellWord(reference)}${typeof buyer === 'string' ? ` --buyer ${shellWord(buyer)}` : ''}`;
+  const order = `${shellWord(reference)}${typeof buyer === 'string' ? ` --buyer ${shellWord(buyer)}` : ''}`;
+  return fixed.split('REFERENCE').join(order);
 }
 
 function givenTo(typed: Command): { readonly name: Repeated; readonly value: string }[] {
@@ -33,24 +57,6 @@ function givenTo(typed: Command): { readonly name: Repeated; readonly value: str
     const value: unknown = typed.getOptionValue(option);
     return typed.getOptionValueSource(option) === 'cli' && typeof value === 'string' ? [{ name, value }] : [];
   });
-}
-
-function repeated(text: string, typed: Command): string {
-  const given = givenTo(typed);
-  if (given.length === 0) return text;
-  const root = rootOf(typed);
-  const repeat = (suggested: string): string => {
-    const { command, end } = commandIn(suggested, root);
-    const options = given.flatMap(({ name, value }) => {
-      const flag = takes(command, name, suggested) ? optionOf(command, name)?.long : undefined;
-      return flag == null || suggested.includes(` ${flag} `) ? [] : ` ${flag} ${shellWord(value)}`;
-    });
-    return `${suggested.slice(0, end)}${options.join('')}${suggested.slice(end)}`;
-  };
-  return text
-    .split(/(?=\brailkv )/)
-    .map((part) => (part.startsWith('railkv ') ? repeat(part) : part))
-    .join('');
 }
 
 /** Finds a command's option by name. For `as`, it prefers `--caller`, because a command that has both uses `--as` for another purpose. */
