@@ -2,7 +2,7 @@ import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import type { SearchResult } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { runWith } from '../testing/fakes.js';
+import { FakeTerminal, runWith } from '../testing/fakes.js';
 import { DEPARTURE, sampleOffer } from '../testing/samples.js';
 
 const ARGS = ['query', '--from', '北京南', '--to', '上海虹桥', '--date', '+9d'];
@@ -19,6 +19,17 @@ const night = sampleOffer({
 });
 
 describe('query', () => {
+  it('marks a train that has left the station', async () => {
+    const later = () => Object.assign(new FakeTerminal(), { time: DEPARTURE });
+    const args = [...ARGS.slice(0, -1), '2026-12-01'];
+    const apis = answer({ offers: [sampleOffer(), night] });
+    const [, gone, toCome] = (await runWith(args, apis, later())).stdout.split('\n');
+    expect(gone).toMatch(/ 4:48 +departed +departed +jinghu$/);
+    expect(toCome).toMatch(/ 10:30 +3 +- +jinghu$/);
+    const { stdout } = await runWith([...args, '-o', 'json'], apis, later());
+    expect(JSON.parse(stdout).offers).toMatchObject([{ departed: true }, { departed: false }]);
+  });
+
   it('shows times, days after departure, classes and seats left, and how fresh that is', async () => {
     const ran = await runWith(ARGS, answer({ offers: [sampleOffer(), night] }));
     expect(ran.code).toBe(EXIT.ok);

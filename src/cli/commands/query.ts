@@ -48,7 +48,7 @@ export function addQuery(parent: Command, cli: Cli): void {
           'railkv query --from 北京南 --to 上海虹桥 --date tomorrow',
           'railkv query --from VNP --to AOH --date +28d --read linearizable -o json',
         ],
-        'A stale read may count seats that are already sold. The age of the data is shown below the table.',
+        'A stale read may count seats that are already sold. The age of the data is shown below the table.\nA train that has left the station is marked "departed", and cannot be bought.',
       ),
     )
     .action((values: QueryValues) =>
@@ -102,10 +102,13 @@ const onlyOf = ({ train, class: wanted }: QueryValues): string[] => [
 
 function present(answer: Answer, invocation: Invocation): Result {
   const { found, from, to, date, read } = answer;
-  const fares = typeof answer.fares === 'string' ? undefined : answer.fares;
+  const quoted = typeof answer.fares === 'string' ? undefined : answer.fares;
+  // If no train has a fare, the order service's currency belongs to other lines.
+  const fares = quoted?.some(({ classes }) => classes.length > 0) ? quoted : undefined;
+  const nowMs = invocation.terminal.now();
   const whole = found.unanswered.length === 0;
   return {
-    human: found.offers.length === 0 ? '' : renderOffers(found.offers, fares, invocation),
+    human: found.offers.length === 0 ? '' : renderOffers(found.offers, fares, nowMs, invocation),
     aside: sayBeside(answer, invocation.asideColours),
     json: {
       from,
@@ -113,7 +116,7 @@ function present(answer: Answer, invocation: Invocation): Result {
       date,
       read,
       ageMs: found.ageMs,
-      offers: found.offers.map((offer, at) => offerJson(offer, fares?.[at])),
+      offers: found.offers.map((offer, at) => offerJson(offer, quoted?.[at], nowMs)),
       notSearched: (found.notSearched ?? []).map(({ code, name }) => ({ code, name })),
       unanswered: found.unanswered.map((line) => ({ ...line })),
     },
@@ -121,7 +124,9 @@ function present(answer: Answer, invocation: Invocation): Result {
   };
 }
 
-function offerJson(offer: Offer, fares: TripFares | undefined) {
+const hasDeparted = ({ departureMs }: Offer, nowMs: number): boolean => departureMs <= nowMs;
+
+function offerJson(offer: Offer, fares: TripFares | undefined, nowMs: number) {
   return {
     line: offer.run.line,
     train: offer.run.train,
@@ -132,6 +137,7 @@ function offerJson(offer: Offer, fares: TripFares | undefined) {
     arrival: isoIn(offer.to.timezone ?? offer.timezone, offer.arrivalMs),
     durationMinutes: Math.round((offer.arrivalMs - offer.departureMs) / 60_000),
     open: offer.open,
+    departed: hasDeparted(offer, nowMs),
     classes: offer.classes.map((each) => ({
       ...each,
       ...(fares && { price: fareOf(fares, each.class) ?? null, currency: fares.currency }),
@@ -172,6 +178,7 @@ function sayBeside(answer: Answer, colours: Colours): string {
 function renderOffers(
   offers: readonly Offer[],
   fares: readonly TripFares[] | undefined,
+  nowMs: number,
   { colours, terminal }: Invocation,
 ): string {
   const stops = offers.map(({ from, to }) => `${from.station} ${to.station}`);
@@ -192,7 +199,7 @@ function renderOffers(
       ]),
       { title: 'LINE', spare: 3 },
     ],
-    offers.map((offer, at) => offerRow(offer, fares?.[at], classes, colours)),
+    offers.map((offer, at) => offerRow(offer, fares?.[at], classes, hasDeparted(offer, nowMs), colours)),
     colours,
     terminal.columns,
   );
@@ -219,6 +226,7 @@ function offerRow(
   offer: Offer,
   fares: TripFares | undefined,
   classes: readonly string[],
+  departed: boolean,
   colours: Colours,
 ): string[] {
   const [fromZone, toZone] = [offer.from.timezone ?? offer.timezone, offer.to.timezone ?? offer.timezone];
@@ -230,17 +238,21 @@ function offerRow(
     timeOfDay(toZone, dateIn(fromZone, offer.departureMs), offer.arrivalMs),
     formatJourney(offer.arrivalMs - offer.departureMs),
     ...classes.flatMap((name) => [
-      seatsLeft(offer, name, colours),
-      ...(fares ? [priceText(fares, name, colours)] : []),
+      seatsLeft(offer, name, departed, colours),
+      ...(fares ? [departed ? colours.dim('-') : priceText(fares, name, colours)] : []),
     ]),
     offer.run.line,
   ];
 }
 
-/** Formats the number of free seats in a class. Returns `-` if the train has no such class, or `closed` if the train is not on sale. */
-function seatsLeft(offer: Offer, name: string, colours: Colours): string {
+/**
+ * Formats the number of free seats in a class. Returns `-` if the train has no such class, and `departed` or `closed` if the train is
+ * not on sale.
+ */
+function seatsLeft(offer: Offer, name: string, departed: boolean, colours: Colours): string {
   const found = offer.classes.find((each) => each.class === name);
   if (found === undefined) return colours.dim('-');
+  if (departed) return colours.dim('departed');
   if (!offer.open) return colours.dim('closed');
   return found.seatsLeft === 0 ? colours.red('0') : colours.green(String(found.seatsLeft));
 }
