@@ -1,6 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
-import type { KvPair, KvValue } from '../../client/index.js';
+import type { KvPair, KvValue, Order, OrderState } from '../../client/index.js';
 import { BuyerOrders, type Page } from './buyer-orders.js';
+import { checkLimits } from './limits.js';
+import { DEFAULT_RULES, type Rules } from './rules.js';
 
 const AS_OF = { group: 1, index: 1, ageMs: 0, nodeId: 'n1' };
 const POSITION = { group: 1, index: 1 };
@@ -60,4 +62,35 @@ it('is empty for a buyer without orders, and reports a key with an invalid value
   expect(await list.list('alice', 0, 20, {})).toEqual({ references: [], next: 0 });
   keys.set('railkv/orders/alice/0', bytes('hello'));
   await expect(newest()).rejects.toThrow('the key railkv/orders/alice/0 does not hold a valid order list');
+});
+
+/** Adds orders until the limits refuse one, and returns how many were added. */
+async function addUpToLimit(
+  first: number,
+  limits: Partial<Rules>,
+  stateOf: (number: number) => OrderState,
+): Promise<number> {
+  const read = async (reference: string) => ({ state: stateOf(Number(reference.slice(1))) }) as Order;
+  for (let added = 0; added < 400; added += 1) {
+    const rules = { ...DEFAULT_RULES, ...limits };
+    const page = await checkLimits(await newest(), rules, 1_000, read).catch(() => undefined);
+    if (page === undefined) return added;
+    await add(first + added, page);
+  }
+  return Number.POSITIVE_INFINITY;
+}
+
+it('counts unpaid orders that have been archived, until they are paid', async () => {
+  expect(await addUpToLimit(0, { unpaidOrders: 130 }, () => 'held')).toBe(130);
+  await add(3);
+  expect((await list.list('alice', 0, 1, {})).references).toEqual(['o129']);
+  expect(await addUpToLimit(130, { unpaidOrders: 130 }, (number) => (number < 7 ? 'sold' : 'held'))).toBe(7);
+});
+
+it('counts cancelled orders that later purchases have pushed into the archive', async () => {
+  expect(
+    await addUpToLimit(0, { droppedADay: 3 }, (number) => (number % 120 === 0 ? 'cancelled' : 'sold')),
+  ).toBe(241);
+  const tomorrow = await checkLimits(await newest(), DEFAULT_RULES, 86_400_000, async () => undefined);
+  expect(tomorrow.droppedMs).toEqual([]);
 });

@@ -1,8 +1,8 @@
 /**
  * The index of each buyer's orders, stored as JSON pages in the key-value store under `railkv/orders/BUYER/N`.
  *
- * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on, so the limit checks always
- * find the newest orders on page 0. An order is added right after its seats are held, so every listed order did exist. Only the
+ * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on. Page 0 keeps a short note of
+ * each archived order that still counts towards the buyer's limits. An order is added right after its seats are held, so every listed order did exist. Only the
  * order's row has its current state, and listings omit a reference whose row has been deleted.
  */
 import { z } from 'zod';
@@ -30,6 +30,10 @@ const pageSchema = z.object({
       end: z.enum(['bought', 'dropped']).optional(),
     }),
   ),
+  /** The positions of the archived orders that may still await payment. The buyer's first order has position 0. */
+  open: z.array(z.int().min(0)).default([]),
+  /** When each archived order that was cancelled or has expired was placed, for as long as it counts towards the daily limit. */
+  droppedMs: z.array(z.number()).default([]),
   /** The buyer's recent refunds without a fee. */
   free: z.array(z.object({ reference: z.string(), atMs: z.number() })).default([]),
 });
@@ -37,10 +41,18 @@ const pageSchema = z.object({
 type Content = z.output<typeof pageSchema>;
 export type ListedOrder = Content['orders'][number];
 
-export interface Page extends Readonly<Content> {
+interface StoredPage extends Readonly<Content> {
   /** The stored bytes, for compare-and-set. Absent if the key does not exist yet. */
   readonly value?: Uint8Array;
 }
+
+/** Page 0, in which the positions of open archived orders are replaced by the orders themselves. */
+export interface Page extends Omit<StoredPage, 'open'> {
+  readonly open: readonly (ListedOrder & { readonly position: number })[];
+}
+
+/** The orders that a buyer's limits and idempotency keys are checked against. */
+export const ordersOf = ({ open, orders }: Page): readonly ListedOrder[] => [...open, ...orders];
 
 /** One page of a listing, with the newest order first. */
 export interface OrderListPage {
@@ -52,8 +64,18 @@ export interface OrderListPage {
 export class BuyerOrders {
   constructor(private readonly kv: Pick<RailkvClient['kv'], 'get' | 'put' | 'compareAndSet'>) {}
 
-  newest(buyer: string, call: CallOptions): Promise<Page> {
-    return this.#page(buyer, 0, call);
+  async newest(buyer: string, call: CallOptions): Promise<Page> {
+    const page = await this.#page(buyer, 0, call);
+    if (page.open.length === 0) return { ...page, open: [] };
+    const archives = [...new Set(page.open.map((position) => Math.floor(position / PAGE_ORDERS)))];
+    const archived = await Promise.all(
+      archives.map(async (at) => {
+        const { orders } = await this.#page(buyer, at + 1, call);
+        return orders.map((order, index) => ({ ...order, position: at * PAGE_ORDERS + index }));
+      }),
+    );
+    const open = new Set(page.open);
+    return { ...page, open: archived.flat().filter(({ position }) => open.has(position)) };
   }
 
   /**
@@ -73,13 +95,16 @@ export class BuyerOrders {
       buyer,
       page,
       async (present) => {
-        if (present.orders.some(({ reference }) => reference === order.reference)) return undefined;
+        if (ordersOf(present).some(({ reference }) => reference === order.reference)) return undefined;
         const orders = [...present.orders, order];
         if (orders.length <= 2 * PAGE_ORDERS) return { ...present, orders };
         const full = present.full + 1;
         const older = orders.splice(0, PAGE_ORDERS);
-        await this.kv.put(keyOf(buyer, full), encoded({ full: 0, orders: older, free: [] }), call);
-        return { ...present, full, orders };
+        await this.kv.put(keyOf(buyer, full), JSON.stringify({ orders: older }), call);
+        const placed = older.map((each, at) => ({ ...each, position: present.full * PAGE_ORDERS + at }));
+        const open = [...present.open, ...placed.filter(({ end }) => end === undefined)];
+        const dropped = older.filter(({ end }) => end === 'dropped').map(({ placedMs }) => placedMs);
+        return { ...present, full, orders, open, droppedMs: [...present.droppedMs, ...dropped] };
       },
       again,
       call,
@@ -96,7 +121,7 @@ export class BuyerOrders {
   ): Promise<void> {
     const isKept = ({ reference, atMs }: Content['free'][number]): boolean =>
       reference !== free.reference && free.atMs - atMs < FREE_KEPT_MS;
-    const noted = async (present: Page): Promise<Content> => ({
+    const noted = async (present: Page): Promise<Page> => ({
       ...present,
       free: [...present.free.filter(isKept), free],
     });
@@ -109,7 +134,7 @@ export class BuyerOrders {
    *   newest.
    */
   async list(buyer: string, before: number, limit: number, call: CallOptions): Promise<OrderListPage> {
-    const newest = await this.newest(buyer, call);
+    const newest = await this.#page(buyer, 0, call);
     const count = newest.full * PAGE_ORDERS + newest.orders.length;
     const end = before === 0 ? count : Math.min(before - 1, count);
     const start = Math.max(0, end - limit);
@@ -127,7 +152,7 @@ export class BuyerOrders {
   async #change(
     buyer: string,
     page: Page,
-    change: (page: Page) => Promise<Content | undefined>,
+    change: (page: Page) => Promise<Page | undefined>,
     again: () => Promise<Page>,
     call: CallOptions,
   ): Promise<void> {
@@ -143,10 +168,10 @@ export class BuyerOrders {
     throw new RailkvError('SERVER_BUSY', `buyer ${buyer} has too many concurrent order requests: try again`);
   }
 
-  async #page(buyer: string, page: number, call: CallOptions): Promise<Page> {
+  async #page(buyer: string, page: number, call: CallOptions): Promise<StoredPage> {
     const key = keyOf(buyer, page);
     const found = await this.kv.get(key, { ...call, read: 'linearizable' });
-    if (found === undefined) return { full: 0, orders: [], free: [] };
+    if (found === undefined) return { full: 0, orders: [], open: [], droppedMs: [], free: [] };
     const parsed = pageSchema.safeParse(json(found.value));
     if (parsed.success) return { ...parsed.data, value: found.value };
     throw new RailkvError(
@@ -158,7 +183,8 @@ export class BuyerOrders {
 
 const keyOf = (buyer: string, page: number): string => `${SERVICE_KEYS.from}orders/${buyer}/${page}`;
 
-const encoded = ({ full, orders, free }: Content): string => JSON.stringify({ full, orders, free });
+const encoded = ({ full, orders, open, droppedMs, free }: Page): string =>
+  JSON.stringify({ full, orders, open: open.map(({ position }) => position), droppedMs, free });
 
 function json(value: Uint8Array): unknown {
   try {

@@ -15,7 +15,8 @@ function check(
   placedMs = NOW - HOUR,
   nowMs = NOW,
 ): Promise<Page> {
-  const page = { full: 0, free: [], orders: states.map((_, at) => ({ reference: String(at), placedMs })) };
+  const orders = states.map((_, at) => ({ reference: String(at), placedMs }));
+  const page = { full: 0, free: [], open: [], droppedMs: [], orders };
   return checkLimits(page, DEFAULT_RULES, nowMs, async (reference) => {
     const state = states[Number(reference)];
     if (state === 'away') throw new RailkvError('NO_LEADER', 'nobody leads');

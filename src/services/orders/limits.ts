@@ -12,7 +12,7 @@ const UNPAID_MS_MAX = 25 * 3_600_000;
  * Checks the limits, reading each order on the page whose outcome is not cached yet. An order that cannot be read now is not
  * counted, because one unavailable line must not stop its buyers from ordering on all other lines.
  * @param read Reads an order, or returns undefined if it no longer exists.
- * @returns The page, updated with the outcomes that were read.
+ * @returns The page, updated with the outcomes that were read, and without the archived orders that no longer count.
  * @throws RailkvError ORDER_LIMIT
  */
 export async function checkLimits(
@@ -22,7 +22,7 @@ export async function checkLimits(
   read: (reference: string) => Promise<Order | undefined>,
 ): Promise<Page> {
   const unpaid: ListedOrder[] = [];
-  const seen = async (listed: ListedOrder): Promise<ListedOrder> => {
+  const seen = async <T extends ListedOrder>(listed: T): Promise<T> => {
     if (listed.end !== undefined || nowMs - listed.placedMs > UNPAID_MS_MAX) return listed;
     try {
       const state = (await read(listed.reference))?.state;
@@ -34,7 +34,10 @@ export async function checkLimits(
     }
     return listed;
   };
-  const orders = await Promise.all(page.orders.map(seen));
+  const [archived, orders] = await Promise.all([
+    Promise.all(page.open.map(seen)),
+    Promise.all(page.orders.map(seen)),
+  ]);
   const [first] = unpaid;
   if (first !== undefined && unpaid.length >= rules.unpaidOrders)
     throw new RailkvError(
@@ -42,14 +45,17 @@ export async function checkLimits(
       `${unpaid.length === 1 ? 'an order is' : `${unpaid.length} orders are`} not paid yet, which is the limit for one buyer: pay or cancel ${first.reference}`,
       { metadata: { reference: first.reference } },
     );
-  const dropped = orders.filter(
-    ({ end, placedMs }) =>
-      end === 'dropped' && dateIn(rules.timezone, placedMs) === dateIn(rules.timezone, nowMs),
-  );
-  if (dropped.length >= rules.droppedADay)
+  const isToday = (ms: number): boolean => dateIn(rules.timezone, ms) === dateIn(rules.timezone, nowMs);
+  const droppedMs = [...page.droppedMs, ...droppedTimes(archived)].filter(isToday);
+  const dropped = droppedMs.length + droppedTimes(orders).filter(isToday).length;
+  if (dropped >= rules.droppedADay)
     throw new RailkvError(
       'ORDER_LIMIT',
-      `${dropped.length} orders were cancelled or not paid in time today, which is the daily limit: order again tomorrow`,
+      `${dropped} orders were cancelled or not paid in time today, which is the daily limit: order again tomorrow`,
     );
-  return { ...page, orders };
+  const open = archived.filter(({ end, placedMs }) => end === undefined && nowMs - placedMs <= UNPAID_MS_MAX);
+  return { ...page, orders, open, droppedMs };
 }
+
+const droppedTimes = (orders: readonly ListedOrder[]): number[] =>
+  orders.filter(({ end }) => end === 'dropped').map(({ placedMs }) => placedMs);

@@ -29,7 +29,13 @@ function placing(order: () => Promise<unknown>): Promise<unknown> {
       of: async () => ({ run: RUN, stops: [stop(0), stop(1)], classes: ['second'] }),
     } as unknown as RunPlans,
     listed: {
-      newest: async () => ({ full: 0, orders: [{ reference: REFERENCE, placedMs: 1 }], free: [] }),
+      newest: async () => ({
+        full: 0,
+        orders: [{ reference: REFERENCE, placedMs: 1 }],
+        open: [],
+        droppedMs: [],
+        free: [],
+      }),
     } as unknown as BuyerOrders,
     soldOut: {} as PlacingParts['soldOut'],
     clock: new VirtualClock(),

@@ -11,8 +11,10 @@ import type { Clock, Logger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
+import { spoiledPassenger } from '../../proto/passenger-id.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
-import type { BuyerOrders, Page } from './buyer-orders.js';
+import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
+import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
 import { timeToPayMs } from './rules.js';
 import { type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
@@ -50,7 +52,11 @@ interface OrderIntent {
 }
 
 export class Placing {
-  constructor(private readonly parts: PlacingParts) {}
+  readonly #turns: BuyerTurns;
+
+  constructor(private readonly parts: PlacingParts) {
+    this.#turns = new BuyerTurns(parts.clock);
+  }
 
   /**
    * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, REQUEST_ID_REUSED if the key belongs to a different order, or any
@@ -63,21 +69,31 @@ export class Placing {
     call: CallOptions,
   ): Promise<Order> {
     const intent = await this.#intentOf(request, call);
-    const newest = (): Promise<Page> => this.parts.listed.newest(buyer, call);
+    return await this.#turns.take(buyer, call, (left) => this.#place(buyer, intent, tariff, left));
+  }
+
+  async #place(buyer: string, intent: OrderIntent, tariff: Tariff, call: CallOptions): Promise<Order> {
+    // Every read of the list checks the key, because a concurrent order for another train may have taken it since the last read.
+    const newest = async (): Promise<Page> => checkKey(intent, await this.parts.listed.newest(buyer, call));
     const checked = async (): Promise<Page> => this.#checkLimits(await newest(), intent, buyer, tariff, call);
     let page: Page;
     let order: Order | undefined;
     try {
+      const spoiled = spoiledPassenger(intent.passengers);
+      if (spoiled !== undefined) throw spoiled;
+      const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());
       const fares = faresOf(intent, tariff);
-      const terms = { ...fares, holdMs: holdMs(intent, tariff, this.parts.clock.wallMs()) };
+      const terms = { ...fares, holdMs: heldMs };
       if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
         throw soldOut(intent);
       page = await checked();
-      checkKey(intent, page);
+      if (isListed(intent, page)) throw reused(intent.reference);
       order = await this.#hold(intent, buyer, terms, call);
     } catch (error) {
       const known = await this.#placedBefore(error, intent, buyer, call);
       if (known.state === 'held') await this.#list(buyer, known, undefined, newest, call);
+      // An order that lost its key to a concurrent order was cancelled, and must be rejected again.
+      if (known.state === 'cancelled' || known.state === 'expired') await newest();
       return known;
     }
     if (order === undefined) throw soldOut(intent);
@@ -168,7 +184,7 @@ export class Placing {
     { rules }: Tariff,
     call: CallOptions,
   ): Promise<Page> {
-    if (page.orders.some(({ reference }) => reference === intent.reference)) return page;
+    if (isListed(intent, page)) return page;
     const soon = {
       ...call,
       timeoutMs: Math.min(call.timeoutMs ?? OTHER_ORDERS_READ_MS, OTHER_ORDERS_READ_MS),
@@ -215,9 +231,9 @@ export class Placing {
 
   /**
    * Adds the order to the buyer's list. The order remains valid even if that fails. It is cancelled only if a concurrent order
-   * turns out to have used up the buyer's limits.
+   * turns out to have used up the buyer's limits, or to have the same key.
    * @param page The list as it was read before the hold, or undefined to read it now.
-   * @throws RailkvError ORDER_LIMIT
+   * @throws RailkvError ORDER_LIMIT, REQUEST_ID_REUSED
    */
   async #list(
     buyer: string,
@@ -232,11 +248,14 @@ export class Placing {
       await listed.add(buyer, page ?? (await again()), { reference, placedMs: createdMs }, again, call);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (error.reason !== 'ORDER_LIMIT') {
+      if (error.reason !== 'ORDER_LIMIT' && error.reason !== 'REQUEST_ID_REUSED') {
         log.warn({ reference, err: error }, "order could not be added to its buyer's list");
         return;
       }
-      await railkv.tickets.cancel(reference, { ...call, buyer });
+      await railkv.tickets.cancel(reference, { ...call, buyer }).catch((failure: unknown) => {
+        // A concurrent attempt with the same key may have cancelled the order first.
+        if (!(failure instanceof RailkvError) || failure.reason !== 'ALREADY_CANCELLED') throw failure;
+      });
       throw error;
     }
   }
@@ -284,10 +303,19 @@ function isOf(order: Order, { from, to, passengers, class: asked }: OrderIntent)
   );
 }
 
-/** Rejects a key that one of the buyer's recent orders already uses, even on another train. */
-function checkKey({ key }: OrderIntent, { orders }: Page): void {
-  const other = orders.find(({ reference }) => parseOrderReference(reference)?.orderId === key);
-  if (other !== undefined) throw reused(other.reference);
+const isListed = (intent: OrderIntent, page: Page): boolean =>
+  ordersOf(page).some(({ reference }) => reference === intent.reference);
+
+/**
+ * Returns the page, unless one of the buyer's recent orders uses the key on another run.
+ * @throws RailkvError REQUEST_ID_REUSED
+ */
+function checkKey(intent: OrderIntent, page: Page): Page {
+  const other = ordersOf(page).find(
+    ({ reference }) => parseOrderReference(reference)?.orderId === intent.key,
+  );
+  if (other === undefined || isListed(intent, page)) return page;
+  throw reused(other.reference);
 }
 
 const reused = (reference: string): RailkvError =>
