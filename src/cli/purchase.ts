@@ -22,7 +22,7 @@ export interface TrainChoice {
   readonly departs: string | undefined;
 }
 
-/** Finds the offer for a train number. If the train stops at `from` twice, the first departure is chosen. */
+/** Finds the offer for a train number. If the train stops at `from` twice, its next departure is chosen. */
 export async function findOffer(
   client: RailkvClient,
   choice: TrainChoice,
@@ -77,7 +77,8 @@ export async function findOffer(
       `choose one: --departs ${times[0]}, or --train ${shellWord(first.run.train)}`,
     );
   }
-  return first;
+  const nowMs = invocation.terminal.now();
+  return offers.find(({ departureMs }) => departureMs > nowMs) ?? first;
 }
 
 const departureTime = ({ from, timezone, departureMs }: Offer): string =>
@@ -117,10 +118,12 @@ function howToSettle(error: RailkvError, buyer: string | undefined): CommandFail
       `find out whether it succeeded: railkv order ${shellWord(reference)} --settle${buyer === undefined ? '' : ` --buyer ${shellWord(buyer)}`}`,
     );
   else if (key !== undefined && requestId !== undefined) {
-    steps.push(`find out whether it succeeded: railkv kv settle ${shellWord(key)} ${requestId}`);
+    steps.push(`find out whether it succeeded: railkv kv settle ${shellWord(key)} ${shellWord(requestId)}`);
   }
   if (requestId !== undefined) {
-    steps.push(`repeat the same command with --request-id ${requestId}: it is applied at most once`);
+    steps.push(
+      `repeat the same command with --request-id ${shellWord(requestId)}: it is applied at most once`,
+    );
   }
   return new CommandFailed(error.reason, `the request may or may not have been applied: ${error.message}`, {
     ...(steps.length === 0 ? {} : { next: steps.join(', or ') }),
@@ -129,9 +132,18 @@ function howToSettle(error: RailkvError, buyer: string | undefined): CommandFail
   });
 }
 
-/** @param buyer The buyer on whose behalf the request was sent. */
-export function orderResult(order: Order, timezone: string, invocation: Invocation, buyer?: string): Result {
-  const next = nextOfOrder(order, timezone, invocation.terminal.now(), buyer);
+/**
+ * @param buyer The buyer on whose behalf the request was sent.
+ * @param noPrice True if the order was placed with `--no-price`, which its confirmation then needs too.
+ */
+export function orderResult(
+  order: Order,
+  timezone: string,
+  invocation: Invocation,
+  buyer?: string,
+  noPrice = false,
+): Result {
+  const next = nextOfOrder(order, timezone, invocation.terminal.now(), buyer, noPrice);
   return {
     human: renderOrder(order, timezone, invocation.colours),
     ...(next !== undefined && { next }),

@@ -5,6 +5,7 @@ import type {
   BuyerOption,
   CallOptions,
   CommandOptions,
+  NoPriceOption,
   ReadCallOptions,
   SettleOptions,
 } from './call-options.js';
@@ -41,6 +42,7 @@ import type {
 } from './routing/cluster-types.js';
 import type {
   BuyRequest,
+  FareRecordChange,
   HoldRequest,
   Line,
   LineRegistration,
@@ -109,20 +111,20 @@ export interface TicketsApi {
    * @throws RailkvError SOLD_OUT, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, CLASS_NOT_FOUND, STATION_MISMATCH or
    *   PASSENGER_HOLDS_TRAIN.
    */
-  buy(request: BuyRequest & CommandOptions & BuyerOption): Promise<Order>;
+  buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
 
   /**
    * Reserves seats for `holdMs` milliseconds. Call `confirm` to buy them or `cancel` to release them.
    * @throws RailkvError with the same reasons as `buy`.
    */
-  hold(request: HoldRequest & CommandOptions & BuyerOption): Promise<Order>;
+  hold(request: HoldRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
 
   /**
    * Turns a hold into sold tickets.
    * @param reference The order's reference.
    * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED or NOT_A_HOLD.
    */
-  confirm(reference: string, options?: CommandOptions & BuyerOption): Promise<Order>;
+  confirm(reference: string, options?: CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
 
   /**
    * Cancels a hold and releases its seats.
@@ -180,6 +182,13 @@ export interface TicketsApi {
    * is idempotent, and meant for the railway's administrators.
    */
   registerLines(lines: readonly LineRegistration[], options?: CallOptions): Promise<Registration>;
+
+  /**
+   * Changes the cluster's record of which lines have fares, which `lines` returns. The order service keeps the record up to date. The
+   * call is idempotent, and needs the role `service` or `operator`.
+   * @throws RailkvError VERSION_TOO_OLD until every node supports the record.
+   */
+  recordFares(change: FareRecordChange, options?: CallOptions): Promise<void>;
 
   /**
    * Publishes a run (one train on one date) and opens its ticket sale. It is meant for the railway's administrators.

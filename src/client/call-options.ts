@@ -29,6 +29,15 @@ export interface BuyerOption {
   readonly buyer?: string;
 }
 
+/** Lets staff declare that a purchase, hold or confirmation deliberately has no price. */
+export interface NoPriceOption {
+  /**
+   * Writes the sale to the audit log as one without a price, and permits it in the sales mode `paid`. Only the roles `seller`,
+   * `operator` and `service` may set it. Other roles get PERMISSION_DENIED.
+   */
+  readonly noPrice?: boolean;
+}
+
 /** Options that every read accepts. */
 export interface ReadCallOptions extends CallOptions {
   /** The read consistency. Defaults to `stale` for searches and lists, and to `session` for a single order, run or key. */

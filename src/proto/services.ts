@@ -100,6 +100,7 @@ export const KV = {
 export const PLACEMENT = {
   getCluster: method('/railkv.v1.Placement/GetCluster', pb.GetClusterRequest, pb.GetClusterResponse),
   getRoutes: method('/railkv.v1.Placement/GetRoutes', pb.GetRoutesRequest, pb.GetRoutesResponse),
+  recordFares: method('/railkv.v1.Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse),
   registerLines: method(
     '/railkv.v1.Placement/RegisterLines',
     pb.RegisterLinesRequest,

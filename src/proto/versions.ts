@@ -53,8 +53,9 @@ export const ENTRY_FORMAT_MAX = 11;
  * - 3: node address changes; removing a lost node before it has a replacement, or giving its addresses to the replacement.
  * - 4: alternative station names.
  * - 5: the sales mode.
+ * - 6: the record of which lines have fares.
  */
-export const PLACEMENT_FORMAT = 5;
+export const PLACEMENT_FORMAT = 6;
 
 // --- stored data ---
 
@@ -122,7 +123,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 9, placement: 4 },
   { entry: 9, placement: 5 },
   { entry: 10, placement: 5 },
-  { entry: 11, placement: 5 },
+  { entry: 11, placement: 6 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -142,6 +143,7 @@ export const LEVEL_OF = {
   sales: 13,
   keyRanges: 14,
   refundTerms: 15,
+  fareRecord: 15,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

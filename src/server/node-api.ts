@@ -46,6 +46,7 @@ export interface PlacementService {
   getRoutes(request: pb.GetRoutesRequest.$Properties): Promise<pb.GetRoutesResponse.$Properties>;
   /** @throws RailkvError NOT_LEADER with metadata leader_node and leader_address when another node leads group 0. */
   readonly registerLines: Served<typeof PLACEMENT.registerLines>;
+  readonly recordFares: Served<typeof PLACEMENT.recordFares>;
   /** @returns An encoded FindStationsResponse. */
   findStations(request: pb.FindStationsRequest.$Properties, deadlineMs: number): Promise<Buffer>;
   listLines(request: pb.ListLinesRequest.$Properties): Promise<pb.ListLinesResponse.$Properties>;

@@ -26,6 +26,7 @@ import {
   type PlacedGroup,
   placementGroup,
 } from './descriptor.js';
+import { changedFareRecord, faresOfLine } from './fare-record.js';
 import { afterReport } from './group-report.js';
 import {
   checkNodeState,
@@ -116,6 +117,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.endOperators != null) return endOperators(state, command.endOperators, entry);
     if (command.raiseLevel != null) return raiseLevel(state, command.raiseLevel);
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
+    if (command.recordFares != null) return this.#recordFares(command.recordFares);
     return refuse('INVALID_REQUEST', 'the entry contains no command that this version knows');
   }
 
@@ -261,6 +263,14 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return { kind: 'registered', response: { lines, revision: this.revision, created } };
   }
 
+  #recordFares(asked: pb.RecordFaresRequest.$Properties): PlacementAnswer {
+    const { bootstrapped, fares, catalogue } = this.#state;
+    if (!bootstrapped)
+      return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
+    this.#state.setFares(changedFareRecord(fares, asked, (line) => catalogue.line(line) !== undefined));
+    return { kind: 'noted', revision: this.revision };
+  }
+
   /**
    * Applies the reports of group leaders. An outdated report changes nothing. After a recovery of group 0, a report of an unknown
    * group may add that group back (see after-recovery.ts).
@@ -347,7 +357,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   #line(line: string): pb.Line.$Properties {
     const group = this.view.groupForLine(line);
     if (group === undefined) fail(`line ${line} is in the catalogue but no group covers it`);
-    return { line, name: this.#state.catalogue.line(line)?.name ?? line, group: group.group };
+    const name = this.#state.catalogue.line(line)?.name ?? line;
+    const fares = faresOfLine(this.#state.fares, line);
+    return { line, name, group: group.group, ...(fares && { fares }) };
   }
 }
 

@@ -17,11 +17,14 @@ export type PlacementRow =
   | { readonly kind: 'line'; readonly line: string }
   | { readonly kind: 'station'; readonly code: string }
   | { readonly kind: 'settings' }
+  | { readonly kind: 'fares' }
   | { readonly kind: 'counters' }
   | { readonly kind: 'operator'; readonly id: number };
 
 export const HEAD_ROW: RowKey = 'h';
 export const SETTINGS_ROW: RowKey = 'c';
+/** The row that records which lines have fares. */
+export const FARES_ROW: RowKey = 'f';
 /** The row with the counters for operator ids and for finished operators. */
 export const COUNTERS_ROW: RowKey = 'q';
 
@@ -63,6 +66,8 @@ export function parseRow(key: RowKey): PlacementRow {
       return { kind: 'station', code: textOf(rest) };
     case 'c':
       return { kind: 'settings' };
+    case 'f':
+      return { kind: 'fares' };
     case 'q':
       return { kind: 'counters' };
     case 'o':

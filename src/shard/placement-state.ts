@@ -17,12 +17,14 @@ import {
   type PlacedGroup,
   type PlacedNode,
 } from './descriptor.js';
+import { decodeFareRecord, encodeFareRecord, type FareRecord, NO_FARES } from './fare-record.js';
 import { operatorFromWire, operatorToWire, type PlacedOperator } from './operator.js';
 import { type OperatorCounters, OperatorRegistry } from './operator-registry.js';
 import {
   COUNTERS_ROW,
   decodeHead,
   encodeHead,
+  FARES_ROW,
   groupRow,
   HEAD_ROW,
   lineRow,
@@ -62,6 +64,7 @@ export class PlacementState {
   readonly #dirty = new Set<RowKey>();
   #head = EMPTY_HEAD;
   #settings = DEFAULT_SETTINGS;
+  #fares = NO_FARES;
   #leastRevision = 0;
 
   get head(): PlacementHead {
@@ -70,6 +73,10 @@ export class PlacementState {
 
   get settings(): PlacementSettings {
     return this.#settings;
+  }
+
+  get fares(): FareRecord {
+    return this.#fares;
   }
 
   /** False until the bootstrap command is applied. The state is empty before that. */
@@ -107,6 +114,9 @@ export class PlacementState {
         }
         case 'settings':
           state.#settings = settingsFromWire(pb.PlacementSettings.decode(value));
+          break;
+        case 'fares':
+          state.#fares = decodeFareRecord(value);
           break;
         case 'counters': {
           const { nextOperator, ended } = pb.OperatorCounters.decode(value);
@@ -179,6 +189,14 @@ export class PlacementState {
     this.#dirty.add(SETTINGS_ROW);
   }
 
+  /** Advances the revision if the record differs from the stored one. */
+  setFares(fares: FareRecord): void {
+    if (Buffer.compare(encodeFareRecord(fares), encodeFareRecord(this.#fares)) === 0) return;
+    this.#fares = fares;
+    this.#dirty.add(FARES_ROW);
+    this.touch();
+  }
+
   putNode(node: PlacedNode): void {
     this.view.putNode(node);
     this.#dirty.add(nodeRow(node.node));
@@ -248,6 +266,8 @@ export class PlacementState {
       }
       case 'settings':
         return pb.PlacementSettings.encode(settingsToRow(this.#settings)).finish();
+      case 'fares':
+        return encodeFareRecord(this.#fares);
       case 'counters':
         return pb.OperatorCounters.encode(this.operators.counters).finish();
       case 'operator': {

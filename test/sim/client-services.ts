@@ -53,6 +53,9 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   handler(KV.scan, ({ kv }, request, _, by) => kv.scan(request, by, true)),
   handler(PLACEMENT.getCluster, ({ placement }, request) => placement.getCluster(request)),
   handler(PLACEMENT.getRoutes, ({ placement }, request) => placement.getRoutes(request)),
+  handler(PLACEMENT.recordFares, ({ placement }, request, caller, by) =>
+    placement.recordFares(caller, request, by),
+  ),
   handler(PLACEMENT.registerLines, ({ placement }, request, caller, by) =>
     placement.registerLines(caller, request, by),
   ),

@@ -4,10 +4,13 @@ import {
   type BuyerOption,
   type BuyRequest,
   type CommandOptions,
+  type Offer,
   type Order,
   type RailkvClient,
   RailkvError,
 } from '../../client/index.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { checkDate, parseDurationFlag, parseTime } from '../dates.js';
@@ -20,7 +23,16 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
+import {
+  faresOfLine,
+  type NoPriceValues,
+  noPriceOf,
+  noPriceOption,
+  OR_NO_PRICE,
+} from '../orders/no-price.js';
 import { hasOrderService } from '../orders/order-service.js';
+import { errorReportOf } from '../output/errors.js';
+import { NEXT_STEPS } from '../output/next-steps.js';
 import { parsePassengers } from '../passengers.js';
 import { findOffer, orderResult, settled } from '../purchase.js';
 import { cardOption, checkCard, payOrder } from './payments/pay.js';
@@ -32,7 +44,7 @@ import { cardOption, checkCard, payOrder } from './payments/pay.js';
 const HOLD_MAX_MS = 24 * 3_600_000;
 const DEFAULT_HOLD = '10m';
 
-interface BuyValues {
+interface BuyValues extends NoPriceValues {
   readonly train: string;
   readonly date: string;
   readonly from: string;
@@ -47,7 +59,9 @@ interface BuyValues {
   readonly card?: string;
 }
 
-const UNKNOWN_NOTE = `Exit code 3 means that no response arrived: the purchase may or may not have succeeded. The error then offers two ways to resolve it:
+const NOTES = `On a line that has fares, a seat is sold only at its price. If the price is unavailable, for example because no order service is
+running, the command is refused unless you pass --no-price.
+Exit code 3 means that no response arrived: the purchase may or may not have succeeded. The error then offers two ways to resolve it:
   railkv order REFERENCE --settle         reports the final outcome
   the same command with --request-id ID   retries it, and buys at most once`;
 
@@ -69,7 +83,7 @@ export function addBuy(parent: Command, cli: Cli): void {
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --request-id my-app-4711 -o json',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --as kiosk-7 --buyer alice',
         ],
-        UNKNOWN_NOTE,
+        NOTES,
       ),
     )
     .action((values: BuyValues) => {
@@ -93,7 +107,7 @@ export function addHold(parent: Command, cli: Cli): void {
         [
           'railkv hold --train G1 --date +14d --from 北京南 --to 上海虹桥 --class second --passenger P1001 --for 5m',
         ],
-        UNKNOWN_NOTE,
+        NOTES,
       ),
     )
     .action((values: BuyValues & { readonly for: string }) => purchase(cli, command, values, values.for));
@@ -113,7 +127,7 @@ function purchaseOptions(command: Command): Command {
     )
     .option('--departs <time>', 'departure time, such as 08:15, if several trains have this number')
     .option('--line <line>', 'the line, if several lines have a train with this number');
-  return clusterOptions(timezoneOption(requestIdOption(buyerOption(command))));
+  return clusterOptions(timezoneOption(requestIdOption(buyerOption(noPriceOption(command)))));
 }
 
 const collect = (value: string, before: readonly string[] = []): string[] => [...before, value];
@@ -122,6 +136,9 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
   return cli.run(command, 'changes', async (invocation) => {
     const passengers = parsePassengers(values.passenger);
     checkCard(values.card);
+    const { noPrice = false } = noPriceOf(values);
+    if (noPrice && values.card !== undefined)
+      throw new UsageError('--card pays a price, and --no-price charges none', 'leave one of them out');
     checkDate(values.date);
     const departs = values.departs === undefined ? undefined : parseTime(values.departs);
     const holdMs = hold === undefined ? undefined : parseDurationFlag(hold);
@@ -139,39 +156,51 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
       ...invocation.call,
       ...requestIdOf(values),
       ...buyerOf(values),
+      ...noPriceOf(values),
     };
     const isSpanGiven = command.getOptionValueSource('for') === 'cli' || typeof values.hold === 'string';
     const askedMs = isSpanGiven ? holdMs : undefined;
-    const placed = await placeOrder(client, request, askedMs, invocation);
+    const placed = noPrice ? undefined : await placeOrder(client, request, askedMs, invocation);
     if (placed !== undefined) {
       const { createdMs, holdUntilMs = createdMs } = placed;
       if (askedMs !== undefined && placed.state === 'held' && holdUntilMs - createdMs < askedMs)
         invocation.note("the hold was shortened to the railway's payment deadline\n");
       if (hold !== undefined) return orderResult(placed, offer.timezone, invocation, values.buyer);
       invocation.note(`ordered ${placed.reference}\n`);
-      return await payOrder(client, placed.reference, values, invocation);
+      return await payOrder(client, placed.reference, values, invocation).catch((error: unknown) => {
+        throw namingOrder(error, placed.reference);
+      });
     }
     const order = await settled(
       holdMs === undefined ? client.tickets.buy(request) : client.tickets.hold({ ...request, holdMs }),
       values.buyer,
     );
-    return orderResult(order, offer.timezone, invocation, values.buyer);
+    return orderResult(order, offer.timezone, invocation, values.buyer, noPrice);
   });
 }
 
 /**
  * Places the order through the order service.
  * @param holdMs How long to hold the seats. If undefined, they are held until the railway's payment deadline.
- * @returns Undefined if the ticket needs no payment: there is no order service, or the ticket has no fare and the sales mode is
- *   not `paid`.
+ * @returns Undefined if the ticket needs no payment, because its line has no fares.
+ * @throws CommandFailed SERVICES_AWAY or NO_FARE if the line has fares, but the ticket's price is unavailable.
  */
 async function placeOrder(
   client: RailkvClient,
-  { requestId, ...request }: BuyRequest & CommandOptions & BuyerOption,
+  { requestId, ...request }: BuyRequest & CommandOptions & BuyerOption & { readonly offer: Offer },
   holdMs: number | undefined,
   { call }: Invocation,
 ): Promise<Order | undefined> {
-  if (!(await hasOrderService(client, call))) return undefined;
+  const { line } = request.offer.run;
+  if (!(await hasOrderService(client, call))) {
+    const fares = await faresOfLine(client, line, call);
+    if (fares === undefined) return undefined;
+    throw new CommandFailed(
+      'SERVICES_AWAY',
+      `${fares === 'recorded' ? `line ${line} has fares` : `the configured fares may cover line ${line}`}, and no order service is running to set the price: this command sold nothing`,
+      { next: `find out why, then try again: railkv status; ${OR_NO_PRICE}`, metadata: { line } },
+    );
+  }
   const asked = {
     // Always mark the request as a retry, because an earlier command may have sent the same id and received no response.
     ...(requestId !== undefined && { key: requestId, retry: true }),
@@ -181,7 +210,44 @@ async function placeOrder(
     return (await settled(client.orders.place({ ...request, ...asked }), request.buyer)).order;
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'NO_FARE') throw error;
-    if ((await client.cluster.describe(call)).sales === 'paid') throw error;
-    return undefined;
+    // The service knows whether its fares cover a new line before the record does. An older service does not report it.
+    const { lineHasFares } = error.metadata;
+    const fares = await faresOfLine(client, line, call);
+    const hasFares =
+      lineHasFares === 'true' || fares === 'recorded' || (fares === 'assumed' && lineHasFares !== 'false');
+    if (!hasFares && (await client.cluster.describe(call)).sales !== 'paid') return undefined;
+    throw new CommandFailed('NO_FARE', error.message, {
+      next: `${NEXT_STEPS.NO_FARE}; ${OR_NO_PRICE}`,
+      metadata: error.metadata,
+      cause: error,
+    });
   }
 }
+
+/**
+ * Adds the order's reference to a failure of its payment. The order still holds its seats, so repeating the purchase would be
+ * refused, and the buyer has to pay for this order instead.
+ */
+function namingOrder(error: unknown, reference: string): unknown {
+  if (!(error instanceof RailkvError || error instanceof CommandFailed)) return error;
+  const { reason, message, next, exitCode, metadata } = errorReportOf(error, true);
+  const order = shellWord(reference);
+  const isExplained = error instanceof CommandFailed && next?.includes(order) === true;
+  const advice = ENDED.has(reason)
+    ? `check the order: railkv order ${order}`
+    : `do not buy again, because the order holds the seats; pay for it: railkv pay ${order}; or release them: railkv cancel ${order}`;
+  return new CommandFailed(reason, message, {
+    exitCode,
+    next: isExplained ? next : advice,
+    metadata: { ...metadata, reference },
+    cause: error,
+  });
+}
+
+/** The reasons with which a payment is refused because its order cannot be paid any more. */
+const ENDED: ReadonlySet<string> = new Set([
+  'HOLD_EXPIRED',
+  'ALREADY_CANCELLED',
+  'ALREADY_REFUNDED',
+  'DEPARTED',
+]);

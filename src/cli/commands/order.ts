@@ -3,7 +3,9 @@ import type { Command } from 'commander';
 import {
   type BuyerOption,
   type CommandOptions,
+  type NoPriceOption,
   type Order,
+  parseOrderReference,
   type RailkvClient,
   RailkvError,
   type ReadCallOptions,
@@ -23,6 +25,13 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
+import {
+  faresOfLine,
+  type NoPriceValues,
+  noPriceOf,
+  noPriceOption,
+  OR_NO_PRICE,
+} from '../orders/no-price.js';
 import { hasOrderService } from '../orders/order-service.js';
 import { orderJson } from '../output/order.js';
 import { renderHistory } from '../output/order-history.js';
@@ -155,7 +164,9 @@ function showOrder(order: Order, invocation: Invocation, buyer: string | undefin
   return orderResult(order, invocation.timezone, invocation, buyer);
 }
 
-interface StepValues {
+type StepOptions = CommandOptions & BuyerOption & NoPriceOption;
+
+interface StepValues extends NoPriceValues {
   readonly requestId?: string;
   readonly buyer?: string;
 }
@@ -166,14 +177,14 @@ function addStep(
   cli: Cli,
   name: string,
   description: string,
-  step: (client: RailkvClient, reference: string, options: CommandOptions & BuyerOption) => Promise<Order>,
-): void {
+  step: (client: RailkvClient, reference: string, options: StepOptions) => Promise<Order>,
+): Command {
   const command = parent
     .command(name)
     .helpGroup('Tickets:')
     .description(description)
     .argument('<reference>', REFERENCE);
-  clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
+  return clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
     .addHelpText('after', examples([`railkv ${name} jinghu/G1/2026-12-01/4711`]))
     .action((reference: string, values: StepValues) =>
       cli.run(command, 'changes', async (invocation) => {
@@ -182,14 +193,18 @@ function addStep(
         const call = { ...invocation.call, ...buyerOf(values) };
         try {
           const order = await settled(
-            step(client, reference, { ...call, ...requestIdOf(values) }),
+            step(client, reference, { ...call, ...requestIdOf(values), ...noPriceOf(values) }),
             values.buyer,
           );
           return showOrder(order, invocation, values.buyer);
         } catch (error) {
           // An order that has a price is confirmed by paying for it.
-          if (error instanceof RailkvError && error.reason === 'PAYMENT_REQUIRED')
-            return await payOrder(client, reference, values, invocation);
+          if (error instanceof RailkvError && error.reason === 'PAYMENT_REQUIRED') {
+            if (values.price !== false) return await payOrder(client, reference, values, invocation);
+            throw new CommandFailed(error.reason, 'the order has a price, which --no-price cannot remove', {
+              next: `pay for it: railkv pay ${shellWord(reference)}; or cancel it, and buy again with --no-price`,
+            });
+          }
           return await explainMissingPassenger(error, () => client.tickets.order(reference, call));
         }
       }),
@@ -197,13 +212,25 @@ function addStep(
 }
 
 export function addConfirm(parent: Command, cli: Cli): void {
-  addStep(
-    parent,
-    cli,
-    'confirm',
-    'Confirm a hold, which completes the purchase.',
-    (client, reference, options) => client.tickets.confirm(reference, options),
-  );
+  noPriceOption(addStep(parent, cli, 'confirm', 'Confirm a hold, which completes the purchase.', confirm));
+}
+
+/** @throws CommandFailed NO_FARE if the hold has no price although its line has fares, unless `noPrice` is set. */
+async function confirm(client: RailkvClient, reference: string, options: StepOptions): Promise<Order> {
+  const line = parseOrderReference(reference)?.line ?? '';
+  if (options.noPrice !== true && (await faresOfLine(client, line, options)) !== undefined) {
+    const { state, money } = await client.tickets.order(reference, { ...options, read: 'linearizable' });
+    if (state === 'held' && money === undefined)
+      throw new CommandFailed(
+        'NO_FARE',
+        `line ${line} has fares, but this hold has no price: it was not confirmed`,
+        {
+          next: `release the seats, then buy them at their price: railkv cancel ${shellWord(reference)}; ${OR_NO_PRICE}`,
+          metadata: { line },
+        },
+      );
+  }
+  return await client.tickets.confirm(reference, options);
 }
 
 export function addCancel(parent: Command, cli: Cli): void {

@@ -36,7 +36,7 @@ describe('railkv sales', () => {
   it('sets the mode once, and suggests starting an order service', async () => {
     const { set, ...cluster } = apis();
     const ran = await runWith(['sales', 'paid', '-o', 'json'], cluster);
-    expect(JSON.parse(ran.stdout)).toEqual({ sales: 'paid', changed: true, services: [] });
+    expect(JSON.parse(ran.stdout)).toEqual({ sales: 'paid', changed: true, services: [], linesWithFares: [] });
     expect(set).toEqual([{ sales: 3 }]);
     const again = await runWith(['sales', 'open'], cluster);
     expect(again.stdout).toContain('nothing to do');

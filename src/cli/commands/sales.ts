@@ -9,9 +9,12 @@ import {
   salesModeOf,
   salesToWire,
 } from '../../proto/placement-names.js';
+import { CommandFailed } from '../../text/command-failed.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
+
+const LINES_SHOWN = 10;
 
 const MEANING: Readonly<Record<SalesMode, string>> = {
   open: 'tickets are sold without payment, and buyers are not notified',
@@ -24,28 +27,50 @@ export function addSales(parent: Command, cli: Cli): void {
     .command('sales')
     .helpGroup('Cluster:')
     .description('Show or set the sales mode: whether orders need payment, and whether buyers are notified.')
-    .addArgument(new Argument('[mode]', 'the new sales mode').choices(SALES_MODE_INPUTS));
+    .addArgument(new Argument('[mode]', 'the new sales mode').choices(SALES_MODE_INPUTS))
+    .option(
+      '--forget-fares <line>',
+      'record that a line no longer has fares, so that its seats are sold without a price',
+    );
   clusterOptions(command)
     .addHelpText(
       'after',
       examples(
-        ['railkv sales', 'railkv sales notify', 'railkv sales paid'],
+        ['railkv sales', 'railkv sales notify', 'railkv sales paid', 'railkv sales --forget-fares huning'],
         `${SALES_MODES.map((mode) => `${salesModeName(mode).padEnd(6)}  ${MEANING[mode]}`).join('\n')}
 
 "told" is an alias of "notify", and is the name of that mode in JSON output. The modes notify and paid need running services (see
-railkv services --help). Existing orders are not changed. In every mode, callers whose certificate or token has the role seller,
-service or operator may sell without a price.`,
+railkv services --help). Existing orders are not changed. In every mode, railkv buy sells without a price on a line that has
+fares only with --no-price, which needs the role seller, service or operator. An order service records the lines that its fares
+cover. Before you use --forget-fares, remove the line's fares from the files, because the service would record them again.`,
       ),
     )
-    .action((mode: (typeof SALES_MODE_INPUTS)[number] | undefined) =>
-      cli.run(command, mode === undefined ? 'reads' : 'changes', (invocation) =>
-        run(invocation, mode && salesModeOf(mode)),
-      ),
+    .action(
+      (
+        mode: (typeof SALES_MODE_INPUTS)[number] | undefined,
+        { forgetFares }: { readonly forgetFares?: string },
+      ) =>
+        cli.run(command, (mode ?? forgetFares) === undefined ? 'reads' : 'changes', (invocation) =>
+          run(invocation, mode && salesModeOf(mode), forgetFares),
+        ),
     );
 }
 
-async function run(invocation: Invocation, wanted: SalesMode | undefined): Promise<Result> {
+async function run(
+  invocation: Invocation,
+  wanted: SalesMode | undefined,
+  forget: string | undefined,
+): Promise<Result> {
   const client = await invocation.client();
+  const lines = await client.tickets.lines(invocation.call);
+  if (forget !== undefined) {
+    if (!lines.some(({ line }) => line === forget))
+      throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${forget}: nothing was changed`);
+    await client.tickets.recordFares({ forget: [forget] }, invocation.call);
+  }
+  const withFares = lines.flatMap(({ line, fares }) =>
+    fares === undefined || line === forget ? [] : [line],
+  );
   const { sales: before, services, clusterId } = await client.cluster.describe(invocation.call);
   const changed = wanted !== undefined && wanted !== before;
   if (changed) await client.operations.setSettings({ sales: salesToWire(wanted) }, invocation.call);
@@ -56,12 +81,17 @@ async function run(invocation: Invocation, wanted: SalesMode | undefined): Promi
       ? ''
       : 'nothing to do: ';
   const where = services.length === 0 ? '' : `order services: ${services.join(', ')}\n`;
+  const more = withFares.length > LINES_SHOWN ? ` and ${withFares.length - LINES_SHOWN} more` : '';
+  const priced =
+    withFares.length === 0 ? '' : `lines with fares: ${withFares.slice(0, LINES_SHOWN).join(', ')}${more}\n`;
+  const forgotten =
+    forget === undefined ? '' : `${invocation.colours.green('done')} line ${forget} has no fares\n`;
   return {
-    human: `${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${where}`,
+    human: `${forgotten}${done}the sales mode is ${invocation.colours.bold(salesModeName(sales))}: ${MEANING[sales]}\n${where}${priced}`,
     ...(sales === 'paid' &&
       services.length === 0 && {
         next: `buyers need an order service, and none is running. To start one with a test bank: ${tryServices(clusterId)}`,
       }),
-    json: { sales, changed, services: [...services] },
+    json: { sales, changed, services: [...services], linesWithFares: withFares },
   };
 }

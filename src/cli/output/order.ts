@@ -133,12 +133,14 @@ function stateText(state: Order['state'], colours: Colours): string {
 /**
  * Suggests the commands that apply in the order's state, or returns undefined if none does.
  * @param buyer The value of --buyer, which the suggested commands must repeat.
+ * @param noPrice True if the suggested confirmation needs --no-price.
  */
 export function nextOfOrder(
   order: Order,
   standard: string,
   nowMs: number,
   buyer: string | undefined,
+  noPrice = false,
 ): string | undefined {
   const timezone = order.from.timezone ?? standard;
   const which = `${shellWord(order.reference)}${buyer === undefined ? '' : ` --buyer ${shellWord(buyer)}`}`;
@@ -151,7 +153,8 @@ export function nextOfOrder(
         order.holdUntilMs === undefined
           ? ''
           : `until ${timeIn(timezone, order.holdUntilMs)} (${formatElapsed(Math.max(0, order.holdUntilMs - nowMs))} left)\n`;
-      return `${until}railkv ${order.money === undefined ? 'confirm' : 'pay'} ${which}\nrailkv cancel ${which}`;
+      const confirm = noPrice ? 'confirm --no-price' : 'confirm';
+      return `${until}railkv ${order.money === undefined ? confirm : 'pay'} ${which}\nrailkv cancel ${which}`;
     }
     case 'expired':
     case 'cancelled':

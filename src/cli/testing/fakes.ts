@@ -53,6 +53,7 @@ export class FakeTerminal implements Terminal {
 }
 
 export interface FakeApis {
+  /** If `lines` is omitted, the fake client reports no lines, and therefore none with fares. */
   readonly tickets?: Partial<TicketsApi>;
   readonly kv?: Partial<KvApi>;
   readonly cluster?: Partial<ClusterApi>;
@@ -79,7 +80,7 @@ function strict<T extends object>(api: Partial<T>, name: string): T {
 
 export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
   return {
-    tickets: strict<TicketsApi>(apis.tickets ?? {}, 'tickets'),
+    tickets: strict<TicketsApi>({ lines: () => Promise.resolve([]), ...apis.tickets }, 'tickets'),
     kv: strict<KvApi>(apis.kv ?? {}, 'kv'),
     cluster: strict<ClusterApi>(apis.cluster ?? {}, 'cluster'),
     operations: strict<OperationsApi>(apis.operations ?? {}, 'operations'),

@@ -3,7 +3,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { reportOf } from '../../proto/order-reports.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
-import type { BuyerOption, CommandOptions, HoldOptions } from '../call-options.js';
+import type { BuyerOption, CommandOptions, HoldOptions, NoPriceOption } from '../call-options.js';
 import type { ClientEnv } from '../options.js';
 import { makeOrderId, makeTimedId } from './request-id.js';
 import type { Subject } from './unknown-outcome.js';
@@ -17,7 +17,8 @@ const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 
 export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs' | '$unknowns'>;
 
-type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'>;
+type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'> &
+  NoPriceOption;
 
 /** The fields that GetOutcome needs to identify a command. */
 export interface CommandIdentity {
@@ -47,6 +48,8 @@ export class Command implements CommandIdentity {
      * earlier attempt cannot succeed afterwards.
      */
     readonly needsRecord: boolean,
+    /** True if the command deliberately sells without a price. */
+    readonly noPrice: boolean,
   ) {}
 
   /**
@@ -57,7 +60,7 @@ export class Command implements CommandIdentity {
     env: ClientEnv,
     subject: Subject,
     body: CommandBody,
-    { requestId: given, buyer = '', soleAttempt = false }: Identity,
+    { requestId: given, buyer = '', soleAttempt = false, noPrice = false }: Identity,
     timeoutMs: number,
     notAfterMsMin = 0,
   ): Command {
@@ -70,7 +73,16 @@ export class Command implements CommandIdentity {
     const requestId = reportOf(body) ? '' : (given ?? generateId());
     const bytes = pb.Command.encode({ requestId, notAfterMs, ...body }).finish();
     const repeated = given !== undefined;
-    return new Command(subject, requestId, notAfterMs, buyer, bytes, repeated, repeated && !soleAttempt);
+    return new Command(
+      subject,
+      requestId,
+      notAfterMs,
+      buyer,
+      bytes,
+      repeated,
+      repeated && !soleAttempt,
+      noPrice,
+    );
   }
 
   /**
@@ -84,7 +96,8 @@ export class Command implements CommandIdentity {
   /** Returns the same command with a new request id and a later expiry. */
   renewed(env: ClientEnv, timeoutMs: number, notAfterMsMin: number): Command {
     const { requestId: _id, notAfterMs: _time, ...body } = pb.Command.decode(this.bytes);
-    return Command.of(env, this.subject, body, { buyer: this.buyer }, timeoutMs, notAfterMsMin);
+    const { subject, buyer, noPrice } = this;
+    return Command.of(env, subject, body, { buyer, noPrice }, timeoutMs, notAfterMsMin);
   }
 }
 

@@ -2,6 +2,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
+import { spoiledPassenger } from '../../proto/passenger-id.js';
 import { matchingTrains } from '../../proto/train-names.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -41,6 +42,10 @@ export class OrderCommands {
     holdMs: number,
     price: Pick<pb.Purchase.$Properties, 'fares' | 'currency'> = {},
   ): Promise<Order> {
+    const passengers = request.passengers.map(passengerOf);
+    // A request id may belong to a stored order, whose ids stay valid. Only the leader can tell.
+    const spoiled = request.requestId === undefined ? spoiledPassenger(passengers) : undefined;
+    if (spoiled !== undefined) throw spoiled;
     const deadline = this.context.commandDeadline(request);
     const trip = 'offer' in request ? request.offer : await this.#find(request, deadline.remainingMs);
     const { line, train, date } = trip.run;
@@ -51,7 +56,7 @@ export class OrderCommands {
       fromStation: trip.from.station,
       toStation: trip.to.station,
       class: request.class,
-      passengers: request.passengers.map(passengerOf),
+      passengers,
       holdMs,
       ...price,
     };

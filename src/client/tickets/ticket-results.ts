@@ -207,7 +207,9 @@ export function runSummaryFrom(run: pb.RunSummary.$Properties): RunSummary {
 }
 
 export function lineFrom(line: pb.Line.$Properties): Line {
-  return { line: line.line ?? '', name: line.name ?? '', group: line.group ?? 0 };
+  const found = { line: line.line ?? '', name: line.name ?? '', group: line.group ?? 0 };
+  if (!line.fares) return found;
+  return { ...found, fares: line.fares === pb.LineFares.LINE_FARES_RECORDED ? 'recorded' : 'assumed' };
 }
 
 export function stationLinesFrom(found: pb.StationLines.$Properties): StationLines {

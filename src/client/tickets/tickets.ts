@@ -8,6 +8,7 @@ import type {
   BuyerOption,
   CallOptions,
   CommandOptions,
+  NoPriceOption,
   ReadCallOptions,
   SettleOptions,
 } from '../call-options.js';
@@ -18,6 +19,7 @@ import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
 import type {
   BuyRequest,
+  FareRecordChange,
   HoldRequest,
   Line,
   LineRegistration,
@@ -56,17 +58,28 @@ export class Tickets implements TicketsApi {
     return this.searcher.run(request);
   }
 
-  buy(request: BuyRequest & OrderOptions): Promise<Order> {
-    return this.orders.purchase(request, 0);
+  buy(request: BuyRequest & OrderOptions & NoPriceOption): Promise<Order> {
+    return this.#sell(request, () => this.orders.purchase(request, 0));
   }
 
-  async hold(request: HoldRequest & OrderOptions): Promise<Order> {
+  async hold(request: HoldRequest & OrderOptions & NoPriceOption): Promise<Order> {
     if (!(request.holdMs >= 1)) throw new RailkvError('INVALID_REQUEST', 'holdMs must be at least 1');
-    return this.orders.purchase(request, request.holdMs);
+    return this.#sell(request, () => this.orders.purchase(request, request.holdMs));
   }
 
-  confirm(reference: string, options: OrderOptions = {}): Promise<Order> {
-    return this.orders.change(reference, (order) => ({ confirm: { order } }), options);
+  confirm(reference: string, options: OrderOptions & NoPriceOption = {}): Promise<Order> {
+    return this.#sell(options, () =>
+      this.orders.change(reference, (order) => ({ confirm: { order } }), options),
+    );
+  }
+
+  /** An older node would ignore `noPrice`, and sell without checking the role or writing the audit record. */
+  #sell(options: CallOptions & NoPriceOption, send: () => Promise<Order>): Promise<Order> {
+    if (options.noPrice !== true) return send();
+    const what = 'a sale without a price needs an audit record';
+    return this.placement
+      .requireLevel(LEVEL_OF.fareRecord, what, this.context.readDeadline(options))
+      .then(send);
   }
 
   cancel(reference: string, options: OrderOptions = {}): Promise<Order> {
@@ -176,6 +189,18 @@ export class Tickets implements TicketsApi {
       created += response.created;
     }
     return { lines: lines.flatMap(({ line }) => registered.get(line) ?? []), created };
+  }
+
+  async recordFares({ report, forget = [] }: FareRecordChange, options: CallOptions = {}): Promise<void> {
+    const deadline = this.context.commandDeadline(options);
+    await this.placement.requireLevel(LEVEL_OF.fareRecord, 'the call records fares', deadline);
+    const request = {
+      forget: [...forget],
+      ...(report && {
+        report: { ...report, withFares: [...report.withFares], withoutFares: [...report.withoutFares] },
+      }),
+    };
+    await this.placement.write(PLACEMENT.recordFares, request, deadline);
   }
 
   async publish(plan: RunPlan, options: CommandOptions = {}): Promise<void> {

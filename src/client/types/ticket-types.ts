@@ -388,6 +388,26 @@ export interface Line {
   readonly name: string;
   /** The id of the Raft group that stores the line's runs. */
   readonly group: number;
+  /**
+   * Absent if the line has no fares. `recorded`: an order service has found fares for it. `assumed`: fares are configured, and no
+   * order service has checked whether they cover this line, for example because a fare file is invalid.
+   */
+  readonly fares?: 'recorded' | 'assumed';
+}
+
+/** A change to the cluster's record of which lines have fares. Lines that are not registered are ignored. */
+export interface FareRecordChange {
+  /** The lines that a set of fares covers. It replaces the previous report, except that recorded lines stay recorded. */
+  readonly report?: {
+    /** The ids of the lines that have fares. */
+    readonly withFares: readonly string[];
+    /** The ids of the lines that have none. */
+    readonly withoutFares: readonly string[];
+    /** Whether every other line, including one that is registered later, is assumed to have fares. */
+    readonly othersAssumed: boolean;
+  };
+  /** The ids of lines that no longer have fares. */
+  readonly forget?: readonly string[];
 }
 
 /** The result of `tickets.registerLines`. */

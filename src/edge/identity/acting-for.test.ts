@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { ROLES } from '../../proto/principal.js';
 import { actingFor } from './acting-for.js';
-import { auditedCommand } from './audit.js';
+import { auditedCommand, isOrderLine } from './audit.js';
 import { authoriseCommand, COMMAND_KINDS } from './permissions.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
@@ -52,6 +52,14 @@ describe('the audit record of a sale on behalf of a buyer', () => {
   const seller = { id: 'kiosk-7', role: 'seller' } as const;
   const encode = (command: pb.Command.$Properties): Uint8Array =>
     pb.Command.encode({ requestId: 'r-1', ...command }).finish();
+
+  it('is written for every sale without a price, and is kept with the administrative records', () => {
+    for (const buyer of ['', 'alice']) {
+      const act = auditedCommand(seller, '', encode({ purchase: { run: RUN } }), buyer, true);
+      expect(act).toMatchObject({ caller: 'kiosk-7', act: 'purchase', requestId: 'r-1', noPrice: true });
+      expect(act && isOrderLine({ ...act, result: 'DONE' })).toBe(false);
+    }
+  });
 
   it('names the seller, the buyer and the subject', () => {
     const bought = encode({ purchase: { run: RUN } });

@@ -22,6 +22,8 @@ export interface AuditLine {
   readonly on: string;
   /** The request id, if the action is a command. */
   readonly requestId?: string;
+  /** Set if the caller deliberately sold without a price. */
+  readonly noPrice?: true;
   /** DONE, or the reason of the rejection or failure. For UNKNOWN, the group's Raft log shows whether the command was applied. */
   readonly result: string;
   /** How many rejections of this caller were omitted from the log, by rate limiting, since its previous rejection record. */
@@ -50,6 +52,7 @@ const KINDS: ReadonlyMap<number, CommandKind> = new Map(
 /**
  * Builds the audit record of an encoded command.
  * @param buyer The buyer on whose behalf the command is sent, or empty if the caller acts for itself.
+ * @param noPrice True if the caller declared that the command sells without a price.
  * @returns undefined, without decoding, for routine commands that callers send for themselves, such as purchases.
  */
 export function auditedCommand(
@@ -57,12 +60,13 @@ export function auditedCommand(
   from: string,
   command: Uint8Array,
   buyer: string,
+  noPrice = false,
 ): AuditedAct | undefined {
   const forOther = buyer !== '' && buyer !== caller.id;
-  const act = (forOther ? KINDS : AUDITED).get(bodyField(command));
+  const act = (forOther || noPrice ? KINDS : AUDITED).get(bodyField(command));
   if (act === undefined) return undefined;
   const named = forOther ? { buyer: buyer.slice(0, BUYER_LENGTH_MAX) } : {};
-  const who = { caller: caller.id, role: caller.role, from, act, ...named };
+  const who = { caller: caller.id, role: caller.role, from, act, ...named, ...(noPrice && { noPrice }) };
   try {
     const decoded = pb.Command.decode(command);
     const on = cut(subjectOf(decoded), ON_LENGTH_MAX);
@@ -88,8 +92,12 @@ const ORDER_ACTS: ReadonlySet<string> = new Set(
   COMMAND_KINDS.filter((kind) => COMMAND_ROLES[kind].forOthers),
 );
 
-/** Whether an audit record is for an order command that was sent on a buyer's behalf, rather than for an administrative action. */
-export const isOrderLine = ({ act, buyer }: AuditLine): boolean => buyer !== undefined && ORDER_ACTS.has(act);
+/**
+ * Whether an audit record is for a routine order command that was sent on a buyer's behalf, rather than for an administrative action.
+ * A sale without a price counts as administrative, so that routine sales cannot push its record out of the log.
+ */
+export const isOrderLine = ({ act, buyer, noPrice }: AuditLine): boolean =>
+  buyer !== undefined && noPrice === undefined && ORDER_ACTS.has(act);
 
 /** Builds the audit record of a call to an audited method, from its decoded request. */
 export function auditedCall(caller: Caller, from: string, path: string, request: unknown): AuditedAct {

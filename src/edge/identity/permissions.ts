@@ -40,6 +40,8 @@ const ALL_ROLES: readonly CallerRole[] = ROLES;
 const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
 /** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
+/** The roles that may sell a ticket without a price where tickets have one. */
+const STAFF: readonly CallerRole[] = ['seller', 'operator', 'service'];
 const PUBLISHERS: readonly CallerRole[] = ['railway', 'operator'];
 /**
  * Plain keys (the general key-value API) have no owner. They hold the data of an application's own servers, so buyers have no
@@ -71,6 +73,7 @@ const RPC_ROLES = {
   placement: {
     getCluster: { roles: ALL_ROLES },
     getRoutes: { roles: ALL_ROLES },
+    recordFares: { roles: SERVICES, audited: true },
     registerLines: { roles: PUBLISHERS, audited: true },
     findStations: { roles: ALL_ROLES },
     listLines: { roles: ALL_ROLES },
@@ -270,6 +273,11 @@ export function authoriseCommand(role: CallerRole, command: pb.Command.$Properti
       'INVALID_REQUEST',
       `the command has ${bodies} bodies: send each as a separate command`,
     );
+}
+
+/** @throws RailkvError PERMISSION_DENIED */
+export function authoriseNoPrice(role: CallerRole): void {
+  if (!STAFF.includes(role)) throw denied(role, STAFF, 'sell without a price');
 }
 
 function denied(role: CallerRole, roles: readonly CallerRole[], what: string): RailkvError {

@@ -5309,6 +5309,9 @@ export namespace railkv {
             /** Line group. */
             group: number;
 
+            /** Line fares. */
+            fares: railkv.v1.LineFares;
+
             /**
              * Creates a new Line instance using the specified properties.
              * @param [properties] Properties to set
@@ -5350,12 +5353,241 @@ export namespace railkv {
                 /** Line group */
                 group?: (number|null);
 
+                /** Line fares */
+                fares?: (railkv.v1.LineFares|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Line. */
             type $Shape = railkv.v1.Line.$Properties;
+        }
+
+        /** LineFares enum. */
+        enum LineFares {
+
+            /** LINE_FARES_NONE value */
+            LINE_FARES_NONE = 0,
+
+            /** LINE_FARES_RECORDED value */
+            LINE_FARES_RECORDED = 1,
+
+            /** LINE_FARES_ASSUMED value */
+            LINE_FARES_ASSUMED = 2
+        }
+
+        /**
+         * Properties of a FareReport.
+         * @deprecated Use railkv.v1.FareReport.$Properties instead.
+         */
+        interface IFareReport extends railkv.v1.FareReport.$Properties {
+        }
+
+        /** Represents a FareReport. */
+        class FareReport {
+
+            /**
+             * Constructs a new FareReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.FareReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FareReport withFares. */
+            withFares: string[];
+
+            /** FareReport withoutFares. */
+            withoutFares: string[];
+
+            /** FareReport othersAssumed. */
+            othersAssumed: boolean;
+
+            /**
+             * Creates a new FareReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FareReport instance
+             */
+            static create(properties: railkv.v1.FareReport.$Shape): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
+            static create(properties?: railkv.v1.FareReport.$Properties): railkv.v1.FareReport;
+
+            /**
+             * Encodes the specified FareReport message. Does not implicitly {@link railkv.v1.FareReport.verify|verify} messages.
+             * @param message FareReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.FareReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FareReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.FareReport & railkv.v1.FareReport.$Shape} FareReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
+        }
+
+        namespace FareReport {
+
+            /** Properties of a FareReport. */
+            interface $Properties {
+
+                /** FareReport withFares */
+                withFares?: (string[]|null);
+
+                /** FareReport withoutFares */
+                withoutFares?: (string[]|null);
+
+                /** FareReport othersAssumed */
+                othersAssumed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FareReport. */
+            type $Shape = railkv.v1.FareReport.$Properties;
+        }
+
+        /**
+         * Properties of a RecordFaresRequest.
+         * @deprecated Use railkv.v1.RecordFaresRequest.$Properties instead.
+         */
+        interface IRecordFaresRequest extends railkv.v1.RecordFaresRequest.$Properties {
+        }
+
+        /** Represents a RecordFaresRequest. */
+        class RecordFaresRequest {
+
+            /**
+             * Constructs a new RecordFaresRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecordFaresRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecordFaresRequest report. */
+            report?: (railkv.v1.FareReport.$Properties|null);
+
+            /** RecordFaresRequest forget. */
+            forget: string[];
+
+            /**
+             * Creates a new RecordFaresRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecordFaresRequest instance
+             */
+            static create(properties: railkv.v1.RecordFaresRequest.$Shape): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
+            static create(properties?: railkv.v1.RecordFaresRequest.$Properties): railkv.v1.RecordFaresRequest;
+
+            /**
+             * Encodes the specified RecordFaresRequest message. Does not implicitly {@link railkv.v1.RecordFaresRequest.verify|verify} messages.
+             * @param message RecordFaresRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecordFaresRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordFaresRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape} RecordFaresRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
+        }
+
+        namespace RecordFaresRequest {
+
+            /** Properties of a RecordFaresRequest. */
+            interface $Properties {
+
+                /** RecordFaresRequest report */
+                report?: (railkv.v1.FareReport.$Properties|null);
+
+                /** RecordFaresRequest forget */
+                forget?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordFaresRequest. */
+            type $Shape = railkv.v1.RecordFaresRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RecordFaresResponse.
+         * @deprecated Use railkv.v1.RecordFaresResponse.$Properties instead.
+         */
+        interface IRecordFaresResponse extends railkv.v1.RecordFaresResponse.$Properties {
+        }
+
+        /** Represents a RecordFaresResponse. */
+        class RecordFaresResponse {
+
+            /**
+             * Constructs a new RecordFaresResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RecordFaresResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RecordFaresResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new RecordFaresResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RecordFaresResponse instance
+             */
+            static create(properties: railkv.v1.RecordFaresResponse.$Shape): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
+            static create(properties?: railkv.v1.RecordFaresResponse.$Properties): railkv.v1.RecordFaresResponse;
+
+            /**
+             * Encodes the specified RecordFaresResponse message. Does not implicitly {@link railkv.v1.RecordFaresResponse.verify|verify} messages.
+             * @param message RecordFaresResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RecordFaresResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordFaresResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape} RecordFaresResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
+        }
+
+        namespace RecordFaresResponse {
+
+            /** Properties of a RecordFaresResponse. */
+            interface $Properties {
+
+                /** RecordFaresResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RecordFaresResponse. */
+            type $Shape = railkv.v1.RecordFaresResponse.$Properties;
         }
 
         /**
@@ -6349,8 +6581,11 @@ export namespace railkv {
             /** PlacementCommand noteRecoveries. */
             noteRecoveries?: (railkv.v1.NoteRecoveries.$Properties|null);
 
+            /** PlacementCommand recordFares. */
+            recordFares?: (railkv.v1.RecordFaresRequest.$Properties|null);
+
             /** PlacementCommand body. */
-            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries");
+            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares");
 
             /**
              * Creates a new PlacementCommand instance using the specified properties.
@@ -6426,8 +6661,11 @@ export namespace railkv {
                 /** PlacementCommand noteRecoveries */
                 noteRecoveries?: (railkv.v1.NoteRecoveries.$Properties|null);
 
+                /** PlacementCommand recordFares */
+                recordFares?: (railkv.v1.RecordFaresRequest.$Properties|null);
+
                 /** PlacementCommand body */
-                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries");
+                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6449,9 +6687,10 @@ export namespace railkv {
               endOperators?: railkv.v1.EndOperators.$Shape|null;
               raiseLevel?: railkv.v1.RaiseLevel.$Shape|null;
               noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
+              recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape })
+              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape })
             );
         }
 
@@ -12877,6 +13116,9 @@ export namespace railkv {
             /** Routed buyer. */
             buyer: string;
 
+            /** Routed noPrice. */
+            noPrice: boolean;
+
             /**
              * Creates a new Routed instance using the specified properties.
              * @param [properties] Properties to set
@@ -12920,6 +13162,9 @@ export namespace railkv {
 
                 /** Routed buyer */
                 buyer?: (string|null);
+
+                /** Routed noPrice */
+                noPrice?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -13762,6 +13762,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [line] Line line
              * @property {string|null} [name] Line name
              * @property {number|null} [group] Line group
+             * @property {railkv.v1.LineFares|null} [fares] Line fares
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -13818,6 +13819,14 @@ export const railkv = $root.railkv = (() => {
             Line.prototype.group = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Line fares.
+             * @member {railkv.v1.LineFares} fares
+             * @memberof railkv.v1.Line
+             * @instance
+             */
+            Line.prototype.fares = 0;
+
+            /**
              * Creates a new Line instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Line
@@ -13855,6 +13864,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
                 if (message.group != null && (typeof message.group === "object" ? message.group.low || message.group.high : message.group !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.group);
+                if (message.fares != null && message.fares !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).int32(message.fares);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13926,6 +13937,15 @@ export const railkv = $root.railkv = (() => {
                                 delete message.group;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.fares = value;
+                            else
+                                delete message.fares;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13944,6 +13964,538 @@ export const railkv = $root.railkv = (() => {
             };
 
             return Line;
+        })();
+
+        /**
+         * LineFares enum.
+         * @name railkv.v1.LineFares
+         * @enum {number}
+         * @property {number} LINE_FARES_NONE=0 LINE_FARES_NONE value
+         * @property {number} LINE_FARES_RECORDED=1 LINE_FARES_RECORDED value
+         * @property {number} LINE_FARES_ASSUMED=2 LINE_FARES_ASSUMED value
+         */
+        v1.LineFares = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "LINE_FARES_NONE"] = 0;
+            values[valuesById[1] = "LINE_FARES_RECORDED"] = 1;
+            values[valuesById[2] = "LINE_FARES_ASSUMED"] = 2;
+            return values;
+        })();
+
+        v1.FareReport = (function() {
+
+            /**
+             * Properties of a FareReport.
+             * @typedef {Object} railkv.v1.FareReport.$Properties
+             * @property {Array.<string>|null} [withFares] FareReport withFares
+             * @property {Array.<string>|null} [withoutFares] FareReport withoutFares
+             * @property {boolean|null} [othersAssumed] FareReport othersAssumed
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FareReport.
+             * @memberof railkv.v1
+             * @interface IFareReport
+             * @augments railkv.v1.FareReport.$Properties
+             * @deprecated Use railkv.v1.FareReport.$Properties instead.
+             */
+
+            /**
+             * Shape of a FareReport.
+             * @typedef {railkv.v1.FareReport.$Properties} railkv.v1.FareReport.$Shape
+             */
+
+            /**
+             * Constructs a new FareReport.
+             * @memberof railkv.v1
+             * @classdesc Represents a FareReport.
+             * @constructor
+             * @param {railkv.v1.FareReport.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FareReport = function (properties) {
+                this.withFares = [];
+                this.withoutFares = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FareReport withFares.
+             * @member {Array.<string>} withFares
+             * @memberof railkv.v1.FareReport
+             * @instance
+             */
+            FareReport.prototype.withFares = $util.emptyArray;
+
+            /**
+             * FareReport withoutFares.
+             * @member {Array.<string>} withoutFares
+             * @memberof railkv.v1.FareReport
+             * @instance
+             */
+            FareReport.prototype.withoutFares = $util.emptyArray;
+
+            /**
+             * FareReport othersAssumed.
+             * @member {boolean} othersAssumed
+             * @memberof railkv.v1.FareReport
+             * @instance
+             */
+            FareReport.prototype.othersAssumed = false;
+
+            /**
+             * Creates a new FareReport instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.FareReport
+             * @static
+             * @param {railkv.v1.FareReport.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.FareReport} FareReport instance
+             * @type {{
+             *   (properties: railkv.v1.FareReport.$Shape): railkv.v1.FareReport & railkv.v1.FareReport.$Shape;
+             *   (properties?: railkv.v1.FareReport.$Properties): railkv.v1.FareReport;
+             * }}
+             */
+            FareReport.create = function(properties) {
+                return new FareReport(properties);
+            };
+
+            /**
+             * Encodes the specified FareReport message. Does not implicitly {@link railkv.v1.FareReport.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.FareReport
+             * @static
+             * @param {railkv.v1.FareReport.$Properties} message FareReport message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FareReport.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.withFares != null && message.withFares.length)
+                    for (let i = 0; i < message.withFares.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.withFares[i]);
+                if (message.withoutFares != null && message.withoutFares.length)
+                    for (let i = 0; i < message.withoutFares.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.withoutFares[i]);
+                if (message.othersAssumed != null && message.othersAssumed !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.othersAssumed);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FareReport message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.FareReport
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.FareReport & railkv.v1.FareReport.$Shape} FareReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FareReport.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.FareReport();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.withFares && message.withFares.length))
+                                message.withFares = [];
+                            message.withFares.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.withoutFares && message.withoutFares.length))
+                                message.withoutFares = [];
+                            message.withoutFares.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.othersAssumed = value;
+                            else
+                                delete message.othersAssumed;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FareReport;
+        })();
+
+        v1.RecordFaresRequest = (function() {
+
+            /**
+             * Properties of a RecordFaresRequest.
+             * @typedef {Object} railkv.v1.RecordFaresRequest.$Properties
+             * @property {railkv.v1.FareReport.$Properties|null} [report] RecordFaresRequest report
+             * @property {Array.<string>|null} [forget] RecordFaresRequest forget
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RecordFaresRequest.
+             * @memberof railkv.v1
+             * @interface IRecordFaresRequest
+             * @augments railkv.v1.RecordFaresRequest.$Properties
+             * @deprecated Use railkv.v1.RecordFaresRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a RecordFaresRequest.
+             * @typedef {railkv.v1.RecordFaresRequest.$Properties} railkv.v1.RecordFaresRequest.$Shape
+             */
+
+            /**
+             * Constructs a new RecordFaresRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a RecordFaresRequest.
+             * @constructor
+             * @param {railkv.v1.RecordFaresRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RecordFaresRequest = function (properties) {
+                this.forget = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RecordFaresRequest report.
+             * @member {railkv.v1.FareReport.$Properties|null|undefined} report
+             * @memberof railkv.v1.RecordFaresRequest
+             * @instance
+             */
+            RecordFaresRequest.prototype.report = null;
+
+            /**
+             * RecordFaresRequest forget.
+             * @member {Array.<string>} forget
+             * @memberof railkv.v1.RecordFaresRequest
+             * @instance
+             */
+            RecordFaresRequest.prototype.forget = $util.emptyArray;
+
+            /**
+             * Creates a new RecordFaresRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RecordFaresRequest
+             * @static
+             * @param {railkv.v1.RecordFaresRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RecordFaresRequest} RecordFaresRequest instance
+             * @type {{
+             *   (properties: railkv.v1.RecordFaresRequest.$Shape): railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape;
+             *   (properties?: railkv.v1.RecordFaresRequest.$Properties): railkv.v1.RecordFaresRequest;
+             * }}
+             */
+            RecordFaresRequest.create = function(properties) {
+                return new RecordFaresRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RecordFaresRequest message. Does not implicitly {@link railkv.v1.RecordFaresRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RecordFaresRequest
+             * @static
+             * @param {railkv.v1.RecordFaresRequest.$Properties} message RecordFaresRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RecordFaresRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.report != null)
+                    $root.railkv.v1.FareReport.encode(message.report, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.forget != null && message.forget.length)
+                    for (let i = 0; i < message.forget.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.forget[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RecordFaresRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RecordFaresRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordFaresRequest & railkv.v1.RecordFaresRequest.$Shape} RecordFaresRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RecordFaresRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RecordFaresRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.report = $root.railkv.v1.FareReport.decode(reader, reader.size(), $undefined, _depth + 1, message.report);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.forget && message.forget.length))
+                                message.forget = [];
+                            message.forget.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RecordFaresRequest;
+        })();
+
+        v1.RecordFaresResponse = (function() {
+
+            /**
+             * Properties of a RecordFaresResponse.
+             * @typedef {Object} railkv.v1.RecordFaresResponse.$Properties
+             * @property {number|null} [revision] RecordFaresResponse revision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RecordFaresResponse.
+             * @memberof railkv.v1
+             * @interface IRecordFaresResponse
+             * @augments railkv.v1.RecordFaresResponse.$Properties
+             * @deprecated Use railkv.v1.RecordFaresResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a RecordFaresResponse.
+             * @typedef {railkv.v1.RecordFaresResponse.$Properties} railkv.v1.RecordFaresResponse.$Shape
+             */
+
+            /**
+             * Constructs a new RecordFaresResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a RecordFaresResponse.
+             * @constructor
+             * @param {railkv.v1.RecordFaresResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RecordFaresResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RecordFaresResponse revision.
+             * @member {number} revision
+             * @memberof railkv.v1.RecordFaresResponse
+             * @instance
+             */
+            RecordFaresResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new RecordFaresResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RecordFaresResponse
+             * @static
+             * @param {railkv.v1.RecordFaresResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RecordFaresResponse} RecordFaresResponse instance
+             * @type {{
+             *   (properties: railkv.v1.RecordFaresResponse.$Shape): railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape;
+             *   (properties?: railkv.v1.RecordFaresResponse.$Properties): railkv.v1.RecordFaresResponse;
+             * }}
+             */
+            RecordFaresResponse.create = function(properties) {
+                return new RecordFaresResponse(properties);
+            };
+
+            /**
+             * Encodes the specified RecordFaresResponse message. Does not implicitly {@link railkv.v1.RecordFaresResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RecordFaresResponse
+             * @static
+             * @param {railkv.v1.RecordFaresResponse.$Properties} message RecordFaresResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RecordFaresResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RecordFaresResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RecordFaresResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RecordFaresResponse & railkv.v1.RecordFaresResponse.$Shape} RecordFaresResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RecordFaresResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RecordFaresResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RecordFaresResponse;
         })();
 
         v1.LineCatalogueEntry = (function() {
@@ -16299,7 +16851,8 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.EndOperators.$Properties|null} [endOperators] PlacementCommand endOperators
              * @property {railkv.v1.RaiseLevel.$Properties|null} [raiseLevel] PlacementCommand raiseLevel
              * @property {railkv.v1.NoteRecoveries.$Properties|null} [noteRecoveries] PlacementCommand noteRecoveries
-             * @property {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"} [body] PlacementCommand body
+             * @property {railkv.v1.RecordFaresRequest.$Properties|null} [recordFares] PlacementCommand recordFares
+             * @property {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"} [body] PlacementCommand body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -16328,9 +16881,10 @@ export const railkv = $root.railkv = (() => {
              *   endOperators?: railkv.v1.EndOperators.$Shape|null;
              *   raiseLevel?: railkv.v1.RaiseLevel.$Shape|null;
              *   noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
+             *   recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape })
+             *   ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape })
              * )} railkv.v1.PlacementCommand.$Shape
              */
 
@@ -16461,17 +17015,25 @@ export const railkv = $root.railkv = (() => {
              */
             PlacementCommand.prototype.noteRecoveries = null;
 
+            /**
+             * PlacementCommand recordFares.
+             * @member {railkv.v1.RecordFaresRequest.$Properties|null|undefined} recordFares
+             * @memberof railkv.v1.PlacementCommand
+             * @instance
+             */
+            PlacementCommand.prototype.recordFares = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * PlacementCommand body.
-             * @member {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|undefined} body
+             * @member {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|undefined} body
              * @memberof railkv.v1.PlacementCommand
              * @instance
              */
             $Object.defineProperty(PlacementCommand.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["bootstrap", "registerLines", "reportGroups", "joinNode", "setNodeLabels", "setNodeState", "removeNode", "markNodes", "setSettings", "startOperators", "updateOperators", "endOperators", "raiseLevel", "noteRecoveries"]),
+                get: $util.oneOfGetter($oneOfFields = ["bootstrap", "registerLines", "reportGroups", "joinNode", "setNodeLabels", "setNodeState", "removeNode", "markNodes", "setSettings", "startOperators", "updateOperators", "endOperators", "raiseLevel", "noteRecoveries", "recordFares"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -16535,6 +17097,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.RaiseLevel.encode(message.raiseLevel, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                 if (message.noteRecoveries != null)
                     $root.railkv.v1.NoteRecoveries.encode(message.noteRecoveries, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.recordFares != null)
+                    $root.railkv.v1.RecordFaresRequest.encode(message.recordFares, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16675,6 +17239,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.noteRecoveries = $root.railkv.v1.NoteRecoveries.decode(reader, reader.size(), $undefined, _depth + 1, message.noteRecoveries);
                             if (members++ || _target) message.body = "noteRecoveries";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.recordFares = $root.railkv.v1.RecordFaresRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.recordFares);
+                            if (members++ || _target) message.body = "recordFares";
                             continue;
                         }
                     }
@@ -32759,6 +33330,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.Epoch.$Properties|null} [epoch] Routed epoch
              * @property {boolean|null} [maybeDone] Routed maybeDone
              * @property {string|null} [buyer] Routed buyer
+             * @property {boolean|null} [noPrice] Routed noPrice
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -32823,6 +33395,14 @@ export const railkv = $root.railkv = (() => {
             Routed.prototype.buyer = "";
 
             /**
+             * Routed noPrice.
+             * @member {boolean} noPrice
+             * @memberof railkv.v1.Routed
+             * @instance
+             */
+            Routed.prototype.noPrice = false;
+
+            /**
              * Creates a new Routed instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Routed
@@ -32862,6 +33442,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.maybeDone);
                 if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.buyer);
+                if (message.noPrice != null && message.noPrice !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.noPrice);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32937,6 +33519,15 @@ export const railkv = $root.railkv = (() => {
                                 message.buyer = value;
                             else
                                 delete message.buyer;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.noPrice = value;
+                            else
+                                delete message.noPrice;
                             continue;
                         }
                     }

@@ -65,6 +65,15 @@ export class NodePlacementService implements PlacementService {
     return answer.response;
   }
 
+  async recordFares(
+    caller: Caller,
+    recordFares: pb.RecordFaresRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.RecordFaresResponse.$Properties> {
+    const { revision } = await changePlacement(this.node.core, 'noted', caller, { recordFares }, deadlineMs);
+    return { revision };
+  }
+
   async findStations(request: pb.FindStationsRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const { core } = this.node;
     const replica = placementHere(core);

@@ -2,10 +2,12 @@
 
 import { failureOf } from '../../edge/failure.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
+import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { listRuns, missingListRuns, searchQuestion } from '../../store/tickets/reads/line-reads.js';
 import { getOrder, missingOrder, runQuestion } from '../../store/tickets/reads/reads.js';
+import type { Submission } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { Reply, TicketsService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
@@ -40,12 +42,53 @@ export class NodeTicketsService implements TicketsService {
         const proposals = registry.tickets(group);
         if (proposals === undefined) throw gates.absent(group);
         const { caller: owner, seller } = actingFor(caller, buyer);
-        proposals.submit({ caller: owner, seller, role: caller.role, commands, deadlineMs: deadline, reply });
+        const submission: Submission = {
+          caller: owner,
+          seller,
+          role: caller.role,
+          commands,
+          deadlineMs: deadline,
+          reply,
+          spoiled: (item, refusal) => void this.#refuseUnlessStored(submission, item, refusal, deadlineMs),
+        };
+        proposals.submit(submission);
       } catch (error) {
         const failure = failureOf(error, env.log);
         const outcomes = commands.map(({ sequence }) => ({ sequence: sequence ?? 0, failure }));
         env.clock.soon(() => reply(outcomes));
       }
+    }
+  }
+
+  /**
+   * Refuses a purchase with a spoiled passenger id, unless it is the retry of an order that an earlier version accepted. Such a retry
+   * must get the stored answer, because its caller would otherwise conclude that the order does not exist.
+   */
+  async #refuseUnlessStored(
+    { spoiled: _, ...unchecked }: Submission,
+    item: pb.SequencedCommand.$Properties,
+    refusal: RailkvError,
+    deadlineMs: number,
+  ): Promise<void> {
+    const { core } = this.node;
+    const { requestId, purchase } = pb.Command.decode(item.command ?? NOTHING);
+    const request = {
+      routed: item.routed ?? null,
+      read: { level: pb.ReadLevel.READ_LEVEL_LINEARIZABLE },
+      order: { run: purchase?.run ?? null, orderId: requestId },
+    };
+    try {
+      await readResponse(core, request, deadlineMs, ({ machine }) => ({
+        missing: () => missingOrder(machine, request),
+        read: () => getOrder(machine, unchecked.caller, request),
+      }));
+      const proposals = core.registry.tickets(groupOf(item));
+      if (proposals === undefined) throw core.gates.absent(groupOf(item));
+      proposals.submit({ ...unchecked, commands: [item] });
+    } catch (error) {
+      const isNew = error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND';
+      const failure = failureOf(isNew ? refusal : error, core.env.log);
+      unchecked.reply([{ sequence: item.sequence ?? 0, failure }]);
     }
   }
 

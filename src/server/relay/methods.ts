@@ -45,6 +45,9 @@ const ofKv = ({ kv }: Services): MethodRow[] => [
 const ofPlacement = ({ placement }: Services): MethodRow[] => [
   unary(PLACEMENT.getCluster, (request) => placement.getCluster(request)),
   unary(PLACEMENT.getRoutes, (request) => placement.getRoutes(request)),
+  unary(PLACEMENT.recordFares, (request, { caller, deadlineMs }) =>
+    placement.recordFares(caller, request, deadlineMs),
+  ),
   unary(PLACEMENT.registerLines, (request, { caller, deadlineMs }) =>
     placement.registerLines(caller, request, deadlineMs),
   ),

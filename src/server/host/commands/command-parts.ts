@@ -107,3 +107,10 @@ const NO_ANSWER: pb.Failure.$Properties = {
   reason: 'INTERNAL',
   message: 'the log entry produced fewer answers than it had commands: retry with the same request id',
 };
+
+/** The total size of a share's encoded commands. */
+export function bytesOf(share: Share): number {
+  let bytes = 0;
+  for (let at = share.from; at < share.to; at += 1) bytes += share.part.commands[at]?.length ?? 0;
+  return bytes;
+}

@@ -124,20 +124,26 @@ export class Gates {
 
   /**
    * Rejects a buyer's direct purchase or confirmation if the sales mode is `paid`, because buyers must then use the order service.
-   * Without TLS every caller has the operator role, so an operator who gives no fares and acts for no other user counts as a buyer.
+   * Without TLS every caller has the operator role, so an operator who gives no fares and acts for no other user counts as a buyer,
+   * unless the operator declares with `noPrice` that the sale is deliberate.
    * @param notes whether the group's orders record their changes. After a restart, this is the only hint of the sales mode until
    *   the node has received the state of group 0.
    */
   paymentBlocker(
     notes: boolean,
-    { role, seller }: { readonly role: CallerRole; readonly seller: string },
+    {
+      role,
+      seller,
+      noPrice,
+    }: { readonly role: CallerRole; readonly seller: string; readonly noPrice?: boolean },
     { purchase, confirm }: pb.Command.$Properties,
   ): RailkvError | undefined {
     const { revision, sales } = this.node.view;
     const mayBePaid = revision > 0 ? sales === 'paid' : notes;
     if (!mayBePaid || !(purchase ?? confirm)) return undefined;
     const isBuyer =
-      role === 'buyer' || (role === 'operator' && seller === '' && (purchase?.fares ?? []).length === 0);
+      role === 'buyer' ||
+      (role === 'operator' && seller === '' && noPrice !== true && (purchase?.fares ?? []).length === 0);
     if (!isBuyer) return undefined;
     if (revision === 0) return this.#placementUnknown('determine whether tickets require payment');
     const { addresses } = this.node.outbox.followers;

@@ -1,0 +1,58 @@
+/**
+ * The record of which lines have fares. It is part of group 0's state, so that the CLI can refuse to sell a seat without its price
+ * while no order service is running.
+ *
+ * A line stays recorded until a command explicitly forgets it, because a service that starts with the wrong fare files must not
+ * make tickets free.
+ */
+import { compareText } from '../env/sorted.js';
+import { pb } from '../proto/index.js';
+
+export interface FareRecord {
+  readonly withFares: ReadonlySet<string>;
+  /** Lines that are known to have no fares. They matter only if `othersAssumed` is set. */
+  readonly withoutFares: ReadonlySet<string>;
+  /** Whether a line that is in neither set is assumed to have fares, because fares are configured that may cover it. */
+  readonly othersAssumed: boolean;
+}
+
+export const NO_FARES: FareRecord = { withFares: new Set(), withoutFares: new Set(), othersAssumed: false };
+
+export function faresOfLine(record: FareRecord, line: string): pb.LineFares {
+  if (record.withFares.has(line)) return pb.LineFares.LINE_FARES_RECORDED;
+  return record.othersAssumed && !record.withoutFares.has(line)
+    ? pb.LineFares.LINE_FARES_ASSUMED
+    : pb.LineFares.LINE_FARES_NONE;
+}
+
+/** Applies a RecordFares command. Lines that are not registered are ignored, which bounds the size of the record. */
+export function changedFareRecord(
+  held: FareRecord,
+  { report, forget }: pb.RecordFaresRequest.$Properties,
+  isRegistered: (line: string) => boolean,
+): FareRecord {
+  const forgotten = new Set(forget ?? []);
+  const withFares = new Set(
+    [...held.withFares, ...(report?.withFares ?? [])].filter(
+      (line) => isRegistered(line) && !forgotten.has(line),
+    ),
+  );
+  const othersAssumed = report == null ? held.othersAssumed : (report.othersAssumed ?? false);
+  const without = [...(report == null ? held.withoutFares : (report.withoutFares ?? [])), ...forgotten];
+  const withoutFares = new Set(
+    without.filter((line) => othersAssumed && isRegistered(line) && !withFares.has(line)),
+  );
+  return { withFares, withoutFares, othersAssumed };
+}
+
+export const encodeFareRecord = ({ withFares, withoutFares, othersAssumed }: FareRecord): Uint8Array =>
+  pb.FareReport.encode({
+    withFares: [...withFares].sort(compareText),
+    withoutFares: [...withoutFares].sort(compareText),
+    othersAssumed,
+  }).finish();
+
+export function decodeFareRecord(bytes: Uint8Array): FareRecord {
+  const { withFares, withoutFares, othersAssumed } = pb.FareReport.decode(bytes);
+  return { withFares: new Set(withFares), withoutFares: new Set(withoutFares), othersAssumed };
+}
