@@ -1,4 +1,5 @@
 /** The types of the client that `connect` returns. This file holds only types and documentation. */
+
 import type { pb } from '../proto/index.js';
 import type { OperationsApi } from './admin/operations-api.js';
 import type {
@@ -40,6 +41,8 @@ import type {
   ScrubProgress,
   ServiceStatus,
 } from './routing/cluster-types.js';
+import type { Amendment, Cancellation } from './types/amendment-requests.js';
+import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
 import type {
   BuyRequest,
   FareRecordChange,
@@ -108,8 +111,8 @@ export interface TicketsApi {
 
   /**
    * Buys seats without a hold, and returns the order in the state `sold`.
-   * @throws RailkvError SOLD_OUT, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, CLASS_NOT_FOUND, STATION_MISMATCH or
-   *   PASSENGER_HOLDS_TRAIN.
+   * @throws RailkvError SOLD_OUT, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
+   *   CLASS_NOT_FOUND, STATION_MISMATCH or PASSENGER_HOLDS_TRAIN.
    */
   buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
 
@@ -201,6 +204,39 @@ export interface TicketsApi {
    * @throws RailkvError RUN_NOT_FOUND.
    */
   setSale(run: RunKey, open: boolean, options?: CommandOptions): Promise<void>;
+
+  /**
+   * Replaces the times at which the sale of a run opens and closes. `{}` removes them. A sale that `setSale` closed stays closed.
+   * @throws RailkvError RUN_NOT_FOUND or VERSION_TOO_OLD.
+   */
+  setSaleTimes(run: RunKey, sale: SaleTimes, options?: CommandOptions): Promise<void>;
+
+  /**
+   * Changes the stops or coaches of a published run. The new plan applies immediately. The run's orders are adjusted in the following
+   * seconds: each keeps or gets a valid seat, or is withdrawn with a refund of the whole fare, and its buyer is notified. `run` shows the
+   * progress in `adjusting` and `effects`. Refunds cannot be undone, so call `previewAmend` first.
+   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, COACH_NOT_FOUND, INVALID_AMENDMENT, RUN_CHANGING, RUN_CANCELLED, or VERSION_TOO_OLD if
+   *   a node or a connected notification service is too old.
+   */
+  amend(amendment: Amendment, options?: CommandOptions): Promise<Amended>;
+
+  /**
+   * Cancels a run permanently. All its held and sold orders are withdrawn, as described for `amend`, even if the train has departed.
+   * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED or VERSION_TOO_OLD.
+   */
+  cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;
+
+  /**
+   * Returns what `amend` would do to the run's orders as they are now, and changes nothing. The read is linearizable by default.
+   * @throws RailkvError with the reasons of `amend`.
+   */
+  previewAmend(amendment: Amendment, options?: ReadCallOptions): Promise<AmendmentPreview>;
+
+  /**
+   * Returns what `cancelRun` would do to the run's orders as they are now, and changes nothing.
+   * @throws RailkvError with the reasons of `cancelRun`.
+   */
+  previewCancelRun(cancellation: Cancellation, options?: ReadCallOptions): Promise<AmendmentPreview>;
 }
 
 /** A replicated, ordered key-value store. A key has at most 256 bytes of UTF-8, and a value at most 64 KiB. */

@@ -30,6 +30,7 @@ const PROTOCOL_MAX = 2;
  *   group can be split at a plain key.
  * - 11: an order stores its refund terms, a hold cannot be confirmed or begin a payment after departure, and refunded orders are
  *   kept for 180 days.
+ * - 12: the life cycle of a run: sale times, amendments, and plan hashes in the index of a line.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -42,8 +43,9 @@ export const COLUMNS_ENTRY_FORMAT = 8;
 export const LEDGER_ENTRY_FORMAT = 9;
 export const KEY_RANGES_ENTRY_FORMAT = 10;
 export const TERMS_ENTRY_FORMAT = 11;
+export const LIFE_CYCLE_ENTRY_FORMAT = 12;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 11;
+export const ENTRY_FORMAT_MAX = 12;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -72,6 +74,7 @@ export const STATE_FORMAT = 1;
  * - 4: orders with a price or with pending notifications.
  * - 5: plain keys in a key tree.
  * - 6: orders with refund terms.
+ * - 7: runs with sale times or amendments.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -79,7 +82,8 @@ export const SHARED_ROWS_DIRECTORY_FORMAT = 3;
 export const LEDGER_DIRECTORY_FORMAT = 4;
 export const KEY_TREE_DIRECTORY_FORMAT = 5;
 export const TERMS_DIRECTORY_FORMAT = 6;
-export const DIRECTORY_FORMAT = 6;
+export const LIFE_CYCLE_DIRECTORY_FORMAT = 7;
+export const DIRECTORY_FORMAT = 7;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -93,8 +97,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 4: orders may have a price and pending refunds, which older versions would lose.
  * - 5: plain keys may be stored in key trees, and in several groups.
  * - 6: orders may have refund terms, which older versions would lose.
+ * - 7: runs may have sale times and amendments, which older versions would ignore.
  */
-export const MANIFEST_FORMAT = 6;
+export const MANIFEST_FORMAT = 7;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 
@@ -124,6 +129,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 9, placement: 5 },
   { entry: 10, placement: 5 },
   { entry: 11, placement: 6 },
+  { entry: 12, placement: 6 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -143,6 +149,7 @@ export const LEVEL_OF = {
   sales: 13,
   keyRanges: 14,
   refundTerms: 15,
+  lifeCycle: 16,
   fareRecord: 15,
 } as const;
 

@@ -29,6 +29,10 @@ export interface TicketsService {
   ): Promise<pb.ListRunsResponse.$Properties>;
   /** A caller sees only its own orders. A seller also sees the orders of the buyer that it names. */
   readonly getOrder: Served<typeof TICKETS.getOrder>;
+  previewAmend(
+    request: pb.PreviewAmendRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.PreviewAmendResponse.$Properties>;
 }
 
 export interface KvService {

@@ -22,7 +22,7 @@ import {
   testEnv,
   value,
 } from './testing/world.js';
-import { groupBucket, ordersRow, ROW_LEDGER, ROW_TERMS } from './tickets/buckets.js';
+import { groupBucket, ordersRow, ROW_LEDGER, ROW_LIFE_CYCLE, ROW_TERMS } from './tickets/buckets.js';
 
 describe('the identity of a directory', () => {
   test('each start raises the incarnation, durably', async () => {
@@ -103,6 +103,7 @@ describe('the identity of a directory', () => {
   test.each([
     ['a price', ROW_LEDGER, 4],
     ['refund terms', ROW_TERMS, 6],
+    ['an amended run', ROW_LIFE_CYCLE, 7],
   ])(
     'the directory format is raised before an order has %s, which an older binary would lose',
     async (_, row, format) => {

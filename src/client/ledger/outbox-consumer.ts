@@ -3,10 +3,12 @@
  * application's handler, with bounded concurrency and never the same task twice concurrently. Almost nothing is buffered here,
  * because a task that waits on its node can go to another consumer.
  */
+
 import { describe } from '../../env/describe.js';
 import type { Timer } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { VERSIONS } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
 import { makeRandomId } from '../delivery/request-id.js';
 import { closedError } from '../lifetime.js';
@@ -63,6 +65,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
       );
     if (context.lifetime.closed) throw closedError();
     this.handshake = {
+      level: VERSIONS.level,
       kinds: kinds.map((kind) => OUTBOX_KINDS[kind]),
       address,
       name: makeRandomId(context.env.random),

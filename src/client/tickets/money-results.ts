@@ -50,12 +50,13 @@ function refundRecordFrom(
   };
 }
 
-function changeFrom({ kind, atMs, amount, passengerIds }: pb.OrderChange.$Properties): OrderChange {
+function changeFrom({ kind, atMs, amount, passengerIds, reason }: pb.OrderChange.$Properties): OrderChange {
   return {
     kind: kind ?? '',
     atMs: atMs ?? 0,
     ...(amount && { amount }),
     ...(passengerIds && passengerIds.length > 0 && { passengers: [...passengerIds] }),
+    ...(reason && { reason }),
   };
 }
 

@@ -80,7 +80,8 @@ export class Search {
         ...read,
       }));
       const asOf = asOfFrom(response.asOf);
-      for (const offer of response.offers) offers.push(offerFrom(offer, asOf));
+      const nowMs = this.context.env.clock.wallMs();
+      for (const offer of response.offers) offers.push(offerFrom(offer, asOf, nowMs));
       if (route.range.end.length === 0 || compareKeys(route.range.end, end) >= 0) return offers;
       at = route.range.end;
     }

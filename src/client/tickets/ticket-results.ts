@@ -1,8 +1,10 @@
 /** Converts between the protobuf messages of the Tickets service and the SDK's plain types. */
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
+import { hashOfPlan } from '../../proto/plan-hash.js';
 import type { AsOf } from '../call-options.js';
 import { asOfFrom } from '../delivery/reads.js';
+import type { Amendment, Cancellation } from '../types/amendment-requests.js';
 import type {
   ClassInventory,
   Coach,
@@ -21,6 +23,7 @@ import type {
   StopUse,
   Ticket,
 } from '../types/ticket-types.js';
+import { amendedOrderFrom, amendedRunFrom, saleTimesToWire } from './amendment-results.js';
 import { ledgerFieldsFrom } from './money-results.js';
 
 type Maybe<T> = T | null | undefined;
@@ -29,14 +32,19 @@ function runKeyFrom(run: Maybe<pb.RunKey.$Properties>): RunKey {
   return { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' };
 }
 
-export function offerFrom(offer: pb.TrainOffer.$Properties, asOf: AsOf): Offer {
+/** @param nowMs The client's clock. Nodes cache offers and do not compare the sale times with their own clock. */
+export function offerFrom(offer: pb.TrainOffer.$Properties, asOf: AsOf, nowMs: number): Offer {
+  const { opensMs, closesMs, planVersion } = offer;
   return {
     run: runKeyFrom(offer.run),
     ...endsFrom(offer, offer.timezone),
     departureMs: offer.departureMs ?? 0,
     arrivalMs: offer.arrivalMs ?? 0,
     timezone: offer.timezone ?? '',
-    open: offer.open ?? false,
+    open: (offer.open ?? false) && nowMs >= (opensMs ?? 0) && (!closesMs || nowMs < closesMs),
+    ...(opensMs && { opensMs }),
+    ...(closesMs && { closesMs }),
+    ...(planVersion && { planVersion }),
     classes: (offer.classes ?? []).map((each) => ({
       class: each.class ?? '',
       seatsLeft: each.seatsLeft ?? 0,
@@ -115,6 +123,7 @@ export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
     arrivalMs: order.arrivalMs ?? 0,
     ...(state === 'held' && { holdUntilMs: order.deadlineMs ?? 0 }),
     ...ledgerFieldsFrom(order),
+    ...amendedOrderFrom(order),
   };
 }
 
@@ -152,6 +161,7 @@ export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
     timezone: response.timezone,
     open: response.open,
     planVersion: response.planVersion,
+    ...amendedRunFrom(response),
     inventory: response.inventory.map(inventoryFrom),
     asOf: asOfFrom(response.asOf),
   };
@@ -189,6 +199,7 @@ function inventoryFrom(inventory: pb.ClassInventory.$Properties): ClassInventory
     free: [...(inventory.free ?? [])],
     held: [...(inventory.held ?? [])],
     sold: [...(inventory.sold ?? [])],
+    ...(inventory.displaced?.length && { displaced: [...inventory.displaced] }),
   };
 }
 
@@ -203,6 +214,10 @@ export function runSummaryFrom(run: pb.RunSummary.$Properties): RunSummary {
     ...(run.fromTimezone && { fromTimezone: run.fromTimezone }),
     ...(run.toTimezone && { toTimezone: run.toTimezone }),
     ...(run.closedStops && { closedStops: run.closedStops }),
+    ...(run.planHash && { planHash: run.planHash }),
+    ...(run.publishedHash && { publishedHash: run.publishedHash }),
+    ...(run.planVersion && { planVersion: run.planVersion }),
+    ...(run.cancelled && { cancelled: true }),
   };
 }
 
@@ -227,28 +242,62 @@ function stationFrom({ code, name, also }: pb.Station.$Properties): Station {
   return { code: code ?? '', name: name ?? '', ...((also ?? []).length > 0 && { also: [...(also ?? [])] }) };
 }
 
-export function publishFrom({ run, stops, coaches, dayStartMs, timezone }: RunPlan): pb.Publish.$Properties {
+const stopToWire = (stop: StopTime): pb.StopTime.$Properties => ({
+  station: stop.station,
+  name: stop.name,
+  arrivalS: stop.arrivalS,
+  departureS: stop.departureS,
+  ...(stop.boarding && { boarding: STOP_USES[stop.boarding] }),
+  ...(stop.alighting && { alighting: STOP_USES[stop.alighting] }),
+  ...(stop.timezone && { timezone: stop.timezone }),
+});
+
+const coachToWire = (coach: Coach): pb.Coach.$Properties => ({
+  number: coach.number,
+  class: coach.class,
+  rows: coach.rows,
+  letters: coach.letters,
+  missing: [...(coach.missing ?? [])],
+  windows: coach.windows ?? '',
+  aisles: coach.aisles ?? '',
+});
+
+export function publishFrom({
+  run,
+  stops,
+  coaches,
+  dayStartMs,
+  timezone,
+  sale,
+}: RunPlan): pb.Publish.$Properties {
   return {
-    run: { line: run.line, train: run.train, date: run.date },
-    stops: stops.map(({ station, name, arrivalS, departureS, boarding, alighting, timezone: own }) => ({
-      station,
-      name,
-      arrivalS,
-      departureS,
-      ...(boarding && { boarding: STOP_USES[boarding] }),
-      ...(alighting && { alighting: STOP_USES[alighting] }),
-      ...(own && { timezone: own }),
-    })),
-    coaches: coaches.map((coach) => ({
-      number: coach.number,
-      class: coach.class,
-      rows: coach.rows,
-      letters: coach.letters,
-      missing: [...(coach.missing ?? [])],
-      windows: coach.windows ?? '',
-      aisles: coach.aisles ?? '',
-    })),
+    run: runKeyFrom(run),
+    stops: stops.map(stopToWire),
+    coaches: coaches.map(coachToWire),
     dayStartMs,
     timezone,
+    ...(sale && { sale: saleTimesToWire(sale) }),
   };
 }
+
+export const amendFrom = (amendment: Amendment): pb.Amend.$Properties => ({
+  run: runKeyFrom(amendment.run),
+  baseVersion: amendment.baseVersion,
+  reason: amendment.reason,
+  stops: (amendment.stops ?? []).map(stopToWire),
+  removeCoaches: [...(amendment.removeCoaches ?? [])],
+  addCoaches: (amendment.addCoaches ?? []).map(coachToWire),
+});
+
+export const cancellationFrom = ({ run, baseVersion = 0, reason }: Cancellation): pb.Amend.$Properties => ({
+  run: runKeyFrom(run),
+  baseVersion,
+  reason,
+  cancel: true,
+});
+
+/**
+ * Hashes the stops and coaches of a plan, for comparison with `RunSummary.planHash`. Sale times, the order of the coaches, and stops that
+ * allow neither boarding nor alighting are ignored.
+ */
+export const planHash = (plan: RunPlan): string => hashOfPlan(publishFrom(plan));

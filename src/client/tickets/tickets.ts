@@ -1,5 +1,6 @@
 /** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
 import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
@@ -17,6 +18,8 @@ import type { Commands, ResultMapping } from '../delivery/commands.js';
 import type { Reads } from '../delivery/reads.js';
 import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
+import type { Amendment, Cancellation } from '../types/amendment-requests.js';
+import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
 import type {
   BuyRequest,
   FareRecordChange,
@@ -34,10 +37,19 @@ import type {
   Settlement,
   StationLines,
 } from '../types/ticket-types.js';
+import { previewFrom, saleTimesToWire } from './amendment-results.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import { registrationBatches } from './registration-batches.js';
 import type { Search } from './search.js';
-import { lineFrom, orderFrom, publishFrom, runDetailFrom, runSummaryFrom } from './ticket-results.js';
+import {
+  amendFrom,
+  cancellationFrom,
+  lineFrom,
+  orderFrom,
+  publishFrom,
+  runDetailFrom,
+  runSummaryFrom,
+} from './ticket-results.js';
 
 type OrderOptions = CommandOptions & BuyerOption;
 
@@ -211,6 +223,7 @@ export class Tickets implements TicketsApi {
         'the run has boarding or alighting restrictions, or time zones for individual stops',
         this.context.readDeadline(options),
       );
+    if (plan.sale) await this.#requireLifeCycle('the run has sale times', options);
     await this.commands.execute(runSubject(plan.run), { publish: publishFrom(plan) }, options, NO_RESULT);
   }
 
@@ -219,6 +232,59 @@ export class Tickets implements TicketsApi {
     const setSale = { run: { line, train, date }, open };
     await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
   }
+
+  async setSaleTimes(run: RunKey, sale: SaleTimes, options: CommandOptions = {}): Promise<void> {
+    const { line, train, date } = run;
+    const setSale = { run: { line, train, date }, sale: saleTimesToWire(sale) };
+    // An older node would ignore the times and read the command as closing the sale.
+    await this.#requireLifeCycle('the run would have sale times', options);
+    await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
+  }
+
+  async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {
+    return await this.#amend(amendment.run, amendFrom(amendment), options);
+  }
+
+  async cancelRun(cancellation: Cancellation, options: CommandOptions = {}): Promise<Amended> {
+    return await this.#amend(cancellation.run, cancellationFrom(cancellation), options);
+  }
+
+  async previewAmend(amendment: Amendment, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
+    return await this.#preview(amendment.run, amendFrom(amendment), options);
+  }
+
+  async previewCancelRun(
+    cancellation: Cancellation,
+    options: ReadCallOptions = {},
+  ): Promise<AmendmentPreview> {
+    return await this.#preview(cancellation.run, cancellationFrom(cancellation), options);
+  }
+
+  async #amend(run: RunKey, amend: pb.Amend.$Properties, options: CommandOptions): Promise<Amended> {
+    await this.#requireLifeCycle('the run would have an amendment', options);
+    return await this.commands.execute(runSubject(run), { amend }, options, AMENDED);
+  }
+
+  async #preview(
+    run: RunKey,
+    amend: pb.Amend.$Properties,
+    options: ReadCallOptions,
+  ): Promise<AmendmentPreview> {
+    await this.#requireLifeCycle('the run would have an amendment', options);
+    const { response } = await this.reads.at(
+      runKey(run.line, run.train, run.date),
+      options.read ?? 'linearizable',
+      this.context.readDeadline(options),
+      TICKETS.previewAmend,
+      (read) => ({ ...read, amend }),
+    );
+    return previewFrom(response);
+  }
+
+  #requireLifeCycle(what: string, options: CallOptions): Promise<void> {
+    return this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
+  }
 }
 
+const AMENDED: ResultMapping<Amended> = { result: ({ planVersion }) => ({ planVersion: planVersion ?? 0 }) };
 const NO_RESULT: ResultMapping<void> = { result: () => {} };

@@ -3,6 +3,7 @@
  * Commands that reach the state machine are also recorded, with their caller, in the group's Raft log.
  */
 import { pb } from '../../proto/index.js';
+import { lifeCycleBodyOf } from '../../proto/life-cycle-commands.js';
 import { reportOf } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import { bodyField } from '../admission/command-kind.js';
@@ -81,11 +82,18 @@ function subjectOf(command: pb.Command): string {
   const { publish, setSale, purchase, confirm, cancel, refund, getOutcome } = command;
   const { kvPut, kvDelete, kvCompareAndSet, kvDecrement } = command;
   const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
-  const run = (order ?? publish ?? setSale ?? purchase ?? getOutcome)?.run;
+  const run = (order ?? publish ?? setSale ?? purchase ?? getOutcome ?? lifeCycleBodyOf(command))?.run;
   if (!run) return (kvPut ?? kvDelete ?? kvCompareAndSet ?? kvDecrement)?.key ?? '';
   const id = order?.orderId ?? getOutcome?.askedRequestId;
-  const state = setSale ? ` ${setSale.open ? 'open' : 'closed'}` : '';
-  return `${run.line}/${run.train}/${run.date}${id === null || id === undefined ? '' : `/${id}`}${state}`;
+  return `${run.line}/${run.train}/${run.date}${id === null || id === undefined ? '' : `/${id}`}${detailOf(command)}`;
+}
+
+/** @returns what an administrative command does to its run, with a leading space; empty for other commands */
+function detailOf({ setSale, amend }: pb.Command): string {
+  if (setSale)
+    return setSale.sale ? ` times ${JSON.stringify(setSale.sale)}` : ` ${setSale.open ? 'open' : 'closed'}`;
+  if (!amend) return '';
+  return amend.cancel ? ` cancelled: ${amend.reason}` : ` from version ${amend.baseVersion}: ${amend.reason}`;
 }
 
 const ORDER_ACTS: ReadonlySet<string> = new Set(

@@ -64,6 +64,7 @@ const RPC_ROLES = {
     getRun: { roles: ALL_ROLES },
     listRuns: { roles: ALL_ROLES },
     getOrder: { roles: SALES }, // Each caller sees only its own orders.
+    previewAmend: { roles: PUBLISHERS },
     queryStream: { roles: ALL_ROLES }, // Each query on the stream is checked against the permissions of its own method.
   },
   kv: {

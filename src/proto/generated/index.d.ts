@@ -19439,6 +19439,9 @@ export namespace railkv {
             /** Journey toStop. */
             toStop: number;
 
+            /** Journey planVersion. */
+            planVersion: number;
+
             /**
              * Creates a new Journey instance using the specified properties.
              * @param [properties] Properties to set
@@ -19479,6 +19482,9 @@ export namespace railkv {
 
                 /** Journey toStop */
                 toStop?: (number|null);
+
+                /** Journey planVersion */
+                planVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

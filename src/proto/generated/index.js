@@ -49490,6 +49490,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.RunKey.$Properties|null} [run] Journey run
              * @property {number|null} [fromStop] Journey fromStop
              * @property {number|null} [toStop] Journey toStop
+             * @property {number|null} [planVersion] Journey planVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -49546,6 +49547,14 @@ export const railkv = $root.railkv = (() => {
             Journey.prototype.toStop = 0;
 
             /**
+             * Journey planVersion.
+             * @member {number} planVersion
+             * @memberof railkv.v1.Journey
+             * @instance
+             */
+            Journey.prototype.planVersion = 0;
+
+            /**
              * Creates a new Journey instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Journey
@@ -49583,6 +49592,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromStop);
                 if (message.toStop != null && message.toStop !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.toStop);
+                if (message.planVersion != null && message.planVersion !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.planVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -49649,6 +49660,15 @@ export const railkv = $root.railkv = (() => {
                                 message.toStop = value;
                             else
                                 delete message.toStop;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.planVersion = value;
+                            else
+                                delete message.planVersion;
                             continue;
                         }
                     }

@@ -5,6 +5,7 @@ import { actingFor } from '../../edge/identity/acting-for.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { missingPreview, previewAmend } from '../../store/tickets/reads/amendment-preview.js';
 import { listRuns, missingListRuns, searchQuestion } from '../../store/tickets/reads/line-reads.js';
 import { getOrder, missingOrder, runQuestion } from '../../store/tickets/reads/reads.js';
 import type { Submission } from '../host/commands/proposals.js';
@@ -121,6 +122,18 @@ export class NodeTicketsService implements TicketsService {
     return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
       missing: () => missingOrder(machine, request),
       read: () => getOrder(machine, owner, request),
+    }));
+  }
+
+  async previewAmend(
+    request: pb.PreviewAmendRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.PreviewAmendResponse.$Properties> {
+    const { core } = this.node;
+    const amend = request.amend ?? {};
+    return readResponse(core, request, deadlineMs, ({ machine }) => ({
+      missing: () => missingPreview(machine, amend),
+      read: () => ({ ...previewAmend(machine, amend), notifies: core.gates.notesOrders }),
     }));
   }
 }

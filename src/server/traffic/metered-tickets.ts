@@ -56,6 +56,13 @@ export class MeteredTickets implements TicketsService {
     return this.#query(request.order?.run?.line, () => this.tickets.getOrder(caller, request, deadlineMs));
   }
 
+  previewAmend(
+    request: pb.PreviewAmendRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.PreviewAmendResponse.$Properties> {
+    return this.#query(request.amend?.run?.line, () => this.tickets.previewAmend(request, deadlineMs));
+  }
+
   async #query<T>(line: string | null | undefined, ask: () => Promise<T>): Promise<T> {
     const since = this.clock.monotonicMs();
     let failed = true;

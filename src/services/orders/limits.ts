@@ -25,9 +25,10 @@ export async function checkLimits(
   const seen = async <T extends ListedOrder>(listed: T): Promise<T> => {
     if (listed.end !== undefined || nowMs - listed.placedMs > UNPAID_MS_MAX) return listed;
     try {
-      const state = (await read(listed.reference))?.state;
-      if (state !== 'held')
-        return { ...listed, end: state === 'expired' || state === 'cancelled' ? 'dropped' : 'bought' };
+      const { state, withdrawn } = (await read(listed.reference)) ?? {};
+      // A hold that the railway withdrew does not count against its buyer.
+      const isDropped = (state === 'expired' || state === 'cancelled') && withdrawn === undefined;
+      if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'bought' };
       unpaid.push(listed);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;

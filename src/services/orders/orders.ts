@@ -217,13 +217,14 @@ export class Orders implements OrdersService {
 
   /** Returns the fare of each class that has one. The list is empty if the run or a stop does not exist. */
   async #classes(
-    { run, fromStop, toStop }: pb.Journey.$Properties,
+    { run, fromStop, toStop, planVersion }: pb.Journey.$Properties,
     call: CallOptions,
   ): Promise<pb.ClassFare.$Properties[]> {
     try {
       const plan = await this.#plans.of(
         { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
         call,
+        ({ version }) => version >= (planVersion ?? 0),
       );
       const trip = { line: plan.run.line, from: stopOf(plan, fromStop ?? 0), to: stopOf(plan, toStop ?? 0) };
       const { fares } = this.options.tariff();

@@ -17,7 +17,7 @@ import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
 import { timeToPayMs } from './rules.js';
-import { type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
+import { allowsPurchase, type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
 
@@ -125,6 +125,7 @@ export class Placing {
     const plan = await this.parts.plans.of(
       { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
       call,
+      (cached) => allowsPurchase(cached, purchase, this.parts.clock.wallMs()),
     );
     const [from, to] = [stopOf(plan, purchase.fromStop ?? 0), stopOf(plan, purchase.toStop ?? 0)];
     for (const [stop, station] of [
@@ -359,8 +360,14 @@ function faresOf(
   return { fares: passengers.map(() => fare), currency };
 }
 
-/** @throws RailkvError DEPARTED */
+/** @throws RailkvError NOT_YET_ON_SALE, DEPARTED */
 function holdMs({ plan, from, holdMs: asked }: OrderIntent, { rules }: Tariff, nowMs: number): number {
+  if (nowMs < from.opensMs)
+    throw new RailkvError(
+      'NOT_YET_ON_SALE',
+      `the sale for this journey opens at ${new Date(from.opensMs).toISOString()}`,
+      { metadata: { opensMs: String(from.opensMs) } },
+    );
   const leftMs = from.departureMs - nowMs;
   if (leftMs > 0) return Math.min(timeToPayMs(rules, leftMs), asked);
   throw new RailkvError('DEPARTED', `${plan.run.train} has left ${from.name}`);

@@ -1,27 +1,36 @@
-/** Caches the stops, departure times and classes of runs. That is safe because a run's plan does not change once it is published. */
+/**
+ * Caches the stops, times and classes of runs. An amendment can outdate a cached plan. That cannot cause a wrong sale, because the nodes
+ * check every purchase against the present plan. To avoid a wrong rejection, a plan that does not allow a request is read again.
+ */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
 import type { FareStop } from './fares.js';
 
 const KEPT_MAX = 10_000;
 const KEPT_MS = 10 * 60_000;
+/** A plan is read again at most this often, so that a crowd waiting for a sale to open shares one read. */
+const REREAD_MS = 1_000;
 const NOT_FOUND: ReadonlySet<string> = new Set(['RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
 export interface PlannedStop extends FareStop {
   readonly stop: number;
   readonly departureMs: number;
+  /** When the sale opens for passengers who board here, or 0. */
+  readonly opensMs: number;
 }
 
 export interface Plan {
   /** The run's key as it was published. */
   readonly run: RunKey;
+  readonly version: number;
   readonly stops: readonly PlannedStop[];
   readonly classes: readonly string[];
 }
 
 export class RunPlans {
-  readonly #kept = new Map<string, { readonly plan: Promise<Plan>; readonly untilMs: number }>();
+  readonly #kept = new Map<string, { readonly plan: Promise<Plan>; readonly readMs: number }>();
 
   constructor(
     private readonly tickets: Pick<RailkvClient['tickets'], 'run'>,
@@ -31,12 +40,18 @@ export class RunPlans {
   /**
    * Returns a run's plan. Any replica can return a plan, but only a linearizable read proves that the run does not exist: a replica
    * may lag behind an acknowledged publish, and a cached read, which callers share, may have begun before the publish.
+   * @param allows whether a plan allows the caller's request
    * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND
    */
-  async of(run: RunKey, call: CallOptions): Promise<Plan> {
+  async of(run: RunKey, call: CallOptions, allows: (plan: Plan) => boolean): Promise<Plan> {
+    const plan = await this.#read(run, call, KEPT_MS);
+    return allows(plan) ? plan : await this.#read(run, call, REREAD_MS);
+  }
+
+  async #read(run: RunKey, call: CallOptions, ageMsMax: number): Promise<Plan> {
     const key = JSON.stringify([run.line, run.train, run.date]);
     const kept = this.#kept.get(key);
-    const isFresh = kept !== undefined && kept.untilMs > this.clock.monotonicMs();
+    const isFresh = kept !== undefined && kept.readMs + ageMsMax > this.clock.monotonicMs();
     try {
       return await (isFresh ? kept.plan : this.#keep(key, this.tickets.run(run, call).then(planOf)));
     } catch (error) {
@@ -48,7 +63,7 @@ export class RunPlans {
 
   #keep(key: string, plan: Promise<Plan>): Promise<Plan> {
     this.#kept.delete(key);
-    this.#kept.set(key, { plan, untilMs: this.clock.monotonicMs() + KEPT_MS });
+    this.#kept.set(key, { plan, readMs: this.clock.monotonicMs() });
     plan.catch(() => {
       if (this.#kept.get(key)?.plan === plan) this.#kept.delete(key);
     });
@@ -58,16 +73,31 @@ export class RunPlans {
   }
 }
 
-const planOf = ({ run, stops, dayStartMs, inventory }: RunDetail): Plan => ({
+const planOf = ({ run, stops, dayStartMs, inventory, planVersion, sale }: RunDetail): Plan => ({
   run,
+  version: planVersion,
   stops: stops.map(({ station, name, departureS }, stop) => ({
     station,
     name,
     stop,
     departureMs: dayStartMs + departureS * 1_000,
+    opensMs: (typeof sale?.opensMs === 'number' ? sale.opensMs : sale?.opensMs?.[stop]) ?? 0,
   })),
   classes: inventory.map((each) => each.class),
 });
+
+/** Whether the plan has the stations and the class of a purchase, and its sale has opened and its train has not left. */
+export function allowsPurchase(
+  { stops, classes }: Plan,
+  wanted: pb.Purchase.$Properties,
+  nowMs: number,
+): boolean {
+  const [from, to] = [stops[wanted.fromStop ?? 0], stops[wanted.toStop ?? 0]];
+  if (from === undefined || to === undefined || !classes.includes(wanted.class ?? '')) return false;
+  if ((wanted.fromStation || from.station) !== from.station) return false;
+  if ((wanted.toStation || to.station) !== to.station) return false;
+  return from.opensMs <= nowMs && nowMs < from.departureMs;
+}
 
 /** @throws RailkvError STATION_MISMATCH when the run has no such stop */
 export function stopOf({ run, stops }: Plan, stop: number): PlannedStop {

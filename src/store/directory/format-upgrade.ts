@@ -6,15 +6,17 @@
 import {
   KEY_TREE_DIRECTORY_FORMAT,
   LEDGER_DIRECTORY_FORMAT,
+  LIFE_CYCLE_DIRECTORY_FORMAT,
   SHARED_ROWS_DIRECTORY_FORMAT,
   TERMS_DIRECTORY_FORMAT,
 } from '../../proto/versions.js';
 import type { Engine } from '../engine.js';
-import { isKeysRow, isLedgerRow, isOrdersRow, isTermsRow } from '../state/physical-key.js';
+import { isKeysRow, isLedgerRow, isLifeCycleRow, isOrdersRow, isTermsRow } from '../state/physical-key.js';
 import type { OpenIdentity } from './identity.js';
 
 /** Newest format first. Each format includes all older ones. */
 const NEEDS = [
+  { format: LIFE_CYCLE_DIRECTORY_FORMAT, isRow: isLifeCycleRow },
   { format: TERMS_DIRECTORY_FORMAT, isRow: isTermsRow },
   { format: KEY_TREE_DIRECTORY_FORMAT, isRow: isKeysRow },
   { format: LEDGER_DIRECTORY_FORMAT, isRow: isLedgerRow },

@@ -210,6 +210,9 @@ export const isLedgerRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6d);
 /** Whether the key is that of the row that marks a group as having orders that may store their refund terms. */
 export const isTermsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x74);
 
+/** Whether the key is that of the row that marks a group whose runs may have sale times and amendments. */
+export const isLifeCycleRow = (key: Uint8Array): boolean => isGroupRow(key, 0x79);
+
 /** Whether the key is that of the row that marks a group as keeping its plain keys in a key tree. */
 export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
 

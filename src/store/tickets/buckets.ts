@@ -98,6 +98,8 @@ export const ROW_CLOCK: RowKey = 'c';
 export const ROW_LEDGER: RowKey = 'm';
 /** An empty row that exists once `TicketState.usesTerms` is set. */
 export const ROW_TERMS: RowKey = 't';
+/** An empty row that exists once `TicketState.usesLifeCycle` is set. */
+export const ROW_LIFE_CYCLE: RowKey = 'y';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 

@@ -43,10 +43,21 @@ export const FAILURE_LENGTH_MAX = 200;
 export const ORDER_DEBTS_MAX = 32;
 export const ORDER_CHANGES_MAX = 100;
 
+// --- sale times and amendments (format) ---
+/** The latest opening time of a sale, which is the start of the year 10000. */
+export const OPENS_MS_MAX = 253_402_300_800_000;
+/** The most amendments of one run. It can still be cancelled after that many. */
+export const AMENDMENTS_MAX = 16;
+export const AMENDMENT_REASON_LENGTH_MAX = 200;
+/** The most seats that a run can ever have had, including those that amendments removed. */
+export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;
+
 // --- work for each entry (format) ---
 /** The most holds that one entry expires. */
 export const ENTRY_EXPIRES_MAX = 256;
-/** The most runs in which one entry expires holds. It bounds what has to be loaded for the entry. */
+/** The most orders that the passes of amendments examine in one entry. */
+export const ENTRY_ADJUSTS_MAX = 256;
+/** The most runs in which one entry expires holds or adjusts orders. It bounds what has to be loaded for the entry. */
 export const ENTRY_DUE_RUNS_MAX = 16;
 /** The most expired request records that one command deletes from its run or hash bucket. A command adds fewer, so none pile up. */
 export const COMMAND_SWEEPS_MAX = 4;

@@ -2,26 +2,24 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
 import { getOrder, runQuestion } from './reads/reads.js';
-import { DAY_START_MS, RUN, STATIONS, STOPS } from './testing/commands.js';
-import { livesOfAnOrder, type RandomEntry, randomEntries } from './testing/random-entries.js';
-import { owedBack, ReferenceModel } from './testing/reference-model.js';
+import { publish, RUN, STATIONS } from './testing/commands.js';
+import { type ModelOrder, owedBack } from './testing/model-order.js';
+import { livesOfAnOrder, livesOfARun, type RandomEntry, randomEntries } from './testing/random-entries.js';
+import { ReferenceModel } from './testing/reference-model.js';
 import { answerBytes, encodeEntry, Replica } from './testing/replica.js';
 
-const PLAN = new Map([
-  ['second', ['2-1A', '2-1B', '2-1C', '2-2A', '2-2B']],
-  ['business', ['1-1A']],
-]);
+function readOrder(replica: Replica, { caller, id }: ModelOrder): pb.Order.$Properties {
+  replica.run();
+  return getOrder(replica.machine, caller, { order: { run: RUN, orderId: id } }).order ?? {};
+}
 
-const model = (): ReferenceModel =>
-  new ReferenceModel(
-    STATIONS,
-    STOPS.map(({ departureS }) => DAY_START_MS + 1000 * (departureS ?? 0)),
-    PLAN,
-  );
+const seatsOf = ({ tickets }: pb.Order.$Properties): string[] =>
+  (tickets ?? []).map(({ coach, seat }) => `${coach}-${seat}`);
 
 function treat(replica: Replica, how: RandomEntry['afterwards']): void {
   if (how === 'flush') replica.checkpoint();
   if (how === 'restart') replica.restart();
+  if (how === 'snapshot') replica.installSnapshot();
   if (how === 'trim') replica.cache.trim(0);
 }
 
@@ -29,14 +27,21 @@ function treat(replica: Replica, how: RandomEntry['afterwards']): void {
 function compare(replica: Replica, reference: ReferenceModel): void {
   if (!reference.published) return;
   replica.load(() => replica.machine.missing(encodeEntry(0, [])));
-  const { inventory } = pb.GetRunResponse.decode(replica.ask(runQuestion({ run: RUN })));
-  for (const { class: name, published, free, held, sold } of inventory ?? []) {
+  const { inventory, planVersion, adjusting } = pb.GetRunResponse.decode(
+    replica.ask(runQuestion({ run: RUN })),
+  );
+  expect([planVersion, adjusting]).toEqual([reference.plan.version, reference.isAdjusting]);
+  for (const { class: name, published, free, held, sold, displaced } of inventory ?? []) {
     const className = name ?? '';
+    expect(published).toBe(reference.plan.seats(className).length);
+    if (!adjusting) expect(displaced).toEqual([]);
     expect(held).toEqual(reference.count(className, 'held'));
     expect(sold).toEqual(reference.count(className, 'sold'));
     for (const [segment, count] of (free ?? []).entries()) {
       expect(count).toBe(reference.free(className, segment, segment + 1).length);
-      expect(count + (held?.[segment] ?? 0) + (sold?.[segment] ?? 0)).toBe(published);
+      expect(count + (held?.[segment] ?? 0) + (sold?.[segment] ?? 0) - (displaced?.[segment] ?? 0)).toBe(
+        published,
+      );
     }
     const seats = replica.run().classes.get(className);
     for (let from = 0; from < STATIONS.length - 1; from += 1)
@@ -44,14 +49,14 @@ function compare(replica: Replica, reference: ReferenceModel): void {
         expect(seats?.remaining(from, to)).toBe(reference.free(className, from, to).length);
   }
   for (const order of reference.orders) {
-    const { order: read } = getOrder(replica.machine, order.caller, {
-      order: { run: RUN, orderId: order.id },
-    });
-    expect(read?.tickets?.map(({ state }) => state)).toEqual(order.tickets.map(({ state }) => state));
+    const read = readOrder(replica, order);
+    expect(seatsOf(read)).toEqual(order.tickets.map(({ seat }) => seat));
+    expect((read.changes ?? []).filter(({ reason }) => reason).map(({ kind }) => kind)).toEqual(order.news);
+    expect(read.tickets?.map(({ state }) => state)).toEqual(order.tickets.map(({ state }) => state));
     const { money } = order;
     if (money.fares.length > 0)
-      expect(read?.money).toMatchObject({ state: money.state, kept: money.kept, refundTerms: money.terms });
-    const debts = (read?.money?.debts ?? []).map(({ amount }) => amount ?? 0);
+      expect(read.money).toMatchObject({ state: money.state, kept: money.kept, refundTerms: money.terms });
+    const debts = (read.money?.debts ?? []).map(({ amount }) => amount ?? 0);
     expect(debts.reduce((all, each) => all + each, 0)).toBe(owedBack(order));
   }
 }
@@ -72,13 +77,17 @@ describe('the machine and the reference model', () => {
   it.each([
     ['whatever is sent, repeated, expired or restarted', randomEntries, 150],
     ['and on every cent, in whatever order one is paid, cancelled, given back and late', livesOfAnOrder, 300],
+    ['while the run is amended, cancelled and given sale times', livesOfARun, 200],
   ])('agree on every answer, every seat and every order, %s', (_, lives, numRuns) => {
     fc.assert(
       fc.property(lives, (entries) => {
         const replica = new Replica();
-        const reference = model();
+        const reference = new ReferenceModel(publish().publish ?? {}, (order) =>
+          seatsOf(readOrder(replica, order)),
+        );
         for (const { timeMs, sent, afterwards, notes } of entries) {
           replica.notes = notes;
+          reference.notes = notes;
           reference.follow(timeMs, sent, replica.send(timeMs, ...sent));
           treat(replica, afterwards);
           compare(replica, reference);
@@ -92,14 +101,14 @@ describe('the machine and the reference model', () => {
 describe('two replicas of one log', () => {
   it('have the same answers and the same rows, whenever each flushed, trimmed or restarted', () => {
     fc.assert(
-      fc.property(fc.oneof(randomEntries, livesOfAnOrder), (entries) => {
+      fc.property(fc.oneof(randomEntries, livesOfAnOrder, livesOfARun), (entries) => {
         const steady = play(entries, () => 'nothing');
         const restless = play(entries, (entry) => entry.afterwards);
         const restarted = play(entries, () => 'restart');
         expect(restless).toEqual(steady);
         expect(restarted).toEqual(steady);
       }),
-      { numRuns: 60 },
+      { numRuns: 90 },
     );
   });
 });

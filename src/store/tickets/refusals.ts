@@ -121,7 +121,10 @@ export function refusal(
 }
 
 /** The result of a command: an answer that still lacks its request id and log position. */
-export type Result = Pick<pb.Answer.$Properties, 'refusal' | 'unrecorded' | 'order' | 'kv' | 'asked'>;
+export type Result = Pick<
+  pb.Answer.$Properties,
+  'refusal' | 'unrecorded' | 'order' | 'kv' | 'asked' | 'planVersion'
+>;
 
 export function refuse(reason: RefusalReason, metadata?: Record<string, string>): Result {
   return { refusal: refusal(reason, metadata) };
@@ -135,6 +138,21 @@ export function refuseStopUse(station: string, name: string, may: 'board' | 'ali
   const message = `nobody may ${may} at ${name || station}: query the line for what is on sale`;
   return { refusal: { reason: 'STATION_NOT_FOUND', message, metadata: { station, nobodyMay: may } } };
 }
+
+/** A refusal whose message depends on the case. The message is stored, so changing it needs a new entry format. */
+export function refuseWith(reason: Reason, message: string, metadata: Record<string, string> = {}): Result {
+  return { refusal: { reason, message, metadata } };
+}
+
+/** @param why the reason of the cancellation */
+export const refuseCancelled = (why: string): Result =>
+  refuseWith('RUN_CANCELLED', `this run is cancelled: ${why}`);
+
+export const refuseChanging = (): Result =>
+  refuseWith(
+    'RUN_CHANGING',
+    'the orders of this run are being adjusted to an amendment: try again in a few seconds, with a new request id',
+  );
 
 /** A refusal that is not recorded, so the same request id may still run later. */
 export function refuseUnrecorded(reason: RefusalReason, metadata?: Record<string, string>): Result {

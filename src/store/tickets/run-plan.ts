@@ -1,7 +1,12 @@
-/** The decoded, immutable plan of a run: its stops, its times and the seats of each class. */
+/**
+ * One immutable version of a run's plan: its stops, its times and the seats of each class. Version 1 is the published plan, and each
+ * amendment derives the next one. Orders store stop indexes and seat positions, so an amendment never changes either: a dropped stop
+ * and a removed seat stay in their places.
+ */
 
 import { fail } from '../../env/invariant.js';
 import { pb } from '../../proto/index.js';
+import { hashOfPlan } from '../../proto/plan-hash.js';
 import { SeatLayout } from './seats/seat-layout.js';
 
 export interface Stop {
@@ -28,6 +33,13 @@ export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undef
 
 export const mayBoard = ({ boarding }: Stop): boolean => boarding !== pb.StopUse.STOP_USE_NONE;
 export const mayAlight = ({ alighting }: Stop): boolean => alighting !== pb.StopUse.STOP_USE_NONE;
+
+/** The stop with boarding and alighting forbidden. */
+export const dropped = (stop: Stop): Stop => ({
+  ...stop,
+  boarding: pb.StopUse.STOP_USE_NONE,
+  alighting: pb.StopUse.STOP_USE_NONE,
+});
 
 /** Whether passengers may board at `from` and alight at `to`. */
 export function mayTravel(stops: readonly Stop[], from: number, to: number): boolean {
@@ -57,6 +69,11 @@ export function tripsBetween(
   return trips;
 }
 
+/** The estimated memory use of a stop, of a coach and of a seat in a layout. */
+const STOP_BYTES = 300;
+const COACH_BYTES = 200;
+const SEAT_BYTES = 8;
+
 /** Layouts are cached, because thousands of runs share a few dozen of them, and a copy for each run would take megabytes. */
 const LAYOUTS_KEPT_MAX = 256;
 const layouts = new Map<string, SeatLayout>();
@@ -81,23 +98,86 @@ function layoutOf(coaches: readonly pb.Coach.$Properties[]): SeatLayout {
   return layout;
 }
 
+/** The layout of each class. A class of the earlier plan keeps its place and its seat positions, even if it has no coach left. */
+function layoutsOf(
+  coaches: readonly pb.Coach.$Properties[],
+  earlier: RunPlan | undefined,
+): Map<string, SeatLayout> {
+  const names = new Set([...(earlier?.layouts.keys() ?? []), ...coaches.map((coach) => coach.class ?? '')]);
+  return new Map(
+    [...names].map((name) => {
+      const own = coaches.filter((coach) => coach.class === name);
+      const before = earlier?.layouts.get(name);
+      return [name, before === undefined ? layoutOf(own) : new SeatLayout(own, before)];
+    }),
+  );
+}
+
 export class RunPlan {
+  readonly version: number;
   readonly stops: readonly Stop[];
-  /** By class, in the order in which the coaches name them. */
+  readonly coaches: readonly pb.Coach.$Properties[];
+  /** By class, in the order in which the coaches first named them. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
   readonly dayStartMs: number;
   readonly timezone: string;
+  /** The amendments that lead to this version, oldest first. */
+  readonly amendments: readonly pb.AmendmentRow.$Properties[];
 
-  /** @param publish must be valid */
-  constructor(readonly publish: pb.Publish.$Properties) {
-    this.stops = stopsOf(publish.stops);
+  /** @param publish must be valid. The other parameters are for `amended`. */
+  constructor(
+    readonly publish: pb.Publish.$Properties,
+    private readonly earlier?: RunPlan,
+    amendment: pb.AmendmentRow.$Properties = {},
+  ) {
+    this.amendments = earlier === undefined ? [] : [...earlier.amendments, amendment];
+    this.version = this.amendments.length + 1;
     this.dayStartMs = publish.dayStartMs ?? 0;
     this.timezone = publish.timezone ?? '';
-    const coaches = publish.coaches ?? [];
-    const names = new Set(coaches.map((coach) => coach.class ?? ''));
-    this.layouts = new Map(
-      [...names].map((name) => [name, layoutOf(coaches.filter((coach) => coach.class === name))]),
-    );
+    const { stops, coaches } = earlier === undefined ? publish : amendment;
+    const all = earlier === undefined || stops?.length ? stopsOf(stops) : earlier.stops;
+    this.stops = amendment.cancel ? all.map(dropped) : all;
+    const keepsCoaches = earlier !== undefined && !coaches?.length;
+    this.coaches = keepsCoaches ? earlier.coaches : (coaches ?? []);
+    this.layouts = keepsCoaches ? earlier.layouts : layoutsOf(this.coaches, earlier);
+  }
+
+  amended(amendment: pb.AmendmentRow.$Properties): RunPlan {
+    return new RunPlan(this.publish, this, amendment);
+  }
+
+  /** This version of the plan or an earlier one. */
+  at(version: number): RunPlan {
+    if (version === this.version) return this;
+    return this.earlier?.at(version) ?? fail('a version that the plan of a run does not have');
+  }
+
+  /** The reason of the amendment that created this version. */
+  get reason(): string {
+    return this.amendments.at(-1)?.reason ?? '';
+  }
+
+  get cancelled(): boolean {
+    return this.version > 1 && this.amendments.at(-1)?.cancel === true;
+  }
+
+  get hash(): string {
+    const { stops, coaches, dayStartMs, timezone } = this;
+    return hashOfPlan({ stops: [...stops], coaches: [...coaches], dayStartMs, timezone });
+  }
+
+  /** The approximate size in memory of all versions, without the layouts of the first, which runs share. */
+  get bytes(): number {
+    const { earlier, layouts } = this;
+    let bytes = STOP_BYTES * this.stops.length + COACH_BYTES * this.coaches.length;
+    if (earlier === undefined) return bytes;
+    if (layouts !== earlier.layouts) for (const { count } of layouts.values()) bytes += SEAT_BYTES * count;
+    return bytes + earlier.bytes;
+  }
+
+  hasStationsOf(stops: readonly Stop[]): boolean {
+    const own = this.stops;
+    return own.length === stops.length && own.every(({ station }, at) => station === stops[at]?.station);
   }
 
   get segments(): number {
@@ -116,7 +196,7 @@ export class RunPlan {
     return this.stops[stop] ?? fail('a stop outside the run');
   }
 
-  /** Whether another Publish command has an identical plan. */
+  /** Whether a Publish command without sale times is identical to the one that published the run. */
   sameAs(other: pb.Publish.$Properties): boolean {
     return Buffer.compare(pb.Publish.encode(this.publish).finish(), pb.Publish.encode(other).finish()) === 0;
   }

@@ -13,6 +13,7 @@ import {
   ENTRY_FORMAT_MAX,
   KEY_RANGES_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
+  LIFE_CYCLE_ENTRY_FORMAT,
   OUTCOME_ENTRY_FORMAT,
   SHARED_ROWS_ENTRY_FORMAT,
   TERMS_ENTRY_FORMAT,
@@ -26,12 +27,13 @@ import { applyCommand } from './commands/apply-command.js';
 import type { Applying } from './commands/applying.js';
 import { commandPlainKey, commandRun, type DecodedCommand } from './commands/command.js';
 import { type DecodedEntry, decodeCommandEntry } from './commands/command-entry.js';
-import { expireDue } from './commands/holds.js';
+import { doDueWork } from './commands/due-work.js';
+import { refusePlan } from './commands/purchase.js';
 import { EntryEvents } from './entry-events.js';
 import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
 import { heldUntilMs } from './orders/order.js';
 import { clarifyRefusal, refusal } from './refusals.js';
-import { mayTravel } from './run-plan.js';
+import { opensAt } from './runs/sale-times.js';
 import { type SplitRows, TicketState, type TicketStateParts } from './ticket-state.js';
 
 export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
@@ -114,6 +116,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
       state.setRecordsHistory(entry.notes);
     if (entry.format >= TERMS_ENTRY_FORMAT) state.useTerms();
+    if (entry.format >= LIFE_CYCLE_ENTRY_FORMAT) state.useLifeCycle();
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {
@@ -126,7 +129,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       refusesDepartedHolds: entry.format >= TERMS_ENTRY_FORMAT,
       needsAnswers: context.needsAnswers ?? true,
     };
-    if (!ahead) expireDue(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
+    if (!ahead) doDueWork(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
     const answers = entry.commands.map((command) => applyCommand(at, command));
     for (const answer of answers) clarifyRefusal(answer);
     this.#sweepKeys(Math.ceil(answers.length / COMMANDS_PER_LEAF_SWEEP));
@@ -174,7 +177,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.parts.cache.close();
   }
 
-  /** The earliest deadline of any hold. Undefined if there is no hold, or until the group's rows and line indexes are loaded. */
+  /** When a hold ends or a pass continues next. Undefined if there is neither, or until the group's rows and line indexes are loaded. */
   nextDeadlineMs(): number | undefined {
     return this.state.dueRuns.first()?.atMs;
   }
@@ -188,7 +191,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   }
 
   /**
-   * The leader's fast path: returns an unrecorded SOLD_OUT answer from memory, or undefined if the command must go through the
+   * The leader's fast path: returns an unrecorded SOLD_OUT or NOT_YET_ON_SALE answer from memory, or undefined if the command must go through the
    * log. The caller must ensure that its leadership is confirmed, that this is the command's first attempt, and that no copy of
    * it is in flight.
    * @param command must be valid
@@ -208,18 +211,19 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     const to = wanted.toStop ?? 0;
     if (run === undefined || inventory === undefined || from >= to || to > inventory.segments)
       return undefined;
-    if (inventory.remaining(from, to) >= (wanted.passengers?.length ?? 0)) return undefined;
-    if (run.plan === undefined || !mayTravel(run.plan.stops, from, to)) return undefined;
-    if (Math.max(nowMs, this.state.timeMs) >= run.plan.departureMs(from)) return undefined; // the log answers DEPARTED
+    const timeMs = Math.max(nowMs, this.state.timeMs);
+    const isEarly = run.sale !== undefined && timeMs < opensAt(run.sale, from);
+    if (!isEarly && inventory.remaining(from, to) >= (wanted.passengers?.length ?? 0)) return undefined;
+    const refused = refusePlan(timeMs, run, run.presentPlan, wanted)?.refusal;
+    if (refused && refused.reason !== 'NOT_YET_ON_SALE') return undefined; // the log records any other refusal
     if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead
     if (this.state.runs.open(bucket, 'orders') === undefined) return undefined;
     const requestId = command.requestId ?? '';
     if (run.requests.get(requestRow(caller, requestId)) !== undefined) return undefined;
     const hold = run.requests.firstHold();
-    if (hold !== undefined && heldUntilMs(hold.outcome.order) <= Math.max(nowMs, this.state.timeMs))
-      return undefined;
+    if (hold !== undefined && heldUntilMs(hold.outcome.order) <= timeMs) return undefined;
     const position = { group: this.group, index: this.appliedIndex };
-    return { requestId, position, refusal: refusal('SOLD_OUT'), unrecorded: true };
+    return { requestId, position, refusal: refused ?? refusal('SOLD_OUT'), unrecorded: true };
   }
 
   /** Caches the last decoded entry, because `doDeferredWork`, `missing` and `apply` all need it. */

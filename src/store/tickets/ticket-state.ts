@@ -25,6 +25,7 @@ import {
   ROW_CLOCK,
   ROW_KEYS,
   ROW_LEDGER,
+  ROW_LIFE_CYCLE,
   ROW_TERMS,
 } from './buckets.js';
 import { decodeOrFail } from './damage.js';
@@ -90,6 +91,11 @@ export class TicketState {
    * orders are kept longer. It is stored because the entries that only expire holds always have the first format.
    */
   usesTerms = false;
+  /**
+   * Whether the group has had an entry of `LIFE_CYCLE_ENTRY_FORMAT`. Behaviour of that format must depend on this flag and never on the
+   * format of the current entry, because timer entries always have the first format.
+   */
+  usesLifeCycle = false;
   #rangeStart = '';
   #rangeEnd = '';
   range: GroupRange;
@@ -100,6 +106,7 @@ export class TicketState {
   #hasLedger = false;
   #ledgerDirty = false;
   #termsDirty = false;
+  #lifeCycleDirty = false;
   /** Lines with runs, and the bucket of each. */
   readonly #lineNames = new Map<string, BucketId>();
   readonly #dirtyLineNames = new Set<string>();
@@ -166,6 +173,7 @@ export class TicketState {
     const rows = new Map<RowKey, Uint8Array>([[ROW_CLOCK, this.#clockRow(0)]]);
     if (this.#hasLedger) rows.set(ROW_LEDGER, this.#ledgerRow());
     if (this.usesTerms) rows.set(ROW_TERMS, new Uint8Array());
+    if (this.usesLifeCycle) rows.set(ROW_LIFE_CYCLE, new Uint8Array());
     const keysRow = this.keys.encodeRow();
     if (keysRow !== undefined) rows.set(ROW_KEYS, keysRow);
     const keys = child.start[0] === SPACE_PLAIN ? this.keys.cut(cut) : undefined;
@@ -218,6 +226,8 @@ export class TicketState {
         this.#hasLedger = true;
       } else if (key === ROW_TERMS) {
         this.usesTerms = true;
+      } else if (key === ROW_LIFE_CYCLE) {
+        this.usesLifeCycle = true;
       } else {
         const line = pb.GroupLineRow.decode(value).line ?? '';
         this.#lineNames.set(line, lineBucket(line));
@@ -350,9 +360,14 @@ export class TicketState {
     this.#termsDirty = true;
   }
 
+  useLifeCycle(): void {
+    this.#lifeCycleDirty ||= !this.usesLifeCycle;
+    this.usesLifeCycle = true;
+  }
+
   /**
    * Moves the group's time backwards. Holds that have expired stay expired. Every run with holds is marked as due, so that
-   * `expireDue` visits it and restarts the holds that now lie in the future with their original duration.
+   * `doDueWork` visits it and restarts the holds that now lie in the future with their original duration.
    */
   setBack(timeMs: number): void {
     this.timeMs = timeMs;
@@ -376,11 +391,15 @@ export class TicketState {
     this.#dirtyLineNames.add(name);
   }
 
-  /** Updates the run's earliest deadline. Call it after its holds have changed, or if the run is due but none of its holds is. */
+  /**
+   * Updates the run's earliest deadline. Call it after its holds or its pass have changed, or if the run is due but none of its holds is.
+   * A pass is due one millisecond from now, which puts it behind all work that is already due.
+   */
   noteDue(run: Run): void {
     if (run.restartFutureHolds(this.timeMs)) this.runs.touch(run);
     const hold = run.requests.firstHold();
-    const deadlineMs = hold && heldUntilMs(hold.outcome.order);
+    const holdMs = hold && heldUntilMs(hold.outcome.order);
+    const deadlineMs = run.isAdjusting ? Math.min(holdMs ?? Infinity, this.timeMs + 1) : holdMs;
     const index = this.line(run.line);
     index.setDue(run.bucket, run.train, run.date, deadlineMs);
     this.dueRuns.set(run.bucket, deadlineMs);
@@ -429,6 +448,8 @@ export class TicketState {
     this.#ledgerDirty = false;
     if (this.#termsDirty) this.store.put(bucket, ROW_TERMS, new Uint8Array());
     this.#termsDirty = false;
+    if (this.#lifeCycleDirty) this.store.put(bucket, ROW_LIFE_CYCLE, new Uint8Array());
+    this.#lifeCycleDirty = false;
     const keysRow = this.keys.takeChangedRow();
     if (keysRow !== undefined) this.store.put(bucket, ROW_KEYS, keysRow);
     if (!this.#clockDirty) return;

@@ -1,7 +1,8 @@
 /**
  * An independent record of seats and orders, built only from commands and answers: the owner of each seat on each segment, and
  * the state of each order. It checks D1 (conservation), D2 (exclusivity), D4 (same id, same answer), D5 (an order ends once), D6
- * (expiry by entry time), D8 (no phantom) and D9 (a closed sale sells nothing).
+ * (expiry by entry time), D8 (no phantom) and D9 (a closed sale sells nothing). For an amended run it checks only D4, because orders
+ * then change without a command. `AmendedRuns` checks the rest.
  */
 import type { pb } from '../../../src/proto/index.js';
 import { reportOf } from '../../../src/proto/order-reports.js';
@@ -105,6 +106,7 @@ export class Books implements CanonListener {
   touched = new Set<string>();
   /** What the last entry changed of runs and orders, as `changeOf` writes it: what its events have to tell. */
   changes: string[] = [];
+  readonly amended = new Set<string>();
   /** Runs that a split has taken to another group, which has not applied anything yet. */
   readonly #moved = new Set<string>();
 
@@ -118,9 +120,11 @@ export class Books implements CanonListener {
         this.#moved.delete(name);
       }
     this.changes = [];
-    for (const [name, run] of this.runs) if (run.group === entry.group) this.#expire(name, run, entry.nowMs);
+    for (const [name, run] of this.runs)
+      if (run.group === entry.group && !this.amended.has(name)) this.#expire(name, run, entry.nowMs);
     for (const command of entry.commands) this.#command(entry, command);
     if (entry.split !== undefined) this.#cut(entry.group, entry.split);
+    for (const name of this.amended) this.touched.delete(name);
   }
 
   /** Runs change hands with all that is in them; the child's first entry is where that is looked at. */
@@ -185,6 +189,7 @@ export class Books implements CanonListener {
     const name = runName(ref);
     const report = reportOf(command);
     if (report !== undefined) {
+      if (this.amended.has(name)) return;
       const orderKey = `${sent.caller}/${report.order?.orderId}`;
       const booked = this.runs.get(name)?.orders.get(orderKey);
       if (reason === '') this.#said(name, orderKey, answer.order ?? {});
@@ -199,8 +204,10 @@ export class Books implements CanonListener {
     }
     const run = this.runs.get(name);
     if (!this.#isFirst(run, key, sent, entry.nowMs)) return;
-    if (reason === '') this.#done(entry, name, key, command, answer);
-    else if (reason === 'SOLD_OUT' && run !== undefined) this.#soldOut(run, key, command);
+    if (reason === '' && command.amend) this.amended.add(name);
+    const isBooked = !this.amended.has(name);
+    if (isBooked && reason === '') this.#done(entry, name, key, command, answer);
+    if (isBooked && reason === 'SOLD_OUT' && run !== undefined) this.#soldOut(run, key, command);
     if (reason !== 'REQUEST_EXPIRED') this.#record(name, key, sent);
   }
 
@@ -469,14 +476,9 @@ function publish(run: BookedRun, plan: pb.Publish.$Properties): void {
 }
 
 export function runOf(command: pb.Command.$Properties): pb.RunKey.$Properties | undefined {
-  const { publish: plan, setSale, purchase, confirm, cancel, refund, getOutcome } = command;
-  const run =
-    plan?.run ??
-    setSale?.run ??
-    purchase?.run ??
-    (confirm ?? cancel ?? refund ?? reportOf(command))?.order?.run ??
-    getOutcome?.run;
-  return run ?? undefined;
+  const { publish: plan, setSale, amend, purchase, confirm, cancel, refund, getOutcome } = command;
+  const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
+  return (plan ?? setSale ?? amend ?? purchase ?? order ?? getOutcome)?.run ?? undefined;
 }
 
 /** What of an answer must come again, byte for byte. Not the deadline of a hold, which comes nearer when the time of a group is

@@ -21,7 +21,7 @@ function complaints(
   const replica = { state: { bucket: () => ({ changes: () => changes }) } };
   const world = { node: () => ({ replica: () => replica }) } as unknown as World;
   const checker = new EventsComplete(
-    { changes: [] },
+    { changes: [], amended: new Set() },
     () => world,
     (property, message) => said.push(`${property}: ${message}`),
   );

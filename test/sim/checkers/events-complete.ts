@@ -11,7 +11,7 @@ import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
 
 export class EventsComplete implements CanonListener {
   constructor(
-    private readonly books: Pick<Books, 'changes'>,
+    private readonly books: Pick<Books, 'changes' | 'amended'>,
     private readonly world: () => World | undefined,
     private readonly fail: Fail,
   ) {}
@@ -31,7 +31,8 @@ export class EventsComplete implements CanonListener {
         );
       return;
     }
-    const told = (row === undefined ? [] : toldIn(pb.EventRow.decode(row))).sort();
+    const isBooked = (change: string): boolean => !this.books.amended.has(change.split(' ')[1] ?? '');
+    const told = (row === undefined ? [] : toldIn(pb.EventRow.decode(row))).filter(isBooked).sort();
     const changed = [...this.books.changes, ...entry.commands.flatMap(keyChange)].sort();
     const missing = without(changed, told);
     const invented = without(told, changed);

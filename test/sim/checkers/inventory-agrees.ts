@@ -19,7 +19,7 @@ import { runNamed } from './scopes.js';
 const WORDS = ['', 'held', 'sold', 'expired', 'cancelled', 'refunded'];
 
 /** Undefined if the orders are not open, or a disk fault keeps one of their rows from being read. */
-function ordersOf({ table }: Run): OrderRecord[] | undefined {
+export function ordersOf({ table }: Run): OrderRecord[] | undefined {
   try {
     return table?.rowsWith(() => true).flatMap((row) => table.ordersOf(row));
   } catch (error) {

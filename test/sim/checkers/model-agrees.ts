@@ -1,12 +1,7 @@
 /** ReplayAgrees: the log, replayed in order on the plain reference model of tickets, gives the answers that were given. Finds
  *  what the books do not name. */
 
-import type { pb } from '../../../src/proto/index.js';
-import {
-  ReferenceModel as Model,
-  ModelMismatch,
-  type ReferenceModel,
-} from '../../../src/store/tickets/testing/reference-model.js';
+import { ModelMismatch, ReferenceModel } from '../../../src/store/tickets/testing/reference-model.js';
 import { type Fail, runName, runOf } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
 import { startsAt } from './scopes.js';
@@ -23,6 +18,9 @@ export class ModelAgrees implements CanonListener {
    *  to judge. */
   readonly #times = new Map<number, number>();
 
+  /** The model cannot predict which seats moved passengers get, so `AmendedRuns` takes over with a run's first amendment. */
+  readonly #amended = new Set<string>();
+
   constructor(private readonly fail: Fail) {}
 
   entry({ group, index, nowMs, commands, split }: CanonEntry): void {
@@ -38,9 +36,14 @@ export class ModelAgrees implements CanonListener {
       const run = runOf(command);
       if (run === undefined) continue;
       const name = runName(run);
+      if (command.amend && !answer.refusal) {
+        this.#amended.add(name);
+        this.#models.delete(name);
+      }
+      if (this.#amended.has(name)) continue;
       const id = `${sent.caller} ${command.getOutcome?.askedRequestId ?? command.requestId}`;
       if (command.publish && !answer.refusal && !this.#models.has(name))
-        this.#models.set(name, { group, model: modelOf(command.publish) });
+        this.#models.set(name, { group, model: new ReferenceModel(command.publish) });
       if (!this.#models.has(name)) {
         const early = this.#early.get(name) ?? new Set();
         this.#early.set(name, early.add(id));
@@ -68,21 +71,4 @@ export class ModelAgrees implements CanonListener {
       for (const [name, known] of this.#models)
         if (known.group === group && startsAt(split.key, name)) known.group = split.child;
   }
-}
-
-function modelOf(plan: pb.Publish.$Properties): ReferenceModel {
-  const stops = plan.stops ?? [];
-  const seats = new Map<string, string[]>();
-  for (const coach of plan.coaches ?? []) {
-    const of = seats.get(coach.class ?? '') ?? [];
-    for (let row = 1; row <= (coach.rows ?? 0); row += 1)
-      for (const letter of coach.letters ?? '')
-        if (!(coach.missing ?? []).includes(`${row}${letter}`)) of.push(`${coach.number}-${row}${letter}`);
-    seats.set(coach.class ?? '', of);
-  }
-  return new Model(
-    stops.map(({ station }) => station ?? ''),
-    stops.map(({ departureS }) => (plan.dayStartMs ?? 0) + (departureS ?? 0) * 1000),
-    seats,
-  );
 }

@@ -11,6 +11,7 @@ import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../../
 import type { GroupId } from '../../../raft/ids.js';
 import { routeToWire } from '../../../shard/descriptor.js';
 import { isOfLedger } from '../../../store/tickets/commands/ledger-rules.js';
+import { isOfLifeCycle } from '../../../store/tickets/commands/life-cycle-rules.js';
 import { hasStopRules, isOfLongRun } from '../../../store/tickets/commands/plan-rules.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
@@ -21,7 +22,12 @@ export class Gates {
     private readonly node: NodeView & {
       readonly installs: { isInstalling(group: GroupId): boolean };
       /** The services that subscribe to the outbox. Errors use their addresses to redirect buyers. */
-      readonly outbox: { readonly followers: { readonly addresses: readonly string[] } };
+      readonly outbox: {
+        readonly followers: {
+          readonly addresses: readonly string[];
+          notifiersBelow(level: number): readonly string[];
+        };
+      };
     },
   ) {}
 
@@ -91,8 +97,11 @@ export class Gates {
    */
   levelBlocker(command: pb.Command.$Properties): RailkvError | undefined {
     const { level, revision } = this.node.view;
-    if (level >= LEVEL_OF.ledger) return undefined; // no check below needs a higher level
+    if (level >= LEVEL_OF.lifeCycle) return undefined; // no check below needs a higher level
     const needed = [
+      isOfLifeCycle(command)
+        ? { level: LEVEL_OF.lifeCycle, why: 'the command changes a published run or has sale times' }
+        : undefined,
       isOfLedger(command)
         ? { level: LEVEL_OF.ledger, why: 'the command involves payments or notifications' }
         : undefined,
@@ -114,6 +123,16 @@ export class Gates {
     return new RailkvError(
       'VERSION_TOO_OLD',
       `${needed.why}: that needs the cluster to be at level ${needed.level}, and it is at level ${level}. The level rises automatically once every node runs a version that supports it (railkv status shows the nodes that do not)`,
+    );
+  }
+
+  /** Rejects an amendment while a notification service is connected that does not know its messages and would give them up. */
+  amendBlocker(): RailkvError | undefined {
+    const [old] = this.node.outbox.followers.notifiersBelow(LEVEL_OF.lifeCycle);
+    if (old === undefined) return undefined;
+    return new RailkvError(
+      'VERSION_TOO_OLD',
+      `the notification service ${old} is too old to notify passengers of an amendment: upgrade or stop it, and try again`,
     );
   }
 

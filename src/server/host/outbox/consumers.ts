@@ -27,6 +27,8 @@ const CREDIT_MAX = 1_000;
 export class Consumer {
   credit = 0;
   leaving = false;
+  /** The highest cluster level that the consumer's program supports, or 0 if it is too old to say. */
+  level = 0;
   readonly #inFlight = new Map<number, InFlightTask>();
   #lastNumber = 0;
 
@@ -99,6 +101,13 @@ export class Consumers {
   /** The distinct addresses at which the consumers serve buyers. */
   get addresses(): string[] {
     return [...new Set([...this.all].map(({ address }) => address))].filter((each) => each !== '').sort();
+  }
+
+  /** The addresses or names of the consumers of notifications whose program does not support a cluster level. */
+  notifiersBelow(level: number): string[] {
+    return [...this.all]
+      .filter((consumer) => consumer.subscribesTo('messages') && consumer.level < level)
+      .map(({ address, name }) => address || name);
   }
 
   hasCredit(kind: Kind): boolean {

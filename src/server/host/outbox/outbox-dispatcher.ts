@@ -131,12 +131,13 @@ class ConsumerStream {
     private readonly send: (batch: pb.OwedBatch.$Properties) => void,
   ) {}
 
-  take({ kinds, room, address, name, done, leaving }: pb.FollowRequest): void {
+  take({ kinds, room, address, name, done, leaving, level }: pb.FollowRequest): void {
     if (this.#ended) return;
     let follower = this.#follower;
     if (follower === undefined) {
       const known = kinds.flatMap((kind) => KIND_OF_WIRE.get(kind) ?? []);
       follower = new Consumer(name, address, new Set(known), (order) => this.#enqueue(order));
+      follower.level = level;
       this.#follower = follower;
       follower.grantCredit(room);
       this.outbox.joined(follower);

@@ -17,7 +17,7 @@ import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { commandPlainKey, type DecodedCommand } from './command.js';
 import { report } from './ledger-commands.js';
-import { publish, setSale } from './operator-commands.js';
+import { amend, publish, setSale } from './operator-commands.js';
 import { endHold, refund } from './order-commands.js';
 import { getOutcome, recordAnswer, recordedAnswer } from './outcomes.js';
 import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
@@ -123,7 +123,7 @@ function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Pr
  *
  * Normally the command's own `notAfterMs` decides. If it was sent before (`maybeDone`), the earlier attempt may have had another
  * `notAfterMs`, so it is rejected until the group's time has passed `forgottenMs`. That extra caution is not needed for commands
- * that take effect once however often they run: publishing a run, ending a hold and refunding a ticket.
+ * that take effect once however often they run: publishing or amending a run, ending a hold and refunding a ticket.
  */
 function mayBeForgotten(
   { state, nowMs }: Applying,
@@ -131,7 +131,7 @@ function mayBeForgotten(
   command: pb.Command.$Properties,
 ): boolean {
   if (command.getOutcome || command.publish) return false;
-  const happensOnce = !!(command.confirm ?? command.cancel ?? command.refund);
+  const happensOnce = !!(command.confirm ?? command.cancel ?? command.refund ?? command.amend);
   return (maybeDone && !happensOnce ? nowMs : (command.notAfterMs ?? 0)) <= state.forgottenMs;
 }
 
@@ -157,6 +157,7 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   if (command.cancel) return endHold(at, run, command.cancel.order, 'Cancel');
   if (command.refund) return refund(at, run, command.refund);
   if (command.publish) return publish(at, run, command.publish);
+  if (command.amend) return amend(at, run, command.amend);
   if (!command.setSale) fail('unknown kind of command on a run');
   return setSale(at, run, command.setSale);
 }

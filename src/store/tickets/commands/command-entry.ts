@@ -6,6 +6,7 @@ import { pb } from '../../../proto/index.js';
 import {
   COLUMNS_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
+  LIFE_CYCLE_ENTRY_FORMAT,
   LONG_RUNS_ENTRY_FORMAT,
   STOP_RULES_ENTRY_FORMAT,
   TERMS_ENTRY_FORMAT,
@@ -16,6 +17,7 @@ import { CALLER_LENGTH_MAX } from '../limits.js';
 import { commandHash } from '../requests/command-hash.js';
 import { commandProblem, commandRun, type DecodedCommand } from './command.js';
 import { dropLedger } from './ledger-rules.js';
+import { dropLifeCycle, isOfLifeCycle } from './life-cycle-rules.js';
 import { dropStopRules, isOfLongRun } from './plan-rules.js';
 import { PurchaseColumns, readPurchases } from './purchase-columns.js';
 
@@ -147,7 +149,9 @@ function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): 
     if (command.publish && format < STOP_RULES_ENTRY_FORMAT) dropStopRules(command.publish);
     if (format < LEDGER_ENTRY_FORMAT) dropLedger(command);
     if (command.purchase && format < TERMS_ENTRY_FORMAT) command.purchase.refundTerms = null;
+    if (format < LIFE_CYCLE_ENTRY_FORMAT) dropLifeCycle(command);
     if (format < LONG_RUNS_ENTRY_FORMAT && isOfLongRun(command)) command = undefined;
+    else if (format < LIFE_CYCLE_ENTRY_FORMAT && isOfLifeCycle(command)) command = undefined;
     else if (!CALLER.test(caller) || commandProblem(command) !== undefined) command = undefined;
   } catch {
     command = undefined;

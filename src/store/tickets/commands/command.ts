@@ -7,6 +7,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { plainKey, runKey } from '../../../proto/keys.js';
 import { memoiseLastRun } from '../../../proto/last-run.js';
+import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';
 import { reportOf } from '../../../proto/order-reports.js';
 import { whyUndecodable } from '../../../proto/why-undecodable.js';
 import type { BucketId } from '../../state/bucket.js';
@@ -20,6 +21,7 @@ import {
 import type { CommandHash } from '../requests/command-hash.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-rules.js';
+import { amendProblem, saleProblem } from './life-cycle-rules.js';
 import { planProblem } from './plan-rules.js';
 
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
@@ -127,8 +129,12 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   if (command.cancel) return orderProblem(command.cancel.order);
   if (command.refund) return refundProblem(command.refund);
   if (command.getOutcome) return outcomeProblem(command.getOutcome);
-  if (command.publish) return runProblem('run', command.publish.run) ?? planProblem(command.publish);
-  if (command.setSale) return runProblem('run', command.setSale.run);
+  if (command.publish) {
+    const { run, sale, stops } = command.publish;
+    return runProblem('run', run) ?? planProblem(command.publish) ?? saleProblem(sale, stops?.length);
+  }
+  if (command.setSale) return runProblem('run', command.setSale.run) ?? saleProblem(command.setSale.sale);
+  if (command.amend) return amendProblem(command.amend);
   if (command.kvPut) return keyProblem(command.kvPut.key) ?? valueProblem('value', command.kvPut.value);
   if (command.kvDelete) return keyProblem(command.kvDelete.key);
   if (command.kvCompareAndSet) {
@@ -205,7 +211,8 @@ export function refuseProblem(problem: Problem | undefined): void {
 export function commandRun(command: pb.Command.$Properties): pb.RunKey.$Properties | undefined {
   if (command.purchase) return command.purchase.run ?? undefined;
   const { order } = command.confirm ?? command.cancel ?? command.refund ?? reportOf(command) ?? {};
-  return order?.run ?? command.getOutcome?.run ?? command.publish?.run ?? command.setSale?.run ?? undefined;
+  const about = order ?? command.getOutcome ?? command.publish ?? command.setSale ?? lifeCycleBodyOf(command);
+  return about?.run ?? undefined;
 }
 
 /** The plain key a command is about, if it is about one. */

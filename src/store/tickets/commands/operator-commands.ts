@@ -1,32 +1,77 @@
-/** The commands of the railway operator: Publish and SetSale. */
+/** The commands of the railway operator: Publish, Amend and SetSale. */
 
-import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
-import { type Result, refuse } from '../refusals.js';
+import { hashOfPlan } from '../../../proto/plan-hash.js';
+import { type Result, refuse, refuseWith } from '../refusals.js';
+import type { RunPlan } from '../run-plan.js';
+import type { PlanSummary } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
+import { saleTimesOf } from '../runs/sale-times.js';
 import type { ApplyingCommand } from './applying.js';
+import { saleProblem } from './life-cycle-rules.js';
+import { isPlan, nextPlan } from './next-plan.js';
 import { runNotFound } from './purchase.js';
 
-/** Publishing the same plan again succeeds and changes nothing. A different plan for the same run is rejected. */
-export function publish(at: ApplyingCommand, run: Run, plan: pb.Publish.$Properties): Result {
-  if (run.plan !== undefined) return run.plan.sameAs(plan) ? {} : refuse('RUN_EXISTS');
+/** Publishing the first or the present plan again succeeds and changes nothing. Any other plan for the same run is rejected. */
+export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Publish.$Properties): Result {
+  if (run.plan !== undefined) {
+    const isKnown = run.plan.sameAs(plan) || (run.plan.version > 1 && run.plan.hash === hashOfPlan(plan));
+    return isKnown ? {} : refuse('RUN_EXISTS');
+  }
   run.publish(plan);
-  const index = at.state.line(run.line);
-  index.addRun(run.train, run.date, (run.plan as Run['plan']) ?? fail('the run was just published'));
+  run.setSaleTimes(saleTimesOf(sale));
   at.state.addLine(run.line);
-  at.state.runs.touch(run);
-  at.state.touch(index);
+  planChanged(at, run);
   at.events?.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
   return {};
 }
 
+/** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
+export function amend(at: ApplyingCommand, run: Run, command: pb.Amend.$Properties): Result {
+  if (run.plan === undefined) return runNotFound(at, run);
+  const next = nextPlan(run, run.plan, command, at.nowMs);
+  if (!isPlan(next)) return next;
+  if (next !== run.plan) {
+    run.amend(next);
+    planChanged(at, run);
+    at.state.noteDue(run);
+  }
+  return { planVersion: next.version };
+}
+
+/** Writes the run's present plan to the index of its line, which also outdates the cached responses to queries. */
+function planChanged({ state }: ApplyingCommand, run: Run): void {
+  const plan = run.presentPlan;
+  const index = state.line(run.line);
+  index.setRun(run.train, run.date, plan, state.usesLifeCycle ? summaryOf(plan) : {});
+  state.runs.touch(run);
+  state.touch(index);
+}
+
+function summaryOf(plan: RunPlan): PlanSummary {
+  const { hash: planHash, version: planVersion, cancelled } = plan;
+  return planVersion === 1
+    ? { planHash }
+    : { planHash, publishedHash: plan.at(1).hash, planVersion, cancelled };
+}
+
 export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale.$Properties): Result {
   if (run.plan === undefined) return runNotFound(at, run);
+  if (command.sale) return setSaleTimes(at, run, command.sale);
   const open = command.open ?? false;
   if (open !== run.closed) return {};
   run.setSale(open);
   at.state.runs.touch(run);
   const kind = open ? pb.EventKind.EVENT_KIND_SALE_OPENED : pb.EventKind.EVENT_KIND_SALE_CLOSED;
   at.events?.add(kind, run, at.caller);
+  return {};
+}
+
+function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes.$Properties): Result {
+  const problem = saleProblem(sale, run.presentPlan.stops.length);
+  if (problem !== undefined)
+    return refuseWith('INVALID_REQUEST', `${problem.field} ${problem.message}`, { field: problem.field });
+  run.setSaleTimes(saleTimesOf(sale));
+  at.state.runs.touch(run);
   return {};
 }

@@ -9,12 +9,12 @@ import { transitionFor } from '../orders/order-states.js';
 import { type Result, refuse } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
+import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
-import { expireHold } from './holds.js';
 import { applyStep } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 
-/** Returns the caller's order, after expiring it if it is an overdue hold. Returns a refusal if there is no such order. */
+/** Returns the caller's order, after expiring or adjusting it if that is due. Returns a refusal if there is no such order. */
 export function findOrder(
   at: Applying,
   caller: string,
@@ -24,7 +24,7 @@ export function findOrder(
   if (run.plan === undefined) return runNotFound(at, run);
   const record = run.requests.get(requestRow(caller, ref?.orderId ?? ''));
   if (!isOrder(record)) return refuse('ORDER_NOT_FOUND');
-  expireHold(at, run, record);
+  catchUp(at, run, record);
   return record;
 }
 

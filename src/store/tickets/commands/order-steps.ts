@@ -27,6 +27,8 @@ interface Details {
   readonly tickets?: readonly number[];
   /** The amount, if the change involves money. */
   readonly amount?: number;
+  /** The version of the amendment that causes the change. */
+  readonly planVersion?: number;
 }
 
 /** The event kind for a new ticket state. */
@@ -71,11 +73,11 @@ export function changed(
   run: Run,
   record: OrderRecord,
   change?: ChangeKind,
-  { amount = 0, tickets = [] }: Details = {},
+  details: Details = {},
 ): void {
   const { order } = record.outcome;
   if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
-  if (change !== undefined) noteChange(at, order, change, amount, tickets);
+  if (change !== undefined) noteChange(at, order, change, details);
   run.changed(record, at.nowMs, at.state.usesTerms ? REFUNDED_ORDER_KEPT_MS : OLD_REFUNDED_ORDER_KEPT_MS);
   at.state.runs.touch(run);
 }
@@ -85,12 +87,11 @@ function noteChange(
   { state, nowMs }: Applying,
   order: Order,
   change: ChangeKind,
-  amount: number,
-  tickets: readonly number[],
+  { amount = 0, tickets = [], planVersion = 0 }: Details,
 ): void {
   const { history } = order;
   if (!state.notes) {
     if (history !== undefined) history.told = history.changes.length;
-  } else if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets);
-  else recordChange(history, change, nowMs, amount, tickets);
+  } else if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets, planVersion);
+  else recordChange(history, change, nowMs, amount, tickets, planVersion);
 }

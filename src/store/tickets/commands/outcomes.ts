@@ -20,7 +20,8 @@ export function recordedAnswer(record: RequestRecord, run: Run | undefined): pb.
       if (!order) return answer;
       const ends = { fromStop: order.fromStop ?? 0, toStop: order.toStop ?? 0 };
       // Modify the decoded message, because a copy would lose the default values that its prototype provides.
-      Object.assign(order, stopRulesOf(ends, run?.plan ?? fail('an order without a plan')));
+      const plan = run?.plan?.at(order.planVersion || 1) ?? fail('an order without a plan');
+      Object.assign(order, stopRulesOf(ends, plan));
       return answer;
     }
     case 'abandoned':

@@ -44,7 +44,7 @@ export function dropStopRules({ stops }: pb.Publish.$Properties): void {
 const isStopUse = (use: pb.StopUse | null | undefined): boolean =>
   (use ?? 0) >= pb.StopUse.STOP_USE_REGULAR && (use ?? 0) <= pb.StopUse.STOP_USE_DRIVER;
 
-function stopsProblem(stops: readonly pb.StopTime.$Properties[]): Problem | undefined {
+export function stopsProblem(stops: readonly pb.StopTime.$Properties[]): Problem | undefined {
   if (stops.length < 2 || stops.length > STOPS_MAX)
     return { field: 'stops', message: `must be 2 to ${STOPS_MAX}, and are ${stops.length}` };
   let earliest = 0;
@@ -93,20 +93,23 @@ function coachProblem(field: string, coach: pb.Coach.$Properties): Problem | und
   return undefined;
 }
 
-function coachesProblem(coaches: readonly pb.Coach.$Properties[]): Problem | undefined {
+export function coachesProblem(
+  coaches: readonly pb.Coach.$Properties[],
+  field = 'coaches',
+): Problem | undefined {
   if (coaches.length < 1 || coaches.length > COACHES_MAX)
-    return { field: 'coaches', message: `must be 1 to ${COACHES_MAX}` };
+    return { field, message: `must be 1 to ${COACHES_MAX}` };
   let seats = 0;
   for (const [at, coach] of coaches.entries()) {
-    const problem = coachProblem(`coaches[${at}]`, coach);
+    const problem = coachProblem(`${field}[${at}]`, coach);
     if (problem !== undefined) return problem;
     seats += (coach.rows ?? 0) * (coach.letters ?? '').length;
   }
-  if (seats > RUN_SEATS_MAX) return { field: 'coaches', message: `have more than ${RUN_SEATS_MAX} seats` };
+  if (seats > RUN_SEATS_MAX) return { field, message: `have more than ${RUN_SEATS_MAX} seats` };
   if (new Set(coaches.map((coach) => coach.number)).size !== coaches.length)
-    return { field: 'coaches', message: 'must have different numbers' };
+    return { field, message: 'must have different numbers' };
   if (new Set(coaches.map((coach) => coach.class)).size > CLASSES_MAX)
-    return { field: 'coaches', message: `must be of at most ${CLASSES_MAX} classes` };
+    return { field, message: `must be of at most ${CLASSES_MAX} classes` };
   return undefined;
 }
 

@@ -6,20 +6,21 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { priceOf } from '../orders/money.js';
-import { describeOrder, HELD, type Order, SOLD } from '../orders/order.js';
+import { boughtUnder, describeOrder, HELD, isLive, type Order, SOLD } from '../orders/order.js';
 import { CHANGES, startHistory } from '../orders/order-history.js';
-import { type Result, refuse, refuseStopUse } from '../refusals.js';
+import { type Result, refuse, refuseCancelled, refuseChanging, refuseStopUse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
+import { refuseSaleTime } from '../runs/sale-times.js';
 import type { Preference } from '../seats/seat-choice.js';
+import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
-import { expireHold } from './holds.js';
 
 export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Properties): Result {
   const { plan } = run;
   if (plan === undefined) return runNotFound(at, run);
-  const refused = refusePlan(at, run, plan, wanted) ?? refusePassengers(at, run, wanted);
+  const refused = refusePlan(at.nowMs, run, plan, wanted) ?? refusePassengers(at, run, wanted);
   if (refused !== undefined) return refused;
   const className = wanted.class ?? '';
   const fromStop = wanted.fromStop ?? 0;
@@ -49,6 +50,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     states,
     money,
     history: notes ? startHistory(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
+    amended: plan.version > 1 ? boughtUnder(plan.version) : undefined,
   };
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
   const record: OrderRecord = {
@@ -84,14 +86,17 @@ export function runNotFound(at: Applying, run: Run): Result {
   return refuse('RUN_NOT_FOUND', published === undefined ? {} : { published });
 }
 
-function refusePlan(
-  at: ApplyingCommand,
+/** The refusals that depend only on the run and the time. */
+export function refusePlan(
+  nowMs: number,
   run: Run,
   plan: RunPlan,
   wanted: pb.Purchase.$Properties,
 ): Result | undefined {
+  if (plan.cancelled) return refuseCancelled(plan.reason);
   if (run.closed) return refuse('SALE_CLOSED');
-  if (!run.classes.has(wanted.class ?? '')) return refuse('CLASS_NOT_FOUND');
+  const inventory = run.classes.get(wanted.class ?? '');
+  if (!inventory?.published) return refuse('CLASS_NOT_FOUND');
   const fromStop = wanted.fromStop ?? 0;
   const toStop = wanted.toStop ?? 0;
   if (fromStop >= toStop) return refuse('FROM_NOT_BEFORE_TO');
@@ -100,7 +105,11 @@ function refusePlan(
     refuseStation(plan, toStop, wanted.toStation ?? '') ??
     refuseUse(plan, fromStop, toStop);
   if (refused !== undefined) return refused;
-  return at.nowMs >= plan.departureMs(fromStop) ? refuse('DEPARTED') : undefined;
+  if (nowMs >= plan.departureMs(fromStop)) return refuse('DEPARTED');
+  const offSale = run.sale && refuseSaleTime(run.sale, plan, fromStop, nowMs);
+  if (offSale !== undefined) return offSale;
+  // Passengers who lost their seats to an amendment get the free ones first.
+  return run.isAdjusting && inventory.hasDisplaced ? refuseChanging() : undefined;
 }
 
 function refuseStation(plan: RunPlan, stop: number, station: string): Result | undefined {
@@ -117,7 +126,7 @@ function refuseUse(plan: RunPlan, fromStop: number, toStop: number): Result | un
 }
 
 /**
- * A passenger may have only one live ticket for a run. An overdue hold that has not been expired yet is expired here and does not
+ * A passenger may have only one live ticket for a run. An order that is due to expire or to be withdrawn ends here and does not
  * count.
  */
 function refusePassengers(
@@ -128,7 +137,9 @@ function refusePassengers(
   for (const { passengerId } of wanted.passengers ?? []) {
     const live = run.requests.liveOrderOf(passengerId ?? '');
     if (live === undefined) continue;
-    if (!expireHold(at, run, live)) return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId ?? '' });
+    catchUp(at, run, live);
+    if (live.outcome.order.states.some(isLive))
+      return refuse('PASSENGER_HOLDS_TRAIN', { passenger: passengerId ?? '' });
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * The group's runs that have holds, ordered by their earliest deadline and then by key, whether they are in memory or not. The
+ * The group's runs that have holds or orders to adjust, ordered by their earliest deadline and then by key, whether they are in memory or not. The
  * leader uses it to know when to propose an entry, and an entry uses it to find the holds to expire.
  */
 import type { BucketId } from '../../state/bucket.js';
@@ -9,7 +9,7 @@ export class DueRuns {
   readonly #deadlines = new Map<BucketId, number>();
   readonly #heap = dueHeap();
 
-  /** @param deadlineMs the earliest deadline of the run's holds, or undefined if it has none */
+  /** @param deadlineMs when the run next has work to do, or undefined if it has none */
   set(run: BucketId, deadlineMs: number | undefined): void {
     if (this.#deadlines.get(run) === deadlineMs) return;
     if (deadlineMs === undefined) {

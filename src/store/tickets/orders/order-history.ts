@@ -5,6 +5,7 @@
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
 import { ORDER_CHANGES_MAX } from '../limits.js';
+import type { RunPlan } from '../run-plan.js';
 
 export interface ChangeKind {
   /** Part of the row format. */
@@ -28,6 +29,9 @@ export const CHANGES = {
   owedBack: kind(9, 'owed back', true),
   moneyBack: kind(10, 'money back', true),
   refundFailed: kind(11, 'refund failed', true),
+  withdrawn: kind(12, 'withdrawn', true),
+  retimed: kind(13, 'retimed', true),
+  reseated: kind(14, 'reseated', true),
 } as const satisfies Record<string, ChangeKind>;
 
 const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));
@@ -40,6 +44,8 @@ export interface Change {
   readonly amount: number;
   /** The positions of the affected tickets. Empty means all of them. */
   readonly tickets: readonly number[];
+  /** The version of the amendment that caused the change, or 0. */
+  readonly planVersion: number;
 }
 
 export interface OrderHistory {
@@ -63,8 +69,18 @@ export const isGivenUp = ({ failure }: Untold): boolean => failure !== NO_CONTAC
 const ALL: readonly number[] = [];
 
 /** Starts a history with its first change. */
-export function startHistory(change: ChangeKind, atMs: number, amount = 0, tickets = ALL): OrderHistory {
-  return { changes: [{ kind: change, atMs, amount, tickets }], told: change.notifies ? 0 : 1, untold: [] };
+export function startHistory(
+  change: ChangeKind,
+  atMs: number,
+  amount = 0,
+  tickets = ALL,
+  planVersion = 0,
+): OrderHistory {
+  return {
+    changes: [{ kind: change, atMs, amount, tickets, planVersion }],
+    told: change.notifies ? 0 : 1,
+    untold: [],
+  };
 }
 
 /** Appends a change. Changes beyond the limit are not recorded, but the order's tickets and payment still show its state. */
@@ -74,9 +90,10 @@ export function recordChange(
   atMs: number,
   amount = 0,
   tickets = ALL,
+  planVersion = 0,
 ): void {
   if (history.changes.length >= ORDER_CHANGES_MAX) return;
-  history.changes.push({ kind: change, atMs, amount, tickets });
+  history.changes.push({ kind: change, atMs, amount, tickets, planVersion });
   skipSilent(history);
 }
 
@@ -106,13 +123,15 @@ export function recordDelivery(history: OrderHistory, revision: number, failure:
 export function describeHistory(
   { changes, told, untold }: OrderHistory,
   passengers: readonly string[],
+  plan: RunPlan,
 ): Pick<pb.Order.$Properties, 'changes' | 'told' | 'untold'> {
   return {
-    changes: changes.map(({ kind: { word }, atMs, amount, tickets }) => ({
+    changes: changes.map(({ kind: { word }, atMs, amount, tickets, planVersion }) => ({
       kind: word,
       atMs,
       amount,
       passengerIds: tickets.map((ticket) => passengers[ticket] ?? ''),
+      ...(planVersion > 0 && { reason: plan.at(planVersion).reason }),
     })),
     told,
     untold: untold.map((each) => ({ ...each })),

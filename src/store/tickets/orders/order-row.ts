@@ -15,7 +15,7 @@ import {
   OWED,
   UNPAID,
 } from './money.js';
-import { addsUp, isTicketStatus, type Order } from './order.js';
+import { type AmendedOrder, addsUp, isTicketStatus, type Order } from './order.js';
 import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
 import { storedTerms } from './stored-terms.js';
 
@@ -37,10 +37,18 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     states,
     money: row.money ? decodeMoney(row.money, states.length) : undefined,
     history: row.changes && row.changes.length > 0 ? decodeNews(row) : undefined,
+    amended: row.amended ? decodeAmended(row.amended) : undefined,
   };
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
 }
+
+const decodeAmended = (row: pb.AmendedOrderRow.$Properties): AmendedOrder => ({
+  boughtVersion: row.boughtVersion ?? 0,
+  timedVersion: row.timedVersion ?? 0,
+  boughtSeats: row.boughtSeats ?? [],
+  withdrawnVersion: row.withdrawnVersion ?? 0,
+});
 
 const isMoneyState = (state: number): state is MoneyState => state <= UNPAID;
 const isDebtState = (state: number): state is DebtState =>
@@ -90,10 +98,16 @@ function decodeNews({ changes, told, untold }: pb.OrderRow.$Properties): OrderHi
   };
 }
 
-function decodeChange({ kind, atMs, amount, tickets }: pb.ChangeRow.$Properties): Change {
+function decodeChange({ kind, atMs, amount, tickets, planVersion }: pb.ChangeRow.$Properties): Change {
   const known = changeKind(kind ?? 0);
   if (known === undefined) throw damage('an order row with an unknown change');
-  return { kind: known, atMs: atMs ?? 0, amount: amount ?? 0, tickets: tickets ?? [] };
+  return {
+    kind: known,
+    atMs: atMs ?? 0,
+    amount: amount ?? 0,
+    tickets: tickets ?? [],
+    planVersion: planVersion ?? 0,
+  };
 }
 
 /** The cached state arrays of single-passenger orders. Allocating a byte array costs as much as encoding the rest of the row. */
@@ -121,12 +135,15 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     states: bytesOf(states),
   };
   if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
+  if (order.amended !== undefined)
+    row.amended = { ...order.amended, boughtSeats: [...order.amended.boughtSeats] };
   if (history === undefined) return row;
-  row.changes = history.changes.map(({ kind, atMs, amount, tickets }) => ({
+  row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion }) => ({
     kind: kind.number,
     atMs,
     amount,
     tickets: [...tickets],
+    planVersion,
   }));
   row.told = history.told;
   // The failure text `NO_CONTACT` is omitted to save space, because nearly every order has it if buyers give no address.

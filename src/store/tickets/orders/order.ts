@@ -5,6 +5,7 @@ import type { pb } from '../../../proto/index.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
 import { CLOSING_MS } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
+import type { Holding } from '../seats/inventory.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
 
@@ -32,16 +33,54 @@ export interface Order {
   /** The deadline of the hold, or 0 if the order was bought without a hold. */
   deadlineMs: number;
   readonly passengers: readonly string[];
-  readonly seats: readonly number[];
+  /** The position of each ticket's seat in the layout of the class. */
+  seats: readonly number[];
   /** All HELD; or all EXPIRED; or all CANCELLED; or each SOLD or REFUNDED. */
   readonly states: TicketStatus[];
   /** Undefined if the order has no price and received no payment. */
   money: Money | undefined;
   /** The change history. Undefined unless notifications were enabled when the order changed. */
   history: OrderHistory | undefined;
+  /** Undefined if the order was bought under the published plan and no amendment has changed it. */
+  amended: AmendedOrder | undefined;
 }
 
+/** How an order relates to the versions of its run's plan. */
+export interface AmendedOrder {
+  readonly boughtVersion: number;
+  /** The version whose times the buyer was last given. */
+  timedVersion: number;
+  /** The seats that were bought. Empty if no ticket has been moved. */
+  boughtSeats: readonly number[];
+  /** The version of the amendment that ended the order, or 0. */
+  withdrawnVersion: number;
+}
+
+export const boughtUnder = (version: number): AmendedOrder => ({
+  boughtVersion: version,
+  timedVersion: version,
+  boughtSeats: [],
+  withdrawnVersion: 0,
+});
+
+/** Returns `order.amended`, and creates it if necessary. */
+export function amendedOf(order: Order): AmendedOrder {
+  order.amended ??= boughtUnder(1);
+  return order.amended;
+}
+
+/** Whether the order's departure or arrival time differs between two versions of the plan. */
+export const timesDiffer = ({ fromStop, toStop }: Order, a: RunPlan, b: RunPlan): boolean =>
+  a.departureMs(fromStop) !== b.departureMs(fromStop) || a.arrivalMs(toStop) !== b.arrivalMs(toStop);
+
 export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
+
+/** The positions of the held and sold tickets. */
+export const liveTickets = ({ states }: Order): number[] =>
+  [...states.keys()].filter((ticket) => isLive(states[ticket]!));
+
+/** How the live tickets of an order count in the inventory. */
+export const holdingOf = ({ states }: Order): Holding => (states[0] === HELD ? 'held' : 'sold');
 
 /** The state of the whole order, which is SOLD while any ticket is sold. */
 export function orderState(order: Order): TicketStatus {
@@ -95,14 +134,20 @@ export function moveTicket(order: Order, at: number, to: TicketStatus): void {
   order.states[at] = to;
 }
 
-/** @param when 'now' describes the current state. 'bought' describes it as of the purchase, so that a retry gets the same bytes. */
+/**
+ * @param when 'now' describes the current state. 'bought' describes it as of the purchase, with the plan and the seats of that time, so
+ * that a retry gets the same bytes.
+ */
 export function describeOrder(
   run: { readonly line: string; readonly train: string; readonly date: string },
   orderId: string,
   order: Order,
-  plan: RunPlan,
+  present: RunPlan,
   when: 'now' | 'bought',
 ): pb.Order.$Properties {
+  const { amended } = order;
+  const plan = when === 'now' ? present : present.at(amended?.boughtVersion ?? 1);
+  const seats = when === 'bought' && amended?.boughtSeats.length ? amended.boughtSeats : order.seats;
   const bought: TicketStatus = order.deadlineMs > 0 ? HELD : SOLD;
   const layout = plan.layouts.get(order.className) ?? fail('an order of a class the run does not have');
   const from = plan.stops[order.fromStop] ?? fail('an order from a stop the run does not have');
@@ -120,7 +165,7 @@ export function describeOrder(
     fromStation: from.station,
     toStation: to.station,
     tickets: order.passengers.map((passengerId, at) => {
-      const seat = order.seats[at]!;
+      const seat = seats[at]!;
       return {
         passengerId,
         coach: layout.coach[seat]!,
@@ -139,11 +184,25 @@ export function describeOrder(
     boarding,
     alighting,
   };
+  if (plan.version > 1) described.planVersion = plan.version;
   if (when === 'bought') return described;
   return {
     ...described,
     ...(money !== undefined && { money: describeMoney(money) }),
-    ...(history !== undefined && describeHistory(history, passengers)),
+    ...(history !== undefined && describeHistory(history, passengers, plan)),
+    ...(plan.version > 1 && describeAmended(order, plan)),
+  };
+}
+
+function describeAmended(order: Order, plan: RunPlan): pb.Order.$Properties {
+  const { boughtVersion, withdrawnVersion } = order.amended ?? boughtUnder(1);
+  const bought = plan.at(boughtVersion);
+  return {
+    ...(withdrawnVersion > 0 && { withdrawn: plan.at(withdrawnVersion).reason }),
+    ...(timesDiffer(order, bought, plan) && {
+      boughtDepartureMs: bought.departureMs(order.fromStop),
+      boughtArrivalMs: bought.arrivalMs(order.toStop),
+    }),
   };
 }
 

@@ -10,6 +10,7 @@ import { LIST_LIMIT_MAX } from '../limits.js';
 import { mayAlight, mayBoard, type Stop } from '../run-plan.js';
 import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
+import { closesAt, opensAt, type SaleTimes } from '../runs/sale-times.js';
 import { daysToDeparture } from '../runs/stop-clock.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import type { PreparedAnswer, Question } from './question.js';
@@ -79,6 +80,7 @@ class Offer {
   /** Seats left, by class. */
   readonly #left: number[] = [];
   #closed: boolean | undefined;
+  #sale: SaleTimes | undefined;
 
   constructor(line: string, leg: Leg) {
     this.#from = leg.from;
@@ -87,8 +89,9 @@ class Offer {
   }
 
   /** Updates the offer from the run. @returns whether it changed */
-  follow({ classes, closed }: Run): boolean {
-    let changed = this.#closed !== closed;
+  follow(run: Run): boolean {
+    const { classes, closed, sale } = run;
+    let changed = this.#closed !== closed || this.#sale !== sale;
     let at = 0;
     for (const inventory of classes.values()) {
       const left = inventory.remaining(this.#from, this.#to);
@@ -98,13 +101,23 @@ class Offer {
     }
     if (!changed) return false;
     this.#closed = closed;
+    this.#sale = sale;
     const seats = [...classes].map(([name, { published }], which) => ({
       class: name,
       seatsLeft: this.#left[which] ?? 0,
       seatsTotal: published,
     }));
+    const times = sale && {
+      opensMs: opensAt(sale, this.#from),
+      closesMs: closesAt(sale, run.presentPlan, this.#from),
+    };
     // The encoder copies `$unknowns` verbatim, which splices in the journey that is already encoded.
-    const offer = { classes: seats, open: !closed, $unknowns: [this.#journey] };
+    const offer = {
+      classes: seats.filter(({ seatsTotal }) => seatsTotal > 0),
+      open: !closed,
+      ...times,
+      $unknowns: [this.#journey],
+    };
     this.encoded = pb.QueryLineResponse.encode({ offers: [offer] }).finish();
     return true;
   }
@@ -154,7 +167,7 @@ function byDeparture(a: Leg, b: Leg): number {
 
 const departureOf = (leg: Leg): number => leg.run.dayStartMs + 1000 * leg.pattern.stops[leg.from]!.departureS;
 
-/** The fields of an offer that never change once the run is published. */
+/** The fields of an offer that change only with the line's timetable. */
 function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.TrainOffer.$Properties {
   const [origin, destination] = [pattern.stops[from]!, pattern.stops[to]!];
   return {
@@ -172,6 +185,7 @@ function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.Tra
     toTimezone: destination.timezone || pattern.timezone,
     boarding: origin.boarding,
     alighting: destination.alighting,
+    planVersion: run.planVersion ?? 0,
   };
 }
 
@@ -228,5 +242,9 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
     fromTimezone: first.timezone || timezone,
     toTimezone: last.timezone || timezone,
     closedStops: stops.filter((stop) => !mayBoard(stop) || !mayAlight(stop)).length,
+    planHash: run.planHash ?? '',
+    publishedHash: run.publishedHash ?? '',
+    planVersion: run.planVersion ?? 0,
+    cancelled: run.cancelled ?? false,
   };
 }

@@ -169,6 +169,7 @@ describe('a run', () => {
     const request = { run: RUN };
     expect(getRun(replica, request).inventory?.[0]).toEqual({
       class: 'second',
+      displaced: [],
       published: 5,
       free: [3, 2, 4],
       held: [0, 1, 1],

@@ -38,7 +38,7 @@ export function runQuestion({ run }: pb.GetRunRequest.$Properties): Question {
 
 class RunAnswer implements PreparedAnswer {
   readonly runs: readonly BucketId[];
-  /** The encoded plan. */
+  /** The encoded plan. An amendment changes the line's timetable, so this object is then replaced. */
   #plan: Uint8Array | undefined;
 
   constructor(bucket: BucketId) {
@@ -47,7 +47,13 @@ class RunAnswer implements PreparedAnswer {
 
   encode([run]: readonly [Run]): Buffer {
     this.#plan ??= encodePlan(run);
-    const seats = pb.GetRunResponse.encode({ open: !run.closed, inventory: inventoryOf(run) }).finish();
+    const seats = pb.GetRunResponse.encode({
+      open: !run.closed && !run.presentPlan.cancelled,
+      inventory: inventoryOf(run),
+      sale: run.sale ?? null,
+      adjusting: run.isAdjusting,
+      effects: run.effects?.describe() ?? null,
+    }).finish();
     return Buffer.concat([this.#plan, seats]);
   }
 }
@@ -58,20 +64,28 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
   return pb.GetRunResponse.encode({
     run: { line, train, date },
     stops: plan.stops.map((stop) => ({ ...stop })),
-    coaches: plan.publish.coaches ?? [],
+    coaches: [...plan.coaches],
     dayStartMs: plan.dayStartMs,
     timezone: plan.timezone,
-    planVersion: 1,
+    planVersion: plan.version,
+    amendments: plan.amendments.map(({ reason, atMs }, at) => ({
+      version: at + 2,
+      reason: reason ?? '',
+      atMs: atMs ?? 0,
+    })),
+    cancelled: plan.cancelled,
   }).finish();
 }
 
 function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {
-  return [...run.classes].map(([name, inventory]) => ({
+  const present = [...run.classes].filter(([, each]) => each.published > 0 || each.hasDisplaced);
+  return present.map(([name, inventory]) => ({
     class: name,
     published: inventory.published,
     free: Array.from({ length: inventory.segments }, (_, at) => inventory.remaining(at, at + 1)),
     held: [...inventory.held],
     sold: [...inventory.sold],
+    displaced: inventory.hasDisplaced ? [...inventory.displaced] : [],
   }));
 }
 

@@ -5,12 +5,13 @@
  * for it. A record that a caller holds stays valid until the end of the current entry, because rows are dropped only between entries.
  */
 import { fail } from '../../../env/invariant.js';
+import { compareText } from '../../../env/sorted.js';
 import type { pb } from '../../../proto/index.js';
 import type { RowKey } from '../../state/bucket.js';
 import { sameDigest } from '../../state/digest.js';
 import type { PagedBucket } from '../../state/paged-bucket.js';
 import type { CacheOwner } from '../../state/row-cache.js';
-import { ordersRow, ordersRowNumber } from '../buckets.js';
+import { isOrdersRow, ordersRow, ordersRowNumber } from '../buckets.js';
 import { COMMAND_SWEEPS_MAX } from '../limits.js';
 import { isLive } from '../orders/order.js';
 import type { Tally } from '../orders/outbox.js';
@@ -101,6 +102,26 @@ export class RequestTable implements RequestLog {
 
   ordersOf(row: IndexedRow): OrderRecord[] {
     return this.#open(row).records.filter(isOrder);
+  }
+
+  /**
+   * Yields the rows that may hold live orders and whose key is after `cursor`, in key order. Only keys can serve as a cursor, because the
+   * order of the index differs between replicas. Empty rows are skipped, because replicas delete them at different times.
+   */
+  *orderRowsAfter(cursor: RowKey): Generator<{ readonly key: RowKey; readonly orders: OrderRecord[] }> {
+    // A record with a row of its own is a live order only if it never expires. That excludes stored refusals without reading them.
+    const rows = this.rowsWith(() => true)
+      .filter(({ key, summary }) => key > cursor && (isOrdersRow(key) || summary.sweepMs === 0))
+      .sort((a, b) => compareText(a.key, b.key));
+    for (const row of rows) {
+      const orders = this.ordersOf(row);
+      if (orders.length > 0) yield { key: row.key, orders };
+    }
+  }
+
+  /** Whether the run has any order, even one that has ended. */
+  hasOrders(): boolean {
+    return this.rowsWith(() => true).some((row) => this.ordersOf(row).length > 0);
   }
 
   /** Counts the pending outbox tasks of all orders, including unflushed changes. */

@@ -20,11 +20,16 @@ export interface Pattern {
   readonly identity: string;
 }
 
-export interface RunDate {
+export interface RunDate extends PlanSummary {
   readonly date: string;
   readonly pattern: number;
   readonly dayStartMs: number;
 }
+
+/** What a listing says about a run's plan. See `RunSummary` in tickets.proto for the fields. */
+export type PlanSummary = Readonly<
+  Pick<pb.RunSummary.$Properties, 'planHash' | 'publishedHash' | 'planVersion' | 'cancelled'>
+>;
 
 export interface Train {
   /** As published, e.g. C2909/C2912. */
@@ -48,7 +53,7 @@ export interface DueRun {
   readonly bucket: BucketId;
   readonly train: string;
   readonly date: string;
-  /** The earliest deadline of the run's holds, or 0 if it has none. */
+  /** When the run's first hold ends or its next orders are adjusted, or 0 if it has no such work. */
   readonly deadlineMs: number;
   /** The pending outbox tasks of its orders. */
   readonly owes: Tally;
@@ -98,8 +103,10 @@ export class LineIndex {
     const train = this.#trainOf(row.train ?? '');
     for (const { stops, timezone } of row.patterns ?? [])
       this.#addPattern(train, makePattern(stopsOf(stops), timezone ?? ''));
-    for (const { date, pattern, dayStartMs } of row.dates ?? [])
-      train.dates.set(date ?? '', { date: date ?? '', pattern: pattern ?? 0, dayStartMs: dayStartMs ?? 0 });
+    for (const { date, pattern, dayStartMs, ...summary } of row.dates ?? []) {
+      const run = { date: date ?? '', pattern: pattern ?? 0, dayStartMs: dayStartMs ?? 0, ...summary };
+      train.dates.set(run.date, run);
+    }
   }
 
   #adoptDue(key: RowKey, row: pb.DueRow.$Properties): void {
@@ -138,22 +145,23 @@ export class LineIndex {
     return train.patterns.push(pattern) - 1;
   }
 
-  /** Adds a newly published run. */
-  addRun(
+  /** Adds a newly published run, or replaces the entry of an amended one. */
+  setRun(
     name: string,
     date: string,
     plan: { stops: readonly Stop[]; timezone: string; dayStartMs: number },
+    summary: PlanSummary,
   ): void {
     const train = this.#trainOf(name);
     const pattern = makePattern(plan.stops, plan.timezone);
     const known = train.patterns.findIndex(({ identity }) => identity === pattern.identity);
     const number = known >= 0 ? known : this.#addPattern(train, pattern);
-    train.dates.set(date, { date, pattern: number, dayStartMs: plan.dayStartMs });
+    train.dates.set(date, { date, pattern: number, dayStartMs: plan.dayStartMs, ...summary });
     this.#dirtyTrains.add(train);
     this.timetable = {};
   }
 
-  /** @param deadlineMs the earliest deadline of the run's holds. Omit it if there are none. */
+  /** @param deadlineMs when the run next has work to do. Omit it if there is none. */
   setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
     const known = this.due.get(dueRow(train, date));
     if ((known?.deadlineMs ?? 0) !== deadlineMs)

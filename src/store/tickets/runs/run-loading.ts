@@ -26,7 +26,7 @@ import { RecordRow, textsOf } from '../requests/record-row.js';
 import { isOrder } from '../requests/request-record.js';
 import { RequestTable } from '../requests/request-table.js';
 import { RunIndex } from '../requests/run-index.js';
-import { RunPlan } from '../run-plan.js';
+import type { RunPlan } from '../run-plan.js';
 import { Inventory } from '../seats/inventory.js';
 import { decodeTaken } from '../seats/inventory-row.js';
 import { Run } from './run.js';
@@ -97,14 +97,7 @@ export function openTable({ store, cache }: RunParts, run: Run): RequestTable | 
   });
 }
 
-function decodePlan(run: Run, row: Uint8Array | undefined): RunPlan | undefined {
-  if (row === undefined) return undefined;
-  const { plan, closed } = pb.RunRow.decode(row);
-  if (!plan) throw damage('a run row without a plan');
-  run.plan = new RunPlan(plan);
-  run.closed = closed;
-  return run.plan;
-}
+const decodePlan = (run: Run, row: Uint8Array | undefined): RunPlan | undefined => row && run.adoptRow(row);
 
 /**
  * Makes a run and its index from all its rows, one row in each step. The index is not written yet.
@@ -157,7 +150,7 @@ function checkInventory({ classes, train, date }: Run, rows: Rows): void {
   for (const [name, inventory] of classes) {
     const row = rows.get(inventoryRow(name));
     if (row === undefined) throw damage(`run ${train} ${date} has no inventory row of class ${name}`);
-    const { words } = decodeTaken(row, inventory.published, inventory.segments);
+    const { words } = decodeTaken(row, inventory.layout.count, inventory.segments);
     if (words.some((word, at) => word !== inventory.taken.words[at]))
       throw damage(`run ${train} ${date}: the orders of class ${name} do not match its inventory`);
   }

@@ -8,6 +8,7 @@ import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
 import { RUN_INDEX_FORMAT } from '../../../proto/versions.js';
+import { fromLatin1, toLatin1 } from '../../latin1.js';
 import type { BucketId, PagedStore, RowKey } from '../../state/bucket.js';
 import { EMPTY_BUCKET, encodeBucketDigest, plusRow } from '../../state/bucket-digest.js';
 import type { Digest } from '../../state/digest.js';
@@ -15,8 +16,12 @@ import type { PagedBucket } from '../../state/paged-bucket.js';
 import { indexBucketOf } from '../../state/physical-key.js';
 import type { CacheEntry } from '../../state/row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from '../buckets.js';
+import { damage } from '../damage.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS } from '../limits.js';
+import { exchangeSeats, type Revision } from '../orders/adjustment.js';
+import { Effects } from '../orders/amendment-effects.js';
 import {
+  amendedOf,
   HELD,
   isLive,
   moveTicket,
@@ -31,11 +36,10 @@ import type { RequestTable } from '../requests/request-table.js';
 import { RunPlan } from '../run-plan.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
+import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
 
-/** The estimated memory use of a run, of each of its stops and of each of its coaches. */
+/** The estimated memory use of a run, without its plan, inventories and orders. */
 const RUN_BYTES = 3_000;
-const STOP_BYTES = 300;
-const COACH_BYTES = 200;
 
 export class Run {
   readonly bucket: BucketId;
@@ -44,6 +48,11 @@ export class Run {
   readonly date: string;
   plan: RunPlan | undefined;
   closed = false;
+  sale: SaleTimes | undefined;
+  /** The key of the last row whose orders are adjusted to the latest amendment. Empty before the first row, and undefined after the last. */
+  passCursor: RowKey | undefined;
+  /** What the latest amendment has done so far. Undefined if the run has never been amended. */
+  effects: Effects | undefined;
   readonly classes = new Map<string, Inventory>();
   /** The hashes of the plan's row and the inventory rows. */
   readonly seatRows = new Map<RowKey, Digest>();
@@ -72,25 +81,100 @@ export class Run {
 
   /** Drops decoded orders beyond the table's limit. @returns the approximate size in memory */
   shrink(): number {
-    let bytes = RUN_BYTES + (this.table?.shrink() ?? 0);
-    bytes +=
-      STOP_BYTES * (this.plan?.stops.length ?? 0) + COACH_BYTES * (this.plan?.publish.coaches?.length ?? 0);
+    let bytes = RUN_BYTES + (this.table?.shrink() ?? 0) + (this.plan?.bytes ?? 0);
     for (const inventory of this.classes.values()) bytes += inventory.bytes;
     return bytes;
   }
 
+  // --- plan and sale ---
+
+  /** The plan of a run that is known to be published. */
+  get presentPlan(): RunPlan {
+    return this.plan ?? fail('a run without a plan was used');
+  }
+
+  /** Takes the plan, the sale and the state of the latest amendment from the run's stored row. */
+  adoptRow(value: Uint8Array): RunPlan {
+    const { plan, closed, sale, amendments, pass, effects } = pb.RunRow.decode(value);
+    if (!plan) throw damage('a run row without a plan');
+    this.plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
+    this.closed = closed;
+    this.sale = saleTimesOf(sale);
+    this.passCursor = pass ? toLatin1(pass.afterRow ?? new Uint8Array()) : undefined;
+    this.effects = effects ? new Effects(effects) : undefined;
+    return this.plan;
+  }
+
+  #encodeRow(): Uint8Array {
+    const { closed, passCursor, presentPlan: plan } = this;
+    return pb.RunRow.encode({
+      plan: plan.publish,
+      closed,
+      planVersion: plan.version,
+      sale: this.sale ?? null,
+      amendments: [...plan.amendments],
+      pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor) },
+      effects: this.effects?.describe() ?? null,
+    }).finish();
+  }
+
   publish(publish: pb.Publish.$Properties): void {
     if (this.plan !== undefined) fail('a run was published twice');
-    this.plan = new RunPlan(publish);
-    this.#dirtyPlan = true;
-    for (const [name, layout] of this.plan.layouts) {
-      this.classes.set(name, new Inventory(layout, this.plan.segments));
+    this.#setPlan(new RunPlan(publish));
+  }
+
+  /** Switches to the next version of the plan, and starts the pass that adjusts the orders, if there are any. */
+  amend(plan: RunPlan): void {
+    this.sale &&= saleTimesFor(this.sale, this.presentPlan, plan);
+    this.#setPlan(plan);
+    this.effects = new Effects();
+    this.passCursor = this.requests.orderRowsAfter('').next().done ? undefined : '';
+  }
+
+  #setPlan(plan: RunPlan): void {
+    for (const [name, inventory] of this.inventoriesFor(plan)) {
+      this.classes.set(name, inventory);
       this.#dirtyClasses.add(name);
     }
+    this.plan = plan;
+    this.#dirtyPlan = true;
+  }
+
+  /** New inventories for a plan, with the seats that are taken now. The number of stops changes only in a run without orders. */
+  inventoriesFor({ layouts, segments }: RunPlan): Map<string, Inventory> {
+    return new Map(
+      [...layouts].map(([name, layout]) => {
+        const present = this.classes.get(name);
+        return [
+          name,
+          present?.segments === segments ? present.copyFor(layout) : new Inventory(layout, segments),
+        ];
+      }),
+    );
+  }
+
+  get isAdjusting(): boolean {
+    return this.passCursor !== undefined;
+  }
+
+  setPassCursor(cursor: RowKey | undefined): void {
+    this.passCursor = cursor;
+    this.#dirtyPlan = true;
+  }
+
+  /** Returns `effects` for a caller that is about to change them. */
+  changeEffects(): Effects {
+    this.#dirtyPlan = true;
+    return this.effects ?? fail('orders were adjusted in a run that has no amendment');
   }
 
   setSale(open: boolean): void {
     this.closed = !open;
+    this.#dirtyPlan = true;
+  }
+
+  setSaleTimes(sale: SaleTimes | undefined): void {
+    this.sale = sale;
     this.#dirtyPlan = true;
   }
 
@@ -162,6 +246,15 @@ export class Run {
     }
   }
 
+  /** Moves tickets to other seats. The order keeps the seats that were bought, because a retry of the purchase must show them. */
+  reseat(order: Order, revision: Revision): void {
+    exchangeSeats(this.classOf(order), order, revision);
+    const amended = amendedOf(order);
+    if (amended.boughtSeats.length === 0) amended.boughtSeats = order.seats;
+    order.seats = order.seats.map((seat, ticket) => revision.seats[revision.tickets.indexOf(ticket)] ?? seat);
+    this.#dirtyClasses.add(order.className);
+  }
+
   /** Ends some tickets and frees their seats. */
   end(record: OrderRecord, tickets: Iterable<number>, as: TicketStatus): void {
     const { order } = record.outcome;
@@ -200,13 +293,13 @@ export class Run {
 
   /** Writes the changed rows, and then the header of the run's index, which stores the resulting digest of the rows. */
   flush(store: PagedStore): void {
-    if (this.#dirtyPlan) {
-      const { publish } = this.plan ?? fail('a run without a plan was changed');
-      this.#write(ROW_RUN, pb.RunRow.encode({ plan: publish, closed: this.closed, planVersion: 1 }).finish());
-    }
+    if (this.#dirtyPlan) this.#write(ROW_RUN, this.#encodeRow());
     for (const name of this.#dirtyClasses) {
       const inventory = this.classes.get(name) ?? fail('a class that the run does not have was changed');
-      this.#write(inventoryRow(name), encodeTaken(inventory.taken, inventory.published, inventory.segments));
+      this.#write(
+        inventoryRow(name),
+        encodeTaken(inventory.taken, inventory.layout.count, inventory.segments),
+      );
     }
     this.#dirtyPlan = false;
     this.#dirtyClasses.clear();

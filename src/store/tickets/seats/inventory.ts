@@ -1,6 +1,9 @@
 /**
  * The occupancy of one class of a run, by seat and segment. It takes, releases and counts seats, and knows nothing about orders.
- * Every change asserts that free + held + sold = published on each segment.
+ * Every change asserts that free + held + sold = published + displaced on each segment.
+ *
+ * A ticket is displaced while it has a seat that an amendment removed. Such a seat has no gaps and is never counted as free, so it cannot
+ * be sold again when its ticket leaves it.
  */
 
 import { fail } from '../../../env/invariant.js';
@@ -17,6 +20,8 @@ const OBJECT_BYTES = 1_600;
 export class Inventory {
   readonly held: Int32Array;
   readonly sold: Int32Array;
+  /** How many of the held and sold tickets are displaced, by segment. */
+  readonly displaced: Int32Array;
   readonly gaps: GapSeats;
   /**
    * The number of seats that are free on all of [from, to), indexed by `from * (segments + 1) + to`, so that a query is one
@@ -37,24 +42,34 @@ export class Inventory {
     this.held = new Int32Array(segments);
     this.held.set(held);
     this.sold = new Int32Array(segments);
+    this.displaced = new Int32Array(segments);
     this.gaps = new GapSeats(segments, layout.count);
     this.#free = new Int32Array((segments + 1) ** 2);
     this.#findGaps();
     this.#countGaps();
     for (let segment = 0; segment < segments; segment += 1) {
-      this.sold[segment] = layout.count - this.remaining(segment, segment + 1) - this.held[segment]!;
+      const occupied = layout.published - this.remaining(segment, segment + 1) + this.displaced[segment]!;
+      this.sold[segment] = occupied - this.held[segment]!;
       this.#assertConserved(segment);
     }
   }
 
   #findGaps(): void {
-    const { taken, segments, gaps, published } = this;
-    for (let seat = 0; seat < published; seat += 1)
+    const { taken, segments, gaps, layout } = this;
+    for (let seat = 0; seat < layout.count; seat += 1)
       for (let start = 0; start < segments; ) {
         const end = taken.clearUntil(seat, start, segments);
-        gaps.add(seat, start, end);
+        if (!layout.isRemoved(seat)) gaps.add(seat, start, end);
+        else if (end < segments) this.displaced[end]! += 1;
         start = end + 1;
       }
+  }
+
+  /** A copy for the layout that an amendment derived from this one. */
+  copyFor(layout: SeatLayout): Inventory {
+    const taken = new SegmentBits(layout.count, this.segments);
+    taken.words.set(this.taken.words);
+    return new Inventory(layout, this.segments, taken, [...this.held]);
   }
 
   /** A seat is free for a journey if one of its gaps starts no later and ends no earlier. */
@@ -76,7 +91,11 @@ export class Inventory {
   }
 
   get published(): number {
-    return this.layout.count;
+    return this.layout.published;
+  }
+
+  get hasDisplaced(): boolean {
+    return this.displaced.some((count) => count > 0);
   }
 
   /** Seats free on every segment from..to-1. */
@@ -95,16 +114,20 @@ export class Inventory {
 
   take(seat: number, from: number, to: number, as: Holding): void {
     const { taken, segments } = this;
-    if (!(seat >= 0 && seat < this.published)) fail('a seat outside the class was taken');
+    if (!(seat >= 0 && seat < this.layout.count)) fail('a seat outside the class was taken');
     if (!(from >= 0 && from < to && to <= segments))
       fail('a seat was taken for segments the run does not have');
     if (!this.isFree(seat, from, to)) fail('a seat was given a second owner');
-    const start = taken.clearFrom(seat, from);
-    const end = taken.clearUntil(seat, to, segments);
-    this.gaps.remove(seat, start, end);
-    this.gaps.add(seat, start, from);
-    this.gaps.add(seat, to, end);
-    this.#countFree(start, end, from, to, -1);
+    if (this.layout.isRemoved(seat)) {
+      this.#displace(from, to, 1); // only while a run is rebuilt from its orders
+    } else {
+      const start = taken.clearFrom(seat, from);
+      const end = taken.clearUntil(seat, to, segments);
+      this.gaps.remove(seat, start, end);
+      this.gaps.add(seat, start, from);
+      this.gaps.add(seat, to, end);
+      this.#countFree(start, end, from, to, -1);
+    }
     taken.set(seat, from, to);
     this.#count(as, from, to, 1);
   }
@@ -113,13 +136,21 @@ export class Inventory {
     const { taken, segments } = this;
     if (!taken.isSet(seat, from, to)) fail('a free seat was released');
     taken.clear(seat, from, to);
-    const start = taken.clearFrom(seat, from);
-    const end = taken.clearUntil(seat, to, segments);
-    this.gaps.remove(seat, start, from);
-    this.gaps.remove(seat, to, end);
-    this.gaps.add(seat, start, end);
-    this.#countFree(start, end, from, to, 1);
+    if (this.layout.isRemoved(seat)) {
+      this.#displace(from, to, -1);
+    } else {
+      const start = taken.clearFrom(seat, from);
+      const end = taken.clearUntil(seat, to, segments);
+      this.gaps.remove(seat, start, from);
+      this.gaps.remove(seat, to, end);
+      this.gaps.add(seat, start, end);
+      this.#countFree(start, end, from, to, 1);
+    }
     this.#count(was, from, to, -1);
+  }
+
+  #displace(from: number, to: number, by: 1 | -1): void {
+    for (let segment = from; segment < to; segment += 1) this.displaced[segment]! += by;
   }
 
   /** Counts one held seat as sold. */
@@ -148,7 +179,8 @@ export class Inventory {
   #assertConserved(segment: number): void {
     const held = this.held[segment]!;
     const sold = this.sold[segment]!;
-    if (held < 0 || sold < 0 || this.remaining(segment, segment + 1) + held + sold !== this.published)
+    const seats = this.remaining(segment, segment + 1) + held + sold - this.displaced[segment]!;
+    if (held < 0 || sold < 0 || seats !== this.published)
       fail('free, held and sold seats of a segment are not those published');
   }
 }

@@ -1,6 +1,9 @@
 /**
  * The seats of one class of a run, ordered by coach number, row, and letter as the coach lists them. Internally a seat is its
  * position in that order. Labels such as 23B are only for display.
+ *
+ * An amendment never changes a position, because orders store them. A seat is identified by its coach number and label: one that the
+ * amended train still has keeps its position, a new one gets the next position, and a missing one is marked as removed.
  */
 import type { pb } from '../../../proto/index.js';
 
@@ -21,40 +24,79 @@ export function parseSeat(
   return row <= rows && place >= 0 ? { row, place } : undefined;
 }
 
+interface Seat {
+  readonly coach: number;
+  readonly row: number;
+  readonly letter: string;
+  readonly kind: number;
+  readonly isRemoved: boolean;
+}
+
+function seatsOf(coaches: readonly pb.Coach.$Properties[]): Seat[] {
+  const seats: Seat[] = [];
+  const ordered = [...coaches].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+  for (const { number, rows, letters, missing, windows, aisles } of ordered) {
+    const gone = new Set(missing ?? []);
+    for (let row = 1; row <= (rows ?? 0); row += 1) {
+      for (const letter of letters ?? '') {
+        if (gone.has(`${row}${letter}`)) continue;
+        const kind = (windows?.includes(letter) ? WINDOW : 0) | (aisles?.includes(letter) ? AISLE : 0);
+        seats.push({ coach: number ?? 0, row, letter, kind, isRemoved: false });
+      }
+    }
+  }
+  return seats;
+}
+
 export class SeatLayout {
+  /** The number of positions, including those of removed seats. */
   readonly count: number;
+  /** The number of seats that the train has. */
+  readonly published: number;
   /** Per seat: coach number, row (from 1), and bits WINDOW and AISLE. */
   readonly coach: Uint16Array;
   readonly row: Uint16Array;
   readonly kind: Uint8Array;
   readonly #letter: string;
+  readonly #removed: Uint8Array;
   /** A bit set of seats for each kind, built on first use. */
   readonly #kinds: (Int32Array | undefined)[] = [];
 
-  /** @param coaches the coaches of the class, in any order */
-  constructor(coaches: readonly pb.Coach.$Properties[]) {
-    const coach: number[] = [];
-    const row: number[] = [];
-    const kind: number[] = [];
-    let letter = '';
-    const ordered = [...coaches].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
-    for (const { number, rows, letters, missing, windows, aisles } of ordered) {
-      const gone = new Set(missing ?? []);
-      for (let r = 1; r <= (rows ?? 0); r += 1) {
-        for (const place of letters ?? '') {
-          if (gone.has(`${r}${place}`)) continue;
-          coach.push(number ?? 0);
-          row.push(r);
-          kind.push((windows?.includes(place) ? WINDOW : 0) | (aisles?.includes(place) ? AISLE : 0));
-          letter += place;
-        }
-      }
-    }
-    this.count = coach.length;
-    this.coach = Uint16Array.from(coach);
-    this.row = Uint16Array.from(row);
-    this.kind = Uint8Array.from(kind);
-    this.#letter = letter;
+  /**
+   * @param coaches the coaches of the class, in any order
+   * @param earlier the layout of the class before an amendment, whose positions are kept
+   */
+  constructor(coaches: readonly pb.Coach.$Properties[], earlier?: SeatLayout) {
+    const present = seatsOf(coaches);
+    const seats = earlier === undefined ? present : earlier.#mergedWith(present);
+    this.count = seats.length;
+    this.published = present.length;
+    this.coach = Uint16Array.from(seats, ({ coach }) => coach);
+    this.row = Uint16Array.from(seats, ({ row }) => row);
+    this.kind = Uint8Array.from(seats, ({ kind }) => kind);
+    this.#letter = seats.map(({ letter }) => letter).join('');
+    this.#removed = Uint8Array.from(seats, ({ isRemoved }) => Number(isRemoved));
+  }
+
+  #mergedWith(present: readonly Seat[]): Seat[] {
+    const before = Array.from(this.coach, (coach, at): Seat => {
+      return { coach, row: this.row[at]!, letter: this.#letter[at]!, kind: this.kind[at]!, isRemoved: true };
+    });
+    // Setting a key of a Map again keeps its place, and a new key goes to the end.
+    const byName = new Map(
+      [...before, ...present].map((seat) => [`${seat.coach} ${seat.row}${seat.letter}`, seat]),
+    );
+    return [...byName.values()];
+  }
+
+  /** Whether an amendment has removed the seat. */
+  isRemoved(seat: number): boolean {
+    return this.#removed[seat] === 1;
+  }
+
+  kindOf(seat: number): SeatKind | undefined {
+    const kind = this.kind[seat]!;
+    return kind & WINDOW ? 'window' : kind & AISLE ? 'aisle' : undefined;
   }
 
   /** The label of a seat, such as 23B. */

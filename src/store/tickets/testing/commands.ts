@@ -118,6 +118,27 @@ export const setSale = (open: boolean, more: Envelope = {}): pb.Command.$Propert
   setSale: { run: RUN, open },
 });
 
+export const setSaleTimes = (
+  sale: pb.SaleTimes.$Properties,
+  more: Envelope = {},
+): pb.Command.$Properties => ({
+  ...envelope(more),
+  setSale: { run: RUN, sale },
+});
+
+/** An amendment of the published plan, unless `change` names another version. */
+export const amend = (change: pb.Amend.$Properties, more: Envelope = {}): pb.Command.$Properties => ({
+  ...envelope(more),
+  amend: { run: RUN, baseVersion: 1, reason: 'storm', ...change },
+});
+
+/** The stops, later by some minutes from the stop `from` on. */
+export const delayed = (minutes: number, from = 0): pb.StopTime.$Properties[] =>
+  STOPS.map((stop, at) => {
+    const byS = at < from ? 0 : 60 * minutes;
+    return { ...stop, arrivalS: (stop.arrivalS ?? 0) + byS, departureS: (stop.departureS ?? 0) + byS };
+  });
+
 export const getOutcome = (
   askedRequestId: string,
   askedNotAfterMs = 0,

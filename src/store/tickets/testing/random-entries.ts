@@ -2,6 +2,8 @@
 import fc from 'fast-check';
 import type { pb } from '../../../proto/index.js';
 import {
+  amend,
+  delayed,
   flatFee,
   follow,
   getOutcome,
@@ -12,6 +14,7 @@ import {
   STATIONS,
   STOPS,
   setSale,
+  setSaleTimes,
   T0,
 } from './commands.js';
 
@@ -26,7 +29,7 @@ export interface RandomEntry {
   /** Whether orders record their changes from this entry on. */
   readonly notes: boolean;
   /** What is done to the replica after the entry. */
-  readonly afterwards: 'nothing' | 'flush' | 'trim' | 'restart';
+  readonly afterwards: 'nothing' | 'flush' | 'trim' | 'restart' | 'snapshot';
 }
 
 export const FARE = 100;
@@ -125,28 +128,69 @@ const command = fc.oneof(
   { weight: 1, arbitrary: fc.tuple(id, envelope).map(([asked, more]) => getOutcome(asked, 0, more)) },
 );
 
+const coach = fc.record({
+  number: fc.constantFrom(1, 2, 2, 3),
+  class: fc.constantFrom('second', 'second', 'business'),
+  rows: fc.constantFrom(1, 2),
+  letters: fc.constantFrom('A', 'AB', 'BCD'),
+});
+const timetable = fc
+  .tuple(fc.constantFrom(0, 5, 10), stop, fc.constantFrom<number[]>([], [], [0], [1], [3], [2, 3]))
+  .map(([minutes, from, dropped]) => delayed(minutes, from).filter((_, at) => !dropped.includes(at)));
+const changeOfPlan = fc.oneof(
+  { weight: 3, arbitrary: fc.record({ stops: timetable }) },
+  { weight: 3, arbitrary: coach.map((added) => ({ removeCoaches: [2], addCoaches: [added] })) },
+  {
+    weight: 1,
+    arbitrary: fc
+      .tuple(timetable, coach)
+      .map(([stops, added]) => ({ stops, removeCoaches: [2], addCoaches: [added] })),
+  },
+  { weight: 1, arbitrary: coach.map((added) => ({ addCoaches: [added] })) },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom([1], [2], [3], [1, 2]).map((numbers) => ({ removeCoaches: [...numbers] })),
+  },
+  { weight: 1, arbitrary: fc.constant({ cancel: true }) },
+);
+const amending = fc
+  .tuple(changeOfPlan, fc.constantFrom(1, 1, 2, 2, 3, 4), envelope)
+  .map(([change, baseVersion, more]) => amend({ ...change, baseVersion }, more));
+
+const FIRST_DEPARTURE_MS = T0 + 1000 * (STOPS[0]?.departureS ?? 0);
+const opening = fc.constantFrom(T0, T0 + STEP, T0 + 2 * STEP, FIRST_DEPARTURE_MS);
+const timingSale = fc
+  .tuple(
+    fc
+      .constantFrom(0, 1, STOPS.length)
+      .chain((count) => fc.array(opening, { minLength: count, maxLength: count })),
+    fc.constantFrom(0, STEP / 1000, 3600),
+    envelope,
+  )
+  .map(([opensMs, closesBeforeS, more]) => setSaleTimes({ opensMs, closesBeforeS }, more));
+
 const entryOf = (each: fc.Arbitrary<RandomCommand>) =>
   fc.record({
     forwardSteps: fc.constantFrom(0, 0, 0, 1),
     fresh: fc.array(each, { maxLength: 4 }),
     /** Earlier commands to retry, counted backwards from the latest. */
     again: fc.array(fc.nat(12), { maxLength: 2 }),
-    afterwards: fc.constantFrom('nothing', 'nothing', 'nothing', 'flush', 'trim', 'restart'),
+    afterwards: fc.constantFrom('nothing', 'nothing', 'nothing', 'flush', 'trim', 'restart', 'snapshot'),
     notes: fc.constantFrom(true, true, true, false),
   });
 type Drawn = ReturnType<typeof entryOf> extends fc.Arbitrary<infer T> ? T : never;
 
 /** When the entries begin: long before the train leaves its first stop, or so shortly before that it leaves among them. */
-const start = fc.constantFrom(T0, T0, T0 + 1000 * (STOPS[0]?.departureS ?? 0) - STEP);
+const start = fc.constantFrom(T0, T0, FIRST_DEPARTURE_MS - STEP);
 
 /** Builds the entries: the publication of the run and the commands in `first`, followed by the drawn ones. */
 function entriesOf(startMs: number, first: readonly RandomCommand[], drawn: readonly Drawn[]): RandomEntry[] {
   const published: RandomCommand = { caller: 'railway', command: publish({}, { requestId: 'publish' }) };
-  const opening = [published, ...first].map((each) => ({
+  const atStart = [published, ...first].map((each) => ({
     ...each,
     command: { ...each.command, notAfterMs: startMs + 2 * STEP },
   }));
-  const entries: RandomEntry[] = [{ timeMs: startMs, sent: opening, afterwards: 'nothing', notes: true }];
+  const entries: RandomEntry[] = [{ timeMs: startMs, sent: atStart, afterwards: 'nothing', notes: true }];
   const all: RandomCommand[] = [];
   let timeMs = startMs;
   for (const { forwardSteps, fresh, again, afterwards, notes } of drawn) {
@@ -157,7 +201,11 @@ function entriesOf(startMs: number, first: readonly RandomCommand[], drawn: read
       command: { ...each.command, notAfterMs: at + (each.command.notAfterMs ?? 0) },
     }));
     const repeated = again.flatMap((back) => all[all.length - 1 - back] ?? []);
-    entries.push({ timeMs, sent: [...sent, ...repeated], afterwards, notes });
+    // Amendments come last, so that no ticket moves twice in one entry. The model sees the machine's seats only after the entry.
+    const ordered = [...sent, ...repeated].sort(
+      (a, b) => Number(!!a.command.amend) - Number(!!b.command.amend),
+    );
+    entries.push({ timeMs, sent: ordered, afterwards, notes });
     all.push(...sent);
   }
   return entries;
@@ -186,4 +234,39 @@ export const livesOfAnOrder = fc
     const wish = { passengers: ['p0', 'p1'], fares: [FARE / 2, FARE / 2], holdMs: 2 * STEP };
     const hold = purchase({ ...wish, refundTerms: flatFee(5) }, { requestId: 'r0' });
     return entriesOf(startMs, [{ caller: 'ann', command: hold }], drawn);
+  });
+
+const firstOrders = fc.constantFrom('r0', 'r1', 'r2');
+
+/** Amendments and sale times among all other commands, on a run that starts with a paid order, a hold and an order without a price. */
+export const livesOfARun = fc
+  .tuple(
+    start,
+    fc.array(
+      entryOf(
+        fc
+          .oneof(
+            { weight: 4, arbitrary: command },
+            { weight: 4, arbitrary: fc.oneof(following(firstOrders), said(firstOrders)) },
+            { weight: 4, arbitrary: amending },
+            { weight: 1, arbitrary: timingSale },
+          )
+          .map((each) => ({ caller: 'ann', command: each })),
+      ),
+      { minLength: 4, maxLength: 20, size: 'max' },
+    ),
+  )
+  .map(([startMs, drawn]) => {
+    const holdMs = 2 * STEP;
+    const first = [
+      purchase({ passengers: ['p0', 'p1'], fares: [FARE, FARE], holdMs, to: 2 }, { requestId: 'r0' }),
+      report('r0', { paid: { payment: 'p1', amount: 2 * FARE, currency: 'CNY' } }),
+      purchase({ passengers: ['p2'], fares: [FARE], holdMs, from: 1 }, { requestId: 'r1' }),
+      purchase({ passengers: ['p3'] }, { requestId: 'r2' }),
+    ];
+    return entriesOf(
+      startMs,
+      first.map((each) => ({ caller: 'ann', command: each })),
+      drawn,
+    );
   });

@@ -4,30 +4,17 @@
  * and predicts everything else.
  */
 import type { pb } from '../../../proto/index.js';
-
-/** The payments of one order. Any amount that is neither the fare of a live ticket nor a fee must be refunded. */
-export interface ModelMoney {
-  readonly fares: readonly number[];
-  state: string;
-  payment: string;
-  closesAt: number;
-  readonly received: Map<string, number>;
-  kept: number;
-  readonly terms: Uint8Array | null;
-}
-
-interface ModelOrder {
-  readonly caller: string;
-  readonly id: string;
-  readonly class: string;
-  readonly from: number;
-  readonly to: number;
-  readonly deadline: number;
-  readonly tickets: { readonly passenger: string; readonly seat: string; state: string }[];
-  /** When the last of its tickets so far ended. */
-  endedAt: number;
-  readonly money: ModelMoney;
-}
+import {
+  givenBack,
+  isLive,
+  type ModelMoney,
+  type ModelOrder,
+  paidFor,
+  predictEnd,
+  predictRefund,
+  sum,
+} from './model-order.js';
+import { ModelPlan } from './model-plan.js';
 
 interface ModelRequest {
   readonly text: string;
@@ -39,14 +26,6 @@ interface ModelRequest {
 const AHEAD = 15 * 60_000;
 const ENDED_ORDER_KEPT = 24 * 3_600_000;
 const CLOSING = 10 * 60_000;
-
-const sum = (amounts: Iterable<number>): number => [...amounts].reduce((total, each) => total + each, 0);
-
-/** The total of all refunds, whether pending or done. */
-export const owedBack = ({ money, tickets }: ModelOrder): number =>
-  sum(money.received.values()) -
-  money.kept -
-  sum(money.fares.filter((_, at) => tickets[at]?.state === 'sold'));
 
 export class ModelMismatch extends Error {}
 
@@ -67,14 +46,26 @@ export class ReferenceModel {
   readonly seats = new Map<string, Map<string, string[]>>();
   readonly #requests = new Map<string, ModelRequest>();
 
+  readonly plan: ModelPlan;
+  /** Whether buyers are notified. */
+  notes = false;
+  /** The time of the amendment whose pass is pending. The run must be so small that a pass takes one entry. */
+  #amendedAt: number | undefined;
+
+  /** @param seatsOf returns the seats that the machine has for an order after the entry. It is needed only if tickets are moved. */
   constructor(
-    private readonly stations: readonly string[],
-    private readonly departures: readonly number[],
-    private readonly plan: ReadonlyMap<string, readonly string[]>,
-  ) {}
+    publish: pb.Publish.$Properties,
+    private readonly seatsOf: (order: ModelOrder) => readonly string[] = () => [],
+  ) {
+    this.plan = new ModelPlan(publish);
+  }
+
+  get isAdjusting(): boolean {
+    return this.#amendedAt !== undefined;
+  }
 
   get #segments(): number {
-    return this.stations.length - 1;
+    return this.plan.stations.length - 1;
   }
 
   /** Applies one entry and checks the machine's answers. @throws ModelMismatch */
@@ -84,7 +75,12 @@ export class ReferenceModel {
     answers: readonly pb.Answer.$Properties[],
   ): void {
     this.now = Math.max(this.now, timeMs);
-    for (const order of this.orders) this.#expire(order);
+    const isPassDue = this.now > (this.#amendedAt ?? this.now);
+    for (const order of this.orders) {
+      this.#expire(order);
+      if (isPassDue) this.#adjust(order);
+    }
+    if (isPassDue) this.#amendedAt = undefined;
     agree(answers.length === sent.length, 'one answer a command');
     for (const [at, { caller, command }] of sent.entries()) this.#followOne(caller, command, answers[at]!);
   }
@@ -100,6 +96,57 @@ export class ReferenceModel {
     }
     this.#end(order, order.tickets, 'expired');
     if (money.state !== '') money.state = money.state === 'closing' ? 'open' : 'unpaid';
+  }
+
+  /** Gives the order valid seats and the present times, or withdraws it. */
+  #adjust(order: ModelOrder): void {
+    const live = order.tickets.filter(isLive);
+    if (live.length === 0 || !this.isAdjusting) return;
+    const times = this.plan.times(order.from, order.to);
+    const displaced = this.#displaced(order);
+    const note = (kind: string): unknown => this.notes && order.news.push(kind);
+    if (times === undefined || this.free(order.class, order.from, order.to).length < displaced.length) {
+      if (live[0]?.state === 'held') this.#cancel(order);
+      else this.#end(order, live, 'refunded');
+      note('withdrawn');
+      return;
+    }
+    if (times.join() !== order.times.join()) note('retimed');
+    order.times = times;
+    if (displaced.length > 0) note('reseated');
+    for (const ticket of displaced) {
+      this.seats.get(order.class)?.get(ticket.seat)?.fill('', order.from, order.to);
+      ticket.seat = this.seatsOf(order)[order.tickets.indexOf(ticket)] ?? '';
+      this.#take(order, ticket.seat);
+    }
+  }
+
+  /** The live tickets whose seats the train does not have. */
+  #displaced({ tickets, class: className }: ModelOrder): ModelOrder['tickets'] {
+    const seats = this.plan.seats(className);
+    return tickets.filter((ticket) => isLive(ticket) && !seats.includes(ticket.seat));
+  }
+
+  #take(
+    { caller, id, class: className, from, to }: Pick<ModelOrder, 'caller' | 'id' | 'class' | 'from' | 'to'>,
+    seat: string,
+  ): void {
+    agree(this.free(className, from, to).includes(seat), `${id}: seat ${seat} was not free`);
+    this.seats.get(className)?.get(seat)?.fill(`${caller} ${id}`, from, to);
+  }
+
+  #addSeats(): void {
+    for (const name of this.plan.classes) {
+      const seats = this.seats.get(name) ?? new Map<string, string[]>();
+      this.seats.set(name, seats);
+      for (const seat of this.plan.seats(name))
+        if (!seats.has(seat)) seats.set(seat, new Array<string>(this.#segments).fill(''));
+    }
+  }
+
+  #cancel(order: ModelOrder): void {
+    this.#end(order, order.tickets, 'cancelled');
+    if (order.money.state !== '') order.money.state = order.money.state === 'due' ? 'unpaid' : 'open';
   }
 
   #end(order: ModelOrder, tickets: ModelOrder['tickets'], state: string): void {
@@ -216,13 +263,14 @@ export class ReferenceModel {
 
   /** Applies a payment or notification command. */
   #say(order: ModelOrder, command: pb.Command.$Properties, expectOnly: (reason: string) => void): void {
+    this.#adjust(order);
     const { money, tickets } = order;
     const state = tickets.some((ticket) => ticket.state === 'sold') ? 'sold' : tickets[0]?.state;
     if (command.moneyBack || command.told) return; // the model does not track refund or revision numbers
     if (command.openPayment) {
       const ended = { expired: 'HOLD_EXPIRED', cancelled: 'ALREADY_CANCELLED', refunded: 'ALREADY_REFUNDED' };
       const over = Object.entries(ended).find(([word]) => word === state)?.[1];
-      const isLate = money.state === 'due' && this.#hasLeft(order.from);
+      const isLate = money.state === 'due' && this.#hasLeft(order);
       const refused = over ?? (isLate ? 'DEPARTED' : undefined);
       expectOnly(refused ?? (money.fares.length === 0 ? 'NO_PRICE' : 'done'));
       if (refused !== undefined || money.state !== 'due') return;
@@ -250,50 +298,61 @@ export class ReferenceModel {
     if (command.publish) return 'done';
     if (!this.published) return 'RUN_NOT_FOUND';
     if (command.setSale) return 'done';
+    if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);
     const ref = (command.confirm ?? command.cancel ?? command.refund)?.order;
     const order = this.orders.find(({ caller: owner, id }) => owner === caller && id === ref?.orderId);
     if (order === undefined) return 'ORDER_NOT_FOUND';
+    this.#adjust(order);
     if (command.refund) return predictRefund(order, command.refund);
     const end = predictEnd(order);
     if (end !== 'done' || !command.confirm) return end;
-    if (this.#hasLeft(order.from)) return 'DEPARTED';
+    if (this.#hasLeft(order)) return 'DEPARTED';
     return order.money.fares.length > 0 ? 'PAYMENT_REQUIRED' : 'done';
   }
 
-  #hasLeft(stop: number): boolean {
-    return this.now >= this.departures[stop]!;
+  #hasLeft({ from, to }: { readonly from: number; readonly to: number }): boolean {
+    return this.now >= (this.plan.times(from, to)?.[0] ?? Number.POSITIVE_INFINITY);
   }
 
   #predictPurchase(wanted: pb.Purchase.$Properties): string {
     const from = wanted.fromStop ?? 0;
     const to = wanted.toStop ?? 0;
+    if (this.plan.cancelled) return 'RUN_CANCELLED';
     if (!this.open) return 'SALE_CLOSED';
-    if (!this.plan.has(wanted.class ?? '')) return 'CLASS_NOT_FOUND';
+    if (!this.plan.classes.includes(wanted.class ?? '')) return 'CLASS_NOT_FOUND';
     if (from >= to) return 'FROM_NOT_BEFORE_TO';
     for (const [stop, station] of [
       [from, wanted.fromStation ?? ''],
       [to, wanted.toStation ?? ''],
     ] as const)
-      if (this.stations[stop] !== station)
-        return stop < this.stations.length && this.stations.includes(station)
+      if (this.plan.stations[stop] !== station)
+        return stop < this.plan.stations.length && this.plan.stations.includes(station)
           ? 'STATION_MISMATCH'
           : 'STATION_NOT_FOUND';
-    if (this.#hasLeft(from)) return 'DEPARTED';
+    const [departure] = this.plan.times(from, to) ?? [];
+    if (departure === undefined) return 'STATION_NOT_FOUND';
+    if (this.now >= departure) return 'DEPARTED';
+    const offSale = this.plan.predictSale(from, departure, this.now);
+    if (offSale !== undefined) return offSale;
+    const waits = (order: ModelOrder) => order.class === wanted.class && this.#displaced(order).length > 0;
+    if (this.isAdjusting && this.orders.some(waits)) return 'RUN_CHANGING';
     const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
     if (passengers.some((passenger) => this.#travels(passenger))) return 'PASSENGER_HOLDS_TRAIN';
     return this.free(wanted.class ?? '', from, to).length < passengers.length ? 'SOLD_OUT' : 'done';
   }
 
   #travels(passenger: string): boolean {
-    return this.orders.some(({ tickets }) =>
-      tickets.some((ticket) => ticket.passenger === passenger && ['held', 'sold'].includes(ticket.state)),
-    );
+    const has = ({ tickets }: ModelOrder) =>
+      tickets.some((ticket) => ticket.passenger === passenger && isLive(ticket));
+    for (const order of this.orders.filter(has)) this.#adjust(order);
+    return this.orders.some(has);
   }
 
   free(className: string, from: number, to: number): string[] {
+    const present = new Set(this.plan.seats(className));
     return [...(this.seats.get(className) ?? [])]
-      .filter(([, owners]) => owners.slice(from, to).every((owner) => owner === ''))
+      .filter(([seat, owners]) => present.has(seat) && owners.slice(from, to).every((owner) => owner === ''))
       .map(([seat]) => seat);
   }
 
@@ -302,24 +361,18 @@ export class ReferenceModel {
     command: pb.Command.$Properties,
     answer: pb.Answer.$Properties,
   ): ModelOrder | undefined {
-    if (command.publish && !this.published) {
-      this.published = true;
-      for (const [name, seats] of this.plan)
-        this.seats.set(
-          name,
-          new Map(seats.map((seat) => [seat, Array.from({ length: this.#segments }, () => '')])),
-        );
-    }
-    if (command.setSale) this.open = command.setSale.open ?? false;
+    if (command.publish) this.published = true;
+    if (command.amend && this.plan.amend(command.amend) && this.orders.length > 0) this.#amendedAt = this.now;
+    if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
+    if (command.publish ?? command.amend) this.#addSeats();
+    if (command.setSale?.sale) this.plan.sale = command.setSale.sale;
+    else if (command.setSale) this.open = command.setSale.open ?? false;
     if (command.purchase) return this.#buy(caller, command, command.purchase, answer);
     const ref = (command.confirm ?? command.cancel ?? command.refund)?.order;
     const order = this.orders.find(({ caller: owner, id }) => owner === caller && id === ref?.orderId);
     if (order === undefined) return undefined;
     if (command.confirm) for (const ticket of order.tickets) ticket.state = 'sold';
-    if (command.cancel) {
-      this.#end(order, order.tickets, 'cancelled');
-      if (order.money.state !== '') order.money.state = order.money.state === 'due' ? 'unpaid' : 'open';
-    }
+    if (command.cancel) this.#cancel(order);
     if (command.refund) {
       order.money.kept += paidFor(order, command.refund) - (command.refund.owed ?? 0);
       this.#end(order, givenBack(order, command.refund), 'refunded');
@@ -346,9 +399,7 @@ export class ReferenceModel {
         ticket.passengerId === wanted.passengers?.[at]?.passengerId,
         `${id}: tickets in the order of passengers`,
       );
-      agree(this.free(className, from, to).includes(seat), `${id}: seat ${seat} was not free`);
-      const owners = this.seats.get(className)?.get(seat) ?? [];
-      for (let segment = from; segment < to; segment += 1) owners[segment] = `${caller} ${id}`;
+      this.#take({ caller, id, class: className, from, to }, seat);
       return { passenger: ticket.passengerId ?? '', seat, state: (wanted.holdMs ?? 0) > 0 ? 'held' : 'sold' };
     });
     const deadline = (wanted.holdMs ?? 0) > 0 ? this.now + (wanted.holdMs ?? 0) : 0;
@@ -356,7 +407,20 @@ export class ReferenceModel {
     const state = fares.length > 0 ? 'due' : '';
     const terms = wanted.refundTerms ?? null;
     const money: ModelMoney = { fares, state, payment: '', closesAt: 0, received: new Map(), kept: 0, terms };
-    const order = { caller, id, class: className, from, to, deadline, tickets, endedAt: 0, money };
+    const times = this.plan.times(from, to) ?? [];
+    const order = {
+      caller,
+      id,
+      class: className,
+      from,
+      to,
+      deadline,
+      tickets,
+      endedAt: 0,
+      money,
+      times,
+      news: [],
+    };
     this.orders.push(order);
     return order;
   }
@@ -390,39 +454,6 @@ export class ReferenceModel {
   }
 }
 
-function predictEnd(order: ModelOrder): string {
-  const states = order.tickets.map(({ state }) => state);
-  if (states.includes('sold')) return 'NOT_A_HOLD';
-  if (states[0] === 'expired') return 'HOLD_EXPIRED';
-  if (states[0] === 'cancelled') return 'ALREADY_CANCELLED';
-  return states[0] === 'refunded' ? 'ALREADY_REFUNDED' : 'done';
-}
-
-function givenBack({ tickets }: ModelOrder, { passengerIds }: pb.Refund.$Properties): ModelOrder['tickets'] {
-  const named = passengerIds ?? [];
-  return tickets.filter(
-    ({ passenger, state }) => state === 'sold' && (named.length === 0 || named.includes(passenger)),
-  );
-}
-
-const paidFor = (order: ModelOrder, refund: pb.Refund.$Properties): number =>
-  sum(givenBack(order, refund).map((ticket) => order.money.fares[order.tickets.indexOf(ticket)] ?? 0));
-
-function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties): string {
-  const named = refund.passengerIds ?? [];
-  const states = order.tickets.map(({ state }) => state);
-  if (!states.includes('sold')) return states[0] === 'refunded' ? 'ALREADY_REFUNDED' : 'NOT_SOLD';
-  for (const passenger of named) {
-    const ticket = order.tickets.find((one) => one.passenger === passenger);
-    if (ticket === undefined) return 'ORDER_NOT_FOUND';
-    if (ticket.state !== 'sold') return 'ALREADY_REFUNDED';
-  }
-  const { owed } = refund;
-  if ((owed ?? 0) > paidFor(order, refund)) return 'REFUND_TOO_HIGH';
-  if (order.money.fares.length > 0 && typeof owed !== 'number') return 'QUOTE_REQUIRED';
-  return 'done';
-}
-
 /** The parts of an answer that must be equal for a retry. */
 function signature(answer: pb.Answer.$Properties): string {
   const { position, refusal, order } = answer;
@@ -432,6 +463,8 @@ function signature(answer: pb.Answer.$Properties): string {
     refusal?.reason,
     order?.state,
     order?.deadlineMs,
+    order?.departureMs,
+    order?.boarding,
     order?.tickets?.map((ticket) => [ticket.passengerId, seatName(ticket), ticket.state]),
   ]);
 }

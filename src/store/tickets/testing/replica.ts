@@ -117,6 +117,13 @@ export class Replica {
     this.machine = newMachine(this.group, this.store, this.machine.state.range, this.cache);
     this.load(() => this.machine.missing(new Uint8Array()));
   }
+
+  /** Simulates installing a snapshot of its own state, after which the indexes of runs must be rebuilt from their rows. */
+  installSnapshot(): void {
+    this.checkpoint();
+    this.store.dropIndexes();
+    this.restart();
+  }
 }
 
 /** Encodes an entry as a leader does, but also accepts invalid commands. The format defaults to the newest. */

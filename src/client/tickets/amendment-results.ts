@@ -1,0 +1,77 @@
+/** Converts sale times, amendments and their effects between the protobuf messages and the SDK's plain types. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { asOfFrom } from '../delivery/reads.js';
+import type { AmendmentEffects, AmendmentPreview, OrderCount, SaleTimes } from '../types/amendment-types.js';
+import type { Order, RunDetail } from '../types/ticket-types.js';
+
+/**
+ * Validates the numbers, because the encoder would turn NaN into 0 and so open the sale immediately.
+ * @throws RailkvError INVALID_REQUEST.
+ */
+export function saleTimesToWire({ opensMs = [], closesBeforeS = 0 }: SaleTimes): pb.SaleTimes.$Properties {
+  const times = [opensMs].flat();
+  const invalid = [...times, closesBeforeS].find((each) => !Number.isSafeInteger(each) || each < 0);
+  if (invalid === undefined) return { opensMs: times, closesBeforeS };
+  throw new RailkvError('INVALID_REQUEST', `a sale time is ${invalid}: pass a non-negative integer`, {
+    metadata: { field: 'sale' },
+  });
+}
+
+function saleTimesFrom({ opensMs, closesBeforeS }: pb.SaleTimes.$Properties): SaleTimes {
+  const [first, ...others] = opensMs ?? [];
+  return {
+    ...(first !== undefined && { opensMs: others.length === 0 ? first : [first, ...others] }),
+    ...(closesBeforeS && { closesBeforeS }),
+  };
+}
+
+const countFrom = (count: pb.AmendmentEffects.Count.$Properties | null | undefined): OrderCount => ({
+  orders: count?.orders ?? 0,
+  passengers: count?.passengers ?? 0,
+});
+
+const effectsFrom = (effects: pb.AmendmentEffects.$Properties): AmendmentEffects => ({
+  checked: countFrom(effects.checked),
+  retimed: countFrom(effects.retimed),
+  reseated: countFrom(effects.reseated),
+  withdrawn: countFrom(effects.withdrawn),
+  refunds: (effects.refunds ?? []).map((each) => ({
+    currency: each.currency ?? '',
+    amount: each.amount ?? 0,
+  })),
+});
+
+export function previewFrom(response: pb.PreviewAmendResponse): AmendmentPreview {
+  const { planVersion, changesPlan, notifies, effects, asOf } = response;
+  return { planVersion, changesPlan, notifies, ...effectsFrom(effects ?? {}), asOf: asOfFrom(asOf) };
+}
+
+export function amendedRunFrom(
+  response: pb.GetRunResponse,
+): Pick<RunDetail, 'sale' | 'amendments' | 'cancelled' | 'adjusting' | 'effects'> {
+  const { sale, cancelled, adjusting, effects } = response;
+  const amendments = response.amendments.map(({ version, reason, atMs }) => ({
+    version: version ?? 0,
+    reason: reason ?? '',
+    atMs: atMs ?? 0,
+  }));
+  return {
+    ...(sale && { sale: saleTimesFrom(sale) }),
+    ...(amendments.length > 0 && { amendments }),
+    ...(cancelled && { cancelled }),
+    ...(adjusting && { adjusting }),
+    ...(effects && { effects: effectsFrom(effects) }),
+  };
+}
+
+export function amendedOrderFrom(
+  order: pb.Order.$Properties,
+): Pick<Order, 'planVersion' | 'withdrawn' | 'boughtTimes'> {
+  const { planVersion, withdrawn, boughtDepartureMs: departureMs, boughtArrivalMs: arrivalMs } = order;
+  return {
+    ...(planVersion && { planVersion }),
+    ...(withdrawn && { withdrawn }),
+    ...(departureMs && arrivalMs && { boughtTimes: { departureMs, arrivalMs } }),
+  };
+}

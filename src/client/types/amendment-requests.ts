@@ -1,0 +1,34 @@
+/** The requests that change or cancel a published run. */
+import type { Coach, RunKey, StopTime } from './ticket-types.js';
+
+/** A change to the stops or coaches of a published run. */
+export interface Amendment {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The `planVersion` that `tickets.run` returned. The amendment is rejected if the plan has changed since then. */
+  readonly baseVersion: number;
+  /** The reason that passengers are given (1 to 200 characters). */
+  readonly reason: string;
+  /**
+   * The new timetable. To drop a stop or to end short, leave stops out, or set their `boarding` and `alighting` to `none`. A dropped
+   * stop keeps its index. Stations can be added or reordered only while the run has no orders.
+   */
+  readonly stops?: readonly StopTime[];
+  /** The numbers of the coaches to remove. */
+  readonly removeCoaches?: readonly number[];
+  /**
+   * The coaches to add. To swap a coach, remove it and add one with the same number. A ticket keeps its seat if the new coach has that
+   * seat in the same class.
+   */
+  readonly addCoaches?: readonly Coach[];
+}
+
+/** The cancellation of a run. It cannot be undone. */
+export interface Cancellation {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The reason that passengers are given (1 to 200 characters). */
+  readonly reason: string;
+  /** If given, the cancellation is rejected unless the run's plan has this version. */
+  readonly baseVersion?: number;
+}

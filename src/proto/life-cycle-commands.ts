@@ -1,0 +1,11 @@
+/**
+ * Identifies the commands that need the cluster level `lifeCycle`. Each names its run in the field `run`. Routing, auditing and the
+ * level checks of the leader and the replicas all use this function, so a new command of that level is added only here.
+ */
+import type { pb } from './index.js';
+
+export function lifeCycleBodyOf(
+  command: pb.Command.$Properties,
+): { readonly run?: pb.RunKey.$Properties | null } | undefined {
+  return command.amend ?? undefined;
+}

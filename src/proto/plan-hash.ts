@@ -1,0 +1,41 @@
+/** The hash by which a publisher finds out whether a run has a given plan, without reading the run. It is part of the row format. */
+import { createHash } from 'node:crypto';
+import { pb } from './index.js';
+
+const HASH_DIGITS = 16;
+const NONE = pb.StopUse.STOP_USE_NONE;
+
+/** Whether a stop allows neither boarding nor alighting. An amendment drops a stop in this way, so that it keeps its index. */
+export const isDropped = ({ boarding, alighting }: pb.StopTime.$Properties): boolean =>
+  boarding === NONE && alighting === NONE;
+
+/**
+ * Hashes what passengers see of a plan. Dropped stops and the order of the coaches are ignored, so an amended run has the same hash as
+ * a timetable that simply lacks those stops.
+ */
+export function hashOfPlan({ stops, coaches, dayStartMs, timezone }: pb.Publish.$Properties): string {
+  const served = (stops ?? [])
+    .filter((stop) => !isDropped(stop))
+    .map((stop) => [
+      stop.station ?? '',
+      stop.name ?? '',
+      stop.arrivalS ?? 0,
+      stop.departureS ?? 0,
+      stop.boarding ?? 0,
+      stop.alighting ?? 0,
+      stop.timezone ?? '',
+    ]);
+  const seats = (coaches ?? [])
+    .toSorted((a, b) => (a.number ?? 0) - (b.number ?? 0))
+    .map((coach) => [
+      coach.number ?? 0,
+      coach.class ?? '',
+      coach.rows ?? 0,
+      coach.letters ?? '',
+      (coach.missing ?? []).toSorted(),
+      coach.windows ?? '',
+      coach.aisles ?? '',
+    ]);
+  const text = JSON.stringify([dayStartMs ?? 0, timezone ?? '', served, seats]);
+  return createHash('sha256').update(text).digest('hex').slice(0, HASH_DIGITS);
+}

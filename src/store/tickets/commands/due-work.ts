@@ -1,0 +1,33 @@
+/** The work that every log entry does before its commands: it expires holds, and adjusts orders to amendments. */
+import { fail } from '../../../env/invariant.js';
+import { ENTRY_ADJUSTS_MAX, ENTRY_DUE_RUNS_MAX, ENTRY_EXPIRES_MAX } from '../limits.js';
+import { continuePass } from './amendment-pass.js';
+import type { Applying } from './applying.js';
+import { expireHold } from './holds.js';
+
+/**
+ * Visits the runs that are due, in the order of (deadline, run), and expires their holds in the order of (deadline, id). One entry handles
+ * a limited number of runs, holds and adjustments. The rest waits for the next entry, which the leader proposes because `nextDeadlineMs`
+ * stays in the past.
+ */
+export function doDueWork(at: Applying): void {
+  const { state } = at;
+  const visited = new Set<string>();
+  let adjustsLeft = ENTRY_ADJUSTS_MAX;
+  for (let left = ENTRY_EXPIRES_MAX; left > 0; left -= 1) {
+    const due = state.dueRuns.first();
+    if (due === undefined || due.atMs > at.nowMs) return;
+    const isFirstVisit = !visited.has(due.key);
+    visited.add(due.key);
+    if (visited.size > ENTRY_DUE_RUNS_MAX) return;
+    const run = state.runs.get(due.key);
+    if (run.isAdjusting && isFirstVisit) {
+      if (adjustsLeft > 0) adjustsLeft -= continuePass(at, run, adjustsLeft);
+      state.noteDue(run);
+      continue;
+    }
+    const hold = run.requests.firstHold();
+    if (hold === undefined) fail('a run without holds is due');
+    if (!expireHold(at, run, hold)) state.noteDue(run); // the group's time was set back
+  }
+}

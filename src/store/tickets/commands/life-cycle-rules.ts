@@ -1,0 +1,62 @@
+/** Validates the commands and fields of LIFE_CYCLE_ENTRY_FORMAT, and removes them for entry formats that predate them. */
+import type { pb } from '../../../proto/index.js';
+import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';
+import {
+  AMENDMENT_REASON_LENGTH_MAX,
+  COACHES_MAX,
+  OPENS_MS_MAX,
+  STOP_TIME_S_MAX,
+  STOPS_MAX,
+} from '../limits.js';
+import { countProblem, type Problem, runProblem } from './field-rules.js';
+import { coachesProblem, stopsProblem } from './plan-rules.js';
+
+const REASON = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${AMENDMENT_REASON_LENGTH_MAX}}$`, 'u');
+
+/** Whether the command needs LIFE_CYCLE_ENTRY_FORMAT. */
+export function isOfLifeCycle(command: pb.Command.$Properties): boolean {
+  if (command.purchase) return false;
+  return lifeCycleBodyOf(command) !== undefined || !!(command.publish ?? command.setSale)?.sale;
+}
+
+/** Removes the fields that older versions do not know, so that the command reads as it does there. */
+export function dropLifeCycle(command: pb.Command.$Properties): void {
+  if (command.publish) delete command.publish.sale;
+  if (command.setSale) delete command.setSale.sale;
+}
+
+/** @param stops the number of stops of the run, if it is known */
+export function saleProblem(
+  sale: pb.SaleTimes.$Properties | null | undefined,
+  stops?: number,
+): Problem | undefined {
+  const opens = sale?.opensMs ?? [];
+  if (opens.length > STOPS_MAX || (opens.length > 1 && opens.length !== (stops ?? opens.length)))
+    return {
+      field: 'sale.opens_ms',
+      message: `has ${opens.length} times, but must have one, or one for each stop of the run`,
+    };
+  if (!opens.every((opensMs) => opensMs <= OPENS_MS_MAX))
+    return { field: 'sale.opens_ms', message: 'must be instants in ms since the epoch' };
+  return countProblem('sale.closes_before_s', sale?.closesBeforeS, 0, STOP_TIME_S_MAX);
+}
+
+export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
+  const problem = runProblem('run', amend.run);
+  if (problem !== undefined) return problem;
+  if (!REASON.test(amend.reason ?? ''))
+    return { field: 'reason', message: `must be 1 to ${AMENDMENT_REASON_LENGTH_MAX} printable characters` };
+  const [stops, added, removed] = [amend.stops ?? [], amend.addCoaches ?? [], amend.removeCoaches ?? []];
+  const isEmpty = stops.length + added.length + removed.length === 0;
+  if (amend.cancel)
+    return isEmpty ? undefined : { field: 'cancel', message: 'cannot be combined with stops or coaches' };
+  if (isEmpty) return { field: 'stops', message: 'must be given unless coaches are added or removed' };
+  if (!amend.baseVersion)
+    return { field: 'base_version', message: "must be the version of the run's plan, which starts at 1" };
+  if (removed.length > COACHES_MAX || new Set(removed).size !== removed.length)
+    return { field: 'remove_coaches', message: `must be at most ${COACHES_MAX} different numbers` };
+  return (
+    (stops.length > 0 ? stopsProblem(stops) : undefined) ??
+    (added.length > 0 ? coachesProblem(added, 'add_coaches') : undefined)
+  );
+}

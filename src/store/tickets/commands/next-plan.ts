@@ -1,0 +1,114 @@
+/** Works out the plan that an Amend command gives a run, or why the command is refused. It changes nothing. */
+import type { pb } from '../../../proto/index.js';
+import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
+import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
+import { dropped, RunPlan, type Stop, stopsOf } from '../run-plan.js';
+import type { Run } from '../runs/run.js';
+import { coachesProblem } from './plan-rules.js';
+
+const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', message);
+
+/**
+ * @param amend must have valid fields
+ * @returns the amended plan, the present `plan` if the command would not change it, or a refusal
+ */
+export function nextPlan(
+  run: Run,
+  plan: RunPlan,
+  amend: pb.Amend.$Properties,
+  nowMs: number,
+): RunPlan | Result {
+  if (plan.cancelled) return refuseCancelled(plan.reason);
+  if (amend.baseVersion && amend.baseVersion !== plan.version)
+    return refuseWith(
+      'PLAN_CHANGED',
+      `the run's plan has version ${plan.version}, not ${amend.baseVersion}: read the run again`,
+      { planVersion: String(plan.version) },
+    );
+  const made = { reason: amend.reason ?? '', atMs: nowMs };
+  // A cancellation is always possible. It withdraws every order, so it can replace a pass that is in progress.
+  if (amend.cancel) return plan.amended({ ...made, cancel: true });
+  if (run.isAdjusting) return refuseChanging();
+
+  const stops = nextStops(run, plan, stopsOf(amend.stops));
+  if (!Array.isArray(stops)) return stops;
+  const coaches = nextCoaches(plan, amend);
+  if (!Array.isArray(coaches)) return coaches;
+  const next = plan.amended({ ...made, stops, coaches });
+  return next.hash === plan.hash ? plan : (refuseLimits(next) ?? next);
+}
+
+export const isPlan = (found: RunPlan | Result): found is RunPlan => found instanceof RunPlan;
+
+/** @returns all stops of the amended plan, or none if they do not change */
+function nextStops(run: Run, plan: RunPlan, given: Stop[]): Stop[] | Result {
+  if (given.length === 0) return given;
+  const indexes = indexesIn(plan.stops, given);
+  const fromEnd = indexesIn(plan.stops.toReversed(), given.toReversed())?.toReversed();
+  const last = plan.stops.length - 1;
+  if (indexes?.every((index, at) => index === last - fromEnd![at]!)) return withDropped(plan, given, indexes);
+  // Orders store the indexes of their stops, so the list can be replaced only while there is no order.
+  if (!run.requests.hasOrders()) return given;
+  return invalid(
+    indexes === undefined
+      ? 'stations cannot be added or reordered, because the run has orders: cancel it and publish another train'
+      : 'the train calls at a station twice, so it is unclear which call is dropped: list every stop, and forbid boarding and alighting at the dropped ones',
+  );
+}
+
+/** The earliest index in `stops` of each of `kept`, in order. Undefined if `kept` has other stations or another order. */
+function indexesIn(stops: readonly Stop[], kept: readonly Stop[]): number[] | undefined {
+  const indexes: number[] = [];
+  for (const [index, { station }] of stops.entries())
+    if (station === kept[indexes.length]?.station) indexes.push(index);
+  return indexes.length === kept.length ? indexes : undefined;
+}
+
+/** Puts the stops that were left out back at their indexes, as dropped stops whose times lie between those of their neighbours. */
+function withDropped(plan: RunPlan, kept: readonly Stop[], indexes: readonly number[]): Stop[] {
+  let next = 0;
+  let earliestS = 0;
+  return plan.stops.map((stop, index) => {
+    if (index === indexes[next]) {
+      const given = kept[next]!;
+      next += 1;
+      earliestS = given.departureS;
+      return given;
+    }
+    const latestS = kept[next]?.arrivalS ?? Number.POSITIVE_INFINITY;
+    const clamp = (timeS: number): number => Math.min(latestS, Math.max(earliestS, timeS));
+    return { ...dropped(stop), arrivalS: clamp(stop.arrivalS), departureS: clamp(stop.departureS) };
+  });
+}
+
+/** @returns all coaches of the amended plan, or none if they do not change */
+function nextCoaches(plan: RunPlan, amend: pb.Amend.$Properties): pb.Coach.$Properties[] | Result {
+  const [added, removed] = [amend.addCoaches ?? [], amend.removeCoaches ?? []];
+  if (added.length + removed.length === 0) return [];
+  const numbers = plan.coaches.map(({ number }) => number ?? 0);
+  const unknown = removed.find((number) => !numbers.includes(number));
+  if (unknown !== undefined)
+    return refuseWith('COACH_NOT_FOUND', `the run has no coach ${unknown}: it has ${numbers.join(', ')}`, {
+      coach: String(unknown),
+    });
+  const kept = plan.coaches.filter(({ number }) => !removed.includes(number ?? 0));
+  const twice = added.find(({ number }) => kept.some((coach) => coach.number === number));
+  if (twice !== undefined)
+    return invalid(`the run already has a coach ${twice.number}: to swap it, also remove that coach`);
+  const coaches = [...kept, ...added];
+  if (coaches.length === 0) return invalid('the run would have no coach left: cancel it instead');
+  const problem = coachesProblem(coaches);
+  return problem === undefined ? coaches : invalid(`the run's ${problem.field} ${problem.message}`);
+}
+
+/** Seats and classes that were removed still count, because they keep their positions. */
+function refuseLimits({ version, layouts }: RunPlan): Result | undefined {
+  const instead = 'cancel it and publish another train';
+  if (version > AMENDMENTS_MAX + 1)
+    return invalid(`the run already has ${AMENDMENTS_MAX} amendments, the maximum: ${instead}`);
+  const positions = [...layouts.values()].reduce((sum, { count }) => sum + count, 0);
+  if (positions <= SEAT_POSITIONS_MAX && layouts.size <= CLASSES_MAX) return undefined;
+  return invalid(
+    `with those that were removed, the run would have over ${SEAT_POSITIONS_MAX} seats or ${CLASSES_MAX} classes: ${instead}`,
+  );
+}

@@ -1,0 +1,61 @@
+/** Counts what an amendment does to the orders of a run. The counts are stored with the run, and show the progress of its pass. */
+import { compareText } from '../../../env/sorted.js';
+import type { pb } from '../../../proto/index.js';
+import type { Adjustment } from './adjustment.js';
+import { liveTickets, type Order } from './order.js';
+
+type Counted = 'checked' | 'retimed' | 'reseated' | 'withdrawn';
+
+export class Effects {
+  readonly #counts: Record<Counted, { orders: number; passengers: number }>;
+  readonly #refunds: Map<string, number>;
+
+  constructor(row: pb.AmendmentEffects.$Properties = {}) {
+    const of = (kind: Counted) => ({
+      orders: row[kind]?.orders ?? 0,
+      passengers: row[kind]?.passengers ?? 0,
+    });
+    this.#counts = {
+      checked: of('checked'),
+      retimed: of('retimed'),
+      reseated: of('reseated'),
+      withdrawn: of('withdrawn'),
+    };
+    this.#refunds = new Map(row.refunds?.map(({ currency, amount }) => [currency ?? '', amount ?? 0]));
+  }
+
+  /** Counts an order as examined if it remains valid. A withdrawn order is counted by `add`. */
+  addKept(order: Order): void {
+    this.#count('checked', liveTickets(order).length);
+  }
+
+  /** Call it before the adjustment is carried out. */
+  add(order: Order, adjustment: Adjustment): void {
+    const passengers = adjustment.tickets.length;
+    if (adjustment.kind === 'revise') {
+      if (adjustment.isRetimed) this.#count('retimed', liveTickets(order).length);
+      this.#count('reseated', passengers);
+      return;
+    }
+    this.#count('checked', passengers);
+    this.#count('withdrawn', passengers);
+    if (adjustment.refund === 0) return;
+    const currency = order.money?.currency ?? '';
+    const total = (this.#refunds.get(currency) ?? 0) + adjustment.refund;
+    this.#refunds.set(currency, Math.min(total, Number.MAX_SAFE_INTEGER));
+  }
+
+  #count(kind: Counted, passengers: number): void {
+    if (passengers === 0) return;
+    this.#counts[kind].orders += 1;
+    this.#counts[kind].passengers += passengers;
+  }
+
+  /** Serialize the result immediately, because it shares objects with these counts. */
+  describe(): pb.AmendmentEffects.$Properties {
+    const refunds = [...this.#refunds]
+      .sort(([a], [b]) => compareText(a, b))
+      .map(([currency, amount]) => ({ currency, amount }));
+    return { ...this.#counts, refunds };
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * The read that says what an amendment would do. It makes the same decisions as the pass, in the same order, on a copy of the run's
+ * inventory. It reads every order of the run in one step, so only the roles that may amend can call it.
+ */
+import { RailkvError, type Reason } from '../../../proto/errors.js';
+import type { pb } from '../../../proto/index.js';
+import type { BucketId } from '../../state/bucket.js';
+import { runBucket } from '../buckets.js';
+import { refuseProblem } from '../commands/command.js';
+import { amendProblem } from '../commands/life-cycle-rules.js';
+import { isPlan, nextPlan } from '../commands/next-plan.js';
+import { adjustmentOf, exchangeSeats } from '../orders/adjustment.js';
+import { Effects } from '../orders/amendment-effects.js';
+import { type Result, refuse } from '../refusals.js';
+import type { RunPlan } from '../run-plan.js';
+import type { Run } from '../runs/run.js';
+import type { TicketMachine } from '../ticket-machine.js';
+
+const bucketOf = ({ run }: pb.Amend.$Properties): BucketId =>
+  runBucket(run?.line ?? '', run?.train ?? '', run?.date ?? '');
+
+/** @throws RailkvError INVALID_REQUEST, EPOCH_STALE */
+export function missingPreview({ state }: TicketMachine, amend: pb.Amend.$Properties): readonly BucketId[] {
+  refuseProblem(amendProblem(amend));
+  const missing = state.missingOfLine(amend.run?.line ?? '');
+  return missing.length > 0 ? missing : state.missingRuns([bucketOf(amend)], 'orders');
+}
+
+/** @throws RailkvError with the reason for which Amend would be refused */
+export function previewAmend(
+  { state }: TicketMachine,
+  amend: pb.Amend.$Properties,
+): pb.PreviewAmendResponse.$Properties {
+  const run = state.runs.get(bucketOf(amend));
+  const { plan } = run;
+  if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
+  const next = nextPlan(run, plan, amend, state.timeMs);
+  if (!isPlan(next)) throw errorOf(next);
+  const effects = effectsOf(run, next).describe();
+  return { planVersion: plan.version, changesPlan: next !== plan, effects };
+}
+
+function effectsOf(run: Run, plan: RunPlan): Effects {
+  const inventories = run.inventoriesFor(plan);
+  const effects = new Effects();
+  for (const { orders } of run.requests.orderRowsAfter(''))
+    for (const { outcome } of orders) {
+      const { order } = outcome;
+      const inventory = inventories.get(order.className)!;
+      const adjustment = adjustmentOf(order, plan, inventory);
+      if (adjustment?.kind !== 'withdraw') effects.addKept(order);
+      if (adjustment === undefined) continue;
+      effects.add(order, adjustment);
+      exchangeSeats(inventory, order, adjustment);
+    }
+  return effects;
+}
+
+const errorOf = ({ refusal }: Result): RailkvError =>
+  new RailkvError(refusal?.reason as Reason, refusal?.message ?? '', { metadata: refusal?.metadata ?? {} });

@@ -1,0 +1,51 @@
+/**
+ * When the tickets of a run are on sale. No timer opens or closes a sale: each purchase is compared with the time of its log entry, so
+ * the times also hold in a group that is quiesced.
+ */
+import type { pb } from '../../../proto/index.js';
+import { type Result, refuse, refuseWith } from '../refusals.js';
+import type { RunPlan } from '../run-plan.js';
+
+export interface SaleTimes {
+  /** Empty, one time for the whole run, or one for each stop. */
+  readonly opensMs: number[];
+  readonly closesBeforeS: number;
+}
+
+/** @returns undefined if the message restricts nothing */
+export function saleTimesOf(sale: pb.SaleTimes.$Properties | null | undefined): SaleTimes | undefined {
+  const times = { opensMs: sale?.opensMs ?? [], closesBeforeS: sale?.closesBeforeS ?? 0 };
+  return times.opensMs.length > 0 || times.closesBeforeS > 0 ? times : undefined;
+}
+
+/** When the sale opens for passengers who board at a stop, or 0 if it has no opening time. */
+export const opensAt = ({ opensMs }: SaleTimes, stop: number): number => opensMs[stop] ?? opensMs[0] ?? 0;
+
+export const closesAt = ({ closesBeforeS }: SaleTimes, plan: RunPlan, stop: number): number =>
+  Math.max(1, plan.departureMs(stop) - 1000 * closesBeforeS); // 0 would mean that there is no closing time
+
+export function refuseSaleTime(
+  sale: SaleTimes,
+  plan: RunPlan,
+  stop: number,
+  nowMs: number,
+): Result | undefined {
+  const closesMs = closesAt(sale, plan, stop);
+  if (nowMs >= closesMs) return refuse('SALE_CLOSED', { closesMs: String(closesMs) });
+  const opensMs = opensAt(sale, stop);
+  if (nowMs >= opensMs) return undefined;
+  const when = new Date(opensMs).toISOString();
+  return refuseWith('NOT_YET_ON_SALE', `the sale for this journey opens at ${when}`, {
+    opensMs: String(opensMs),
+  });
+}
+
+/** Carries opening times over to a plan with other stations. A station that is new gets the latest of the times. */
+export function saleTimesFor(sale: SaleTimes, before: RunPlan, after: RunPlan): SaleTimes {
+  if (sale.opensMs.length <= 1 || before.hasStationsOf(after.stops)) return sale;
+  const opensMs = after.stops.map(
+    ({ station }) =>
+      sale.opensMs[before.stops.findIndex((stop) => stop.station === station)] ?? Math.max(...sale.opensMs),
+  );
+  return { ...sale, opensMs };
+}

@@ -1,0 +1,78 @@
+/** An order in the reference model, and the predictions that depend on nothing else. */
+import type { pb } from '../../../proto/index.js';
+
+/** The payments of one order. Any amount that is neither the fare of a live ticket nor a fee must be refunded. */
+export interface ModelMoney {
+  readonly fares: readonly number[];
+  state: string;
+  payment: string;
+  closesAt: number;
+  readonly received: Map<string, number>;
+  kept: number;
+  readonly terms: Uint8Array | null;
+}
+
+export interface ModelOrder {
+  readonly caller: string;
+  readonly id: string;
+  readonly class: string;
+  readonly from: number;
+  readonly to: number;
+  readonly deadline: number;
+  readonly tickets: { readonly passenger: string; seat: string; state: string }[];
+  /** When the last of its tickets so far ended. */
+  endedAt: number;
+  readonly money: ModelMoney;
+  /** The departure and arrival time that its buyer was last given. */
+  times: readonly number[];
+  /** The changes that amendments caused while buyers were notified. */
+  readonly news: string[];
+}
+
+export const isLive = ({ state }: { readonly state: string }): boolean =>
+  state === 'held' || state === 'sold';
+
+export const sum = (amounts: Iterable<number>): number =>
+  [...amounts].reduce((total, each) => total + each, 0);
+
+/** The total of all refunds, whether pending or done. */
+export const owedBack = ({ money, tickets }: ModelOrder): number =>
+  sum(money.received.values()) -
+  money.kept -
+  sum(money.fares.filter((_, at) => tickets[at]?.state === 'sold'));
+
+export function predictEnd(order: ModelOrder): string {
+  const states = order.tickets.map(({ state }) => state);
+  if (states.includes('sold')) return 'NOT_A_HOLD';
+  if (states[0] === 'expired') return 'HOLD_EXPIRED';
+  if (states[0] === 'cancelled') return 'ALREADY_CANCELLED';
+  return states[0] === 'refunded' ? 'ALREADY_REFUNDED' : 'done';
+}
+
+export function givenBack(
+  { tickets }: ModelOrder,
+  { passengerIds }: pb.Refund.$Properties,
+): ModelOrder['tickets'] {
+  const named = passengerIds ?? [];
+  return tickets.filter(
+    ({ passenger, state }) => state === 'sold' && (named.length === 0 || named.includes(passenger)),
+  );
+}
+
+export const paidFor = (order: ModelOrder, refund: pb.Refund.$Properties): number =>
+  sum(givenBack(order, refund).map((ticket) => order.money.fares[order.tickets.indexOf(ticket)] ?? 0));
+
+export function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties): string {
+  const named = refund.passengerIds ?? [];
+  const states = order.tickets.map(({ state }) => state);
+  if (!states.includes('sold')) return states[0] === 'refunded' ? 'ALREADY_REFUNDED' : 'NOT_SOLD';
+  for (const passenger of named) {
+    const ticket = order.tickets.find((one) => one.passenger === passenger);
+    if (ticket === undefined) return 'ORDER_NOT_FOUND';
+    if (ticket.state !== 'sold') return 'ALREADY_REFUNDED';
+  }
+  const { owed } = refund;
+  if ((owed ?? 0) > paidFor(order, refund)) return 'REFUND_TOO_HIGH';
+  if (order.money.fares.length > 0 && typeof owed !== 'number') return 'QUOTE_REQUIRED';
+  return 'done';
+}
