@@ -4,6 +4,7 @@
  */
 import type { Checker, SimEvent, World } from '../world.js';
 import { AcksAreDurable, AnsweredIsDurable } from './acks.js';
+import { AmendedRuns } from './amended-runs.js';
 import { Books } from './books.js';
 import { Canon } from './canon.js';
 import { Commits } from './commits.js';
@@ -59,6 +60,7 @@ export function createCheckers(excuses: (event: SimEvent) => readonly string[]):
     places,
     books,
     new InventoryAgrees(books, () => world, fail),
+    new AmendedRuns(books, () => world, fail),
     past,
     kv,
     new EventsComplete(books, () => world, fail),

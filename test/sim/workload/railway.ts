@@ -1,10 +1,11 @@
 /**
- * The workload of a simulation: a railway that registers, publishes, closes and opens sales, passengers who compete for its
+ * The workload of a simulation: a railway that registers, publishes, amends, closes and opens sales, passengers who compete for its
  * seats, and counters. The seed determines its intensity.
  */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Workload, World } from '../world.js';
+import { Amender } from './amender.js';
 import { CASHIER, Cashier } from './cashier.js';
 import { startMessengers } from './messengers.js';
 import type { Operation } from './operation.js';
@@ -22,6 +23,7 @@ export class Railway implements Workload {
   #passengers: Passenger[] = [];
   /** Who sells at a price. */
   #till: Cashier | Payers | undefined;
+  #amender: Amender | undefined;
   #messengers: { renew(): void } | undefined;
   #winding = false;
   #ready = false;
@@ -39,6 +41,7 @@ export class Railway implements Workload {
     this.#winding = true;
     for (const passenger of this.#passengers) passenger.wind();
     this.#till?.wind();
+    this.#amender?.wind();
   }
 
   /** One of them who holds seats is lost for good, never the last one. */
@@ -49,7 +52,7 @@ export class Railway implements Workload {
   }
 
   get done(): boolean {
-    const paid = this.#till?.done ?? true;
+    const paid = (this.#till?.done ?? true) && (this.#amender?.done ?? true);
     return (
       this.#ready && this.#stocked && !this.#operating && paid && this.#passengers.every(({ done }) => done)
     );
@@ -108,6 +111,12 @@ export class Railway implements Workload {
       this.#till = new Till(world, own, timetable[0]?.plan.dayStartMs ?? 0);
       this.#till.start();
       if (this.#winding) this.#till.wind();
+    }
+    if (random.chance(0.4) && !this.#winding) {
+      // The payment service of `Payers` would try to refund payments that its bank does not know.
+      const hasPrices = !(this.#till instanceof Payers);
+      this.#amender = new Amender(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0, hasPrices);
+      this.#amender.start();
     }
   }
 
