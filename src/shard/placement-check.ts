@@ -7,6 +7,7 @@
 import type { Reason } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
+import { NAME_BYTES_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
 import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
 
 export interface PlacementRefusal {
@@ -15,15 +16,14 @@ export interface PlacementRefusal {
   readonly message: string;
 }
 
+export { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
+
 const LINES_PER_REQUEST_MAX = 256;
-export const STATIONS_PER_LINE_MAX = 4_096;
 export const STATIONS_PER_QUERY_MAX = 64;
 export const NODES_MAX = 256;
 export const REPLICAS_MAX = 7;
-export const GROUPS_MAX = 131_072;
 
 const LABELS_MAX = 16;
-const NAME_BYTES_MAX = 256;
 export const ADDRESS_BYTES_MAX = 512;
 
 export function refuse(reason: Reason, message: string): PlacementRefusal {

@@ -99,8 +99,8 @@ describe('registering lines', () => {
       { asked: 'Station Z', near: [{ code: 'X' }, { code: 'Y' }] },
     ]);
     expect(machine.listLines().lines).toMatchObject([
-      { line: 'a', name: 'Line a', group: 2 },
-      { line: 'b', name: 'Line b', group: 3 },
+      { line: 'a', name: 'Line a', group: 2, stations: 2 },
+      { line: 'b', name: 'Line b', group: 3, stations: 1 },
     ]);
   });
 

@@ -199,7 +199,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   listLines(): pb.ListLinesResponse.$Properties {
-    const lines = this.#state.catalogue.lines().map((line) => this.#line(line.line));
+    const lines = this.#state.catalogue
+      .lines()
+      .map(({ line, stations }) => ({ ...this.#line(line), stations: stations.size }));
     return { revision: this.revision, lines };
   }
 

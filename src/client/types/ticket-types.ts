@@ -393,6 +393,8 @@ export interface Line {
    * order service has checked whether they cover this line, for example because a fare file is invalid.
    */
   readonly fares?: 'recorded' | 'assumed';
+  /** The number of stations that are registered for the line. Only `tickets.lines` returns it, and older nodes do not. */
+  readonly stations?: number;
 }
 
 /** A change to the cluster's record of which lines have fares. Lines that are not registered are ignored. */

@@ -5312,6 +5312,9 @@ export namespace railkv {
             /** Line fares. */
             fares: railkv.v1.LineFares;
 
+            /** Line stations. */
+            stations: number;
+
             /**
              * Creates a new Line instance using the specified properties.
              * @param [properties] Properties to set
@@ -5355,6 +5358,9 @@ export namespace railkv {
 
                 /** Line fares */
                 fares?: (railkv.v1.LineFares|null);
+
+                /** Line stations */
+                stations?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

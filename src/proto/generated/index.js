@@ -13763,6 +13763,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [name] Line name
              * @property {number|null} [group] Line group
              * @property {railkv.v1.LineFares|null} [fares] Line fares
+             * @property {number|null} [stations] Line stations
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -13827,6 +13828,14 @@ export const railkv = $root.railkv = (() => {
             Line.prototype.fares = 0;
 
             /**
+             * Line stations.
+             * @member {number} stations
+             * @memberof railkv.v1.Line
+             * @instance
+             */
+            Line.prototype.stations = 0;
+
+            /**
              * Creates a new Line instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Line
@@ -13866,6 +13875,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.group);
                 if (message.fares != null && message.fares !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).int32(message.fares);
+                if (message.stations != null && message.stations !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.stations);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13944,6 +13955,15 @@ export const railkv = $root.railkv = (() => {
                                 message.fares = value;
                             else
                                 delete message.fares;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.stations = value;
+                            else
+                                delete message.stations;
                             continue;
                         }
                     }
