@@ -1,9 +1,9 @@
 /**
- * Reads a fare file, or a folder of them. A folder also holds lock files, notes and backups, so each file is classified by its name
+ * Reads a fare file, a GTFS feed, or a folder of them. A folder also holds lock files, notes and backups, so each file is classified by its name
  * and then by its content. A file that may hold fares is read or rejected. Any other visible file is listed in the notes.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, extname, join, parse } from 'node:path';
+import { basename, dirname, extname, join, parse, resolve } from 'node:path';
 import { decodeText, EncodingError } from '../text/encoding.js';
 import { FileError } from '../text/file-error.js';
 import { formatBytes } from '../text/format.js';
@@ -14,6 +14,7 @@ import { headerScore } from './fare-columns.js';
 import { fareTableOf } from './fare-files.js';
 import { FareSheet, findHeaderRow, isAmount } from './fare-sheet.js';
 import type { FareTable } from './fare-table.js';
+import { isFeedFolder, isGtfsFile, whyNoFeed, withFeedFares } from './gtfs-fares.js';
 
 const FILE_BYTES_MAX = 64 << 20;
 const FOLDER_DEPTH_MAX = 4;
@@ -27,7 +28,8 @@ const COPY_MARK =
   /^(copy|backup) of |[ ._-]*\(?(copy|backup|bak|old|orig|kopie|copie|副本|备份)\)?[ ._(\d)-]*$/i;
 const TABLE = /\.(csv|tsv|xlsx|xlsm)$/i;
 const OTHER_SPREADSHEET = /\.(xls|xlsb|ods|fods|numbers|et)$/i;
-const DOCUMENT = /\.(md|rst|html?|pdf|docx?|odt|rtf|png|jpe?g|gif|svg|zip|gz|ya?ml|json|log|sh|py)$/i;
+const ARCHIVE = /\.zip$/i;
+const DOCUMENT = /\.(md|rst|html?|pdf|docx?|odt|rtf|png|jpe?g|gif|svg|gz|ya?ml|json|log|sh|py)$/i;
 
 /** If a file is plausible in several code pages, the currency that it names selects the one of that country. */
 const PAGE_BY_CURRENCY: readonly (readonly [RegExp, string])[] = [
@@ -43,17 +45,32 @@ const PAGE_BY_CURRENCY: readonly (readonly [RegExp, string])[] = [
 export interface FareFiles {
   /** The files whose content is examined. */
   readonly files: readonly string[];
+  /** The folders that hold a GTFS feed. Their files are among `files`. */
+  readonly feedFolders: readonly string[];
   /** The files and folders that are skipped because of their names, each with the reason. */
   readonly skipped: readonly string[];
 }
 
 /** @throws FileError that names the file, the line and the cause */
 export async function loadFares(path: string): Promise<FareTable> {
-  const { files, skipped } = fareFilesIn(path);
+  const { files, feedFolders, skipped } = fareFilesIn(path);
+  const feeds = [...feedFolders];
   const notes = [...skipped];
   const tables: FareSheet[] = [];
   for (const file of files) {
     const isNamed = file === path;
+    if (
+      isGtfsFile(basename(file)) &&
+      feedFolders.some((folder) => resolve(folder) === resolve(dirname(file)))
+    )
+      continue;
+    if (ARCHIVE.test(file) || (isNamed && !TABLE.test(file))) {
+      const why = await whyNoFeed(file);
+      if (why === undefined) feeds.push(file);
+      else if (ARCHIVE.test(file) && isNamed) throw new FileError([why]);
+      else if (ARCHIVE.test(file)) notes.push(`${file}: skipped, because it is not a GTFS feed`);
+      if (why === undefined || ARCHIVE.test(file)) continue;
+    }
     const sheets = await sheetsOf(file, isNamed || TABLE.test(file));
     if (sheets.length === 0) notes.push(`${file}: skipped, because it is not a table`);
     for (const sheet of sheets) {
@@ -66,13 +83,15 @@ export async function loadFares(path: string): Promise<FareTable> {
       else if (isOnly || sheet.rows.length > 0) notes.push(`${name}: skipped, because it has no fares`);
     }
   }
-  const table = fareTableOf(path, tables);
+  const own = tables.length === 0 && feeds.length > 0 ? undefined : fareTableOf(path, tables);
+  const table = await withFeedFares(path, feeds, own);
   return { ...table, notes: [...notes, ...table.notes] };
 }
 
 /** Lists a folder with its subfolders, or returns the one file that `path` names. @throws FileError */
 export function fareFilesIn(path: string): FareFiles {
   const files: string[] = [];
+  const feedFolders: string[] = [];
   const skipped: string[] = [];
   const visit = (folder: string, depth: number): void => {
     if (depth > FOLDER_DEPTH_MAX)
@@ -82,6 +101,7 @@ export function fareFilesIn(path: string): FareFiles {
     const names = attempt(folder, () => readdirSync(folder))
       .filter((name) => !HIDDEN.test(name))
       .sort();
+    if (isFeedFolder(names)) feedFolders.push(folder);
     for (const name of names) {
       const entry = join(folder, name);
       const kind = kindOf(entry);
@@ -94,9 +114,9 @@ export function fareFilesIn(path: string): FareFiles {
       else files.push(entry);
     }
   };
-  if (!attempt(path, () => statSync(path)).isDirectory()) return { files: [path], skipped };
+  if (!attempt(path, () => statSync(path)).isDirectory()) return { files: [path], feedFolders, skipped };
   visit(path, 0);
-  return { files, skipped };
+  return { files, feedFolders, skipped };
 }
 
 /** `other` is a broken link, a pipe or a device. */

@@ -18,6 +18,8 @@ export interface FeedFiles {
   readonly paths: ReadonlyMap<string, string>;
   /** Returns the error message for a missing file. It mentions files with similar names. */
   missing(file: string): string;
+  /** True if the feed lacks the file but has one with a similar name beside its other files. */
+  isMisnamed(file: string): boolean;
 }
 
 /**
@@ -53,6 +55,7 @@ export function feedFiles(paths: readonly string[], where: string): FeedFiles {
   }
   return {
     paths: found,
+    isMisnamed: (file) => !found.has(file) && files.some((path) => resembles(path, file)),
     missing(file) {
       const similar = [...folders.values()].flat().filter((path) => resembles(path, file));
       const hint =

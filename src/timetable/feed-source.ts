@@ -16,6 +16,8 @@ export interface FeedSource {
   has(file: string): boolean;
   /** Returns the error message for a missing file. It mentions files with similar names. */
   missing(file: string): string;
+  /** True if the feed lacks the file but has one with a similar name beside its other files. */
+  isMisnamed(file: string): boolean;
   /** Streams a file, which must exist. @throws TimetableError during the iteration if the archive is corrupt */
   read(file: string): AsyncIterable<Buffer>;
   close(): void;
@@ -44,9 +46,10 @@ async function openFolder(path: string, encoding: string | undefined): Promise<F
   };
 }
 
-const lookup = (files: FeedFiles): Pick<FeedSource, 'has' | 'missing'> => ({
+const lookup = (files: FeedFiles): Pick<FeedSource, 'has' | 'missing' | 'isMisnamed'> => ({
   has: (file) => files.paths.has(file),
   missing: (file) => files.missing(file),
+  isMisnamed: (file) => files.isMisnamed(file),
 });
 
 async function openArchive(path: string, encoding: string | undefined): Promise<FeedSource> {

@@ -43,10 +43,14 @@ export function formatFinding(finding: Finding): string {
 export class TimetableError extends Error {
   override readonly name = 'TimetableError';
 
-  /** @param findings The findings collected so far, starting with the error that `message` describes. */
+  /**
+   * @param findings The findings collected so far, starting with the error that `message` describes.
+   * @param next The next step, if it is not to correct the feed.
+   */
   constructor(
     message: string,
     readonly findings: readonly Finding[] = [],
+    readonly next?: string,
   ) {
     super(message);
   }
@@ -65,13 +69,14 @@ export class Findings {
   }
 
   /** Records an error. @throws TimetableError always, with this error and the earlier findings */
-  fail(code: FindingCode, file: string, line: number, message: string): never {
+  fail(code: FindingCode, file: string, line: number, message: string, next?: string): never {
     const finding: Finding = { severity: 'error', code, file, line, message };
     this.#keep(finding);
-    throw new TimetableError(formatFinding(finding), [
-      finding,
-      ...this.#kept.filter((kept) => kept !== finding),
-    ]);
+    throw new TimetableError(
+      formatFinding(finding),
+      [finding, ...this.#kept.filter((kept) => kept !== finding)],
+      next,
+    );
   }
 
   list(): readonly Finding[] {

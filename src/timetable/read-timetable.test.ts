@@ -158,7 +158,7 @@ describe('lines', () => {
     const byColumn = await planOf({}, { lineBy: 'route_short_name' });
     expect(byColumn.lines.map((line) => line.line)).toEqual(['ICE 10', 'ICE 20']);
     await expect(planOf({}, { lineBy: 'colour' })).rejects.toThrow(
-      /neither route, agency nor a column of routes.txt \(route_id/,
+      /neither route, agency, train:N nor a column of routes.txt \(route_id/,
     );
   });
 

@@ -17,6 +17,7 @@ import { Findings, TimetableError } from './finding.js';
 import type { SeatLayout } from './layout/seat-layouts.js';
 import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
+import { displayName, lengthProblem, limitProblem } from './run-limits.js';
 import { nameRuns } from './run-names.js';
 import { dayStartMs } from './service-day.js';
 import { type FeedStation, publishedId, readStations } from './stations.js';
@@ -27,6 +28,7 @@ import type {
   TimetableOptions,
   TimetablePlan,
 } from './timetable-plan.js';
+import { TrainLines } from './train-lines.js';
 import type { Mode } from './transport-mode.js';
 import { type FeedTrip, readTrips } from './trips.js';
 
@@ -47,17 +49,32 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const today = dateIn(agencies.timezone, options.nowMs);
     const from = parseDate(options.from, today);
     const as = options.as === undefined ? from : parseDate(options.as, today);
+    if (as <= '1970-01-01')
+      throw new TimetableError(`cannot publish runs on ${as}: the earliest date is 1970-01-02`);
     const stations = await readStations(feed, findings, options.railway);
     const { lineBy = 'route', numberBy } = options;
-    const routes = await readRoutes(feed, agencies, { lineBy, numberBy }, findings);
+    const trainLines = TrainLines.parse(lineBy);
+    const columns = { lineBy: trainLines === undefined ? lineBy : 'route', numberBy };
+    const routes = await readRoutes(feed, agencies, columns, findings);
     const calendar = await readCalendar(feed, from, options.days, findings);
     await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
-    checkLines(options.lines, new Set([...routes.values()].map((route) => route.line)));
+    checkLines(options.lines, new Set(trainLines?.all() ?? [...routes.values()].map((route) => route.line)));
     const modes = new Set<Mode>(options.modes ?? ['rail']);
-    const trips = await readTrips({ feed, findings, stations, routes, calendar, modes, numberBy });
+    const trips = await readTrips({
+      feed,
+      findings,
+      stations,
+      routes,
+      calendar,
+      modes,
+      numberBy,
+      trainLines,
+    });
     const { timezone } = agencies;
-    const lines = new Set([...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line));
-    return new Planner({ options, findings, calendar, trips, lines, from, as, timezone }).plan();
+    const lines = new Set(
+      trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
+    );
+    return new Planner({ options, findings, calendar, trips, lines, from, as, timezone, today }).plan();
   } finally {
     feed.close();
   }
@@ -82,6 +99,8 @@ interface PlannerInput {
   readonly from: string;
   readonly as: string;
   readonly timezone: string;
+  /** The current date in the feed's time zone. */
+  readonly today: string;
 }
 
 interface Planned {
@@ -169,7 +188,8 @@ class Planner {
     const days = this.#input.calendar.daysOf(trip.service);
     const refuse = (problem: TripProblem): undefined =>
       this.#refuse(trip, problem, this.#dates[days[0] ?? 0]?.date ?? '', days.length);
-    if (trip.problem !== undefined) return refuse(trip.problem);
+    const problem = trip.problem ?? limitProblem(trip, this.#input.options.railway);
+    if (problem !== undefined) return refuse(problem);
     const { line, id: route } = trip.route;
     const layout = this.#input.options.layouts.layoutOf({ line, route, train: trip.train });
     if (layout !== undefined) return { trip, layout };
@@ -194,9 +214,13 @@ class Planner {
       };
       this.#refuse(trip, problem, date.date, 1);
     }
-    for (const { trip } of named) this.#countLine(trip);
     date.planned = [];
-    date.runs = named;
+    date.runs = named.filter(({ trip, train }) => {
+      const problem = lengthProblem(trip, train);
+      if (problem === undefined) this.#countLine(trip);
+      else this.#refuse(trip, problem, date.date, 1);
+      return problem === undefined;
+    });
   }
 
   #countLine(trip: FeedTrip): void {
@@ -216,7 +240,7 @@ class Planner {
       .sort(([a], [b]) => compareText(a, b))
       .map(([line, { name, stations, runs }]) => ({
         line: published(line),
-        name,
+        name: displayName(name),
         stations: [...stations.values()].map(({ code, name: stationName, also }) => ({
           code,
           name: stationName,
@@ -258,8 +282,15 @@ class Planner {
         'calendar.txt',
         0,
         `the timetable has no train from ${first.feedDate} to ${last.feedDate}: ${span}. Runs from earlier imports stay on sale`,
+        covers === undefined ? undefined : datesAdvice(covers, this.#input.today),
       );
   }
+}
+
+function datesAdvice({ first, last }: { first: string; last: string }, today: string): string {
+  if (last <= today)
+    return `get a current feed, or pass --from ${first} --as tomorrow to publish the old trains on future dates`;
+  return first > today ? `pass --from ${first}` : `choose other dates up to ${last} with --from and --days`;
 }
 
 function runOf({ trip, layout, train }: Named, run: RunKey, start: number, timezone: string): PlannedRun {

@@ -84,7 +84,7 @@ export async function readRoutes(
   const onHeader = (columns: readonly string[]): void => {
     if (lineBy !== 'route' && lineBy !== 'agency' && !columns.map(columnName).includes(columnName(lineBy)))
       throw new TimetableError(
-        `cannot group lines by ${lineBy}, which is neither route, agency nor a column of routes.txt (${columns.join(', ')})`,
+        `cannot group lines by ${lineBy}, which is neither route, agency, train:N nor a column of routes.txt (${columns.join(', ')})`,
       );
   };
   for await (const row of readTable(feed, 'routes.txt', { required: ['route_id'], onHeader }, findings)) {

@@ -14,7 +14,7 @@ export interface TimetableOptions {
   readonly days: number;
   /** Shifts all dates so that `from` is published as this date. It has the same syntax as `from`. If absent, no date is shifted. */
   readonly as?: string | undefined;
-  /** How routes are grouped into lines: by `route` (the default), `agency`, or a column of routes.txt. */
+  /** How trains are grouped into lines: by `route` (the default), `agency`, a column of routes.txt, or `train:N`. */
   readonly lineBy?: string | undefined;
   /**
    * The column of trips.txt or routes.txt that holds train numbers. The default is trip_short_name, and then any field that looks

@@ -13,13 +13,15 @@ import { gtfsTime } from './service-day.js';
 import type { FeedStation } from './stations.js';
 import { effectiveStopUses, readStopUses, type StopUses } from './stop-uses.js';
 import type { RefusalReason } from './timetable-plan.js';
+import type { TrainLines } from './train-lines.js';
 import { isMangledBySpreadsheet, numberOfRoute, numberOfTrip } from './train-number.js';
 import type { Mode } from './transport-mode.js';
 
 export interface FeedTrip {
   readonly id: string;
   readonly fileLine: number;
-  readonly route: FeedRoute;
+  /** With `--line-by train:N`, this is a copy of the route that has the train's line. */
+  route: FeedRoute;
   /** The train number that passengers know. Several trains on one day may share it. */
   train: string;
   readonly service: string;
@@ -46,6 +48,8 @@ export interface FeedParts {
   readonly modes: ReadonlySet<Mode>;
   /** The column that holds train numbers, if the user named one. */
   readonly numberBy: string | undefined;
+  /** Present if a train's line depends on its number and not on its route. */
+  readonly trainLines: TrainLines | undefined;
 }
 
 /** Returns the trips in the order of trips.txt. @throws TimetableError if the `numberBy` column is missing or always empty */
@@ -130,7 +134,7 @@ class TripReader {
    * trip_short_name.
    */
   nameTrains(): void {
-    const { numberBy, findings } = this.parts;
+    const { numberBy, findings, trainLines } = this.parts;
     if (numberBy !== undefined && !this.#hasNamedColumn)
       throw new TimetableError(
         `--number-by ${numberBy}: neither trips.txt nor routes.txt has any value in such a column`,
@@ -143,6 +147,8 @@ class TripReader {
         const message = `trip ${trip.id} has no trip_short_name: its id is the train number (--number-by names another column)`;
         findings.warn('NO_TRAIN_NUMBER', 'trips.txt', trip.fileLine, message);
       }
+      const line = trainLines?.lineOf(trip.train);
+      if (line !== undefined) trip.route = { ...trip.route, line, lineName: line };
       trip.problem ??= nameProblem(trip);
     }
   }

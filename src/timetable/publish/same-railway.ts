@@ -51,7 +51,7 @@ export async function checkRailway(
   const known = new Map((await client.tickets.lines()).map(({ line, name }) => [line, name]));
   if (known.size === 0) return NOTHING;
   const stations = new Map(lines.flatMap((line) => line.stations.map((station) => [station.code, station])));
-  const found = await find(client, [...stations.values()]);
+  const found = await findStations(client, [...stations.values()]);
   const taken = { stations: takenStations(lines, stations, found), lines: takenLines(lines, known, found) };
   if (!isRenamed && taken.stations.length + taken.lines.length > 0)
     throw refusal(taken.stations, taken.lines);
@@ -68,7 +68,7 @@ export async function checkRailway(
 }
 
 /** Looks up each station in the cluster by both its code and its name. The results are keyed by the station's code. */
-async function find(
+export async function findStations(
   client: RailkvClient,
   stations: readonly Station[],
 ): Promise<ReadonlyMap<string, readonly StationLines[]>> {
@@ -95,7 +95,8 @@ const linesAt = (found: Found, { code, name }: Station): readonly string[] =>
     each.station !== undefined && isAlike(each.station.name, name) ? each.lines : [],
   );
 
-const ownerOf = (found: Found, code: string): StationLines | undefined =>
+/** Returns the lookup result for the station that has exactly this code. */
+export const ownerOf = (found: Found, code: string): StationLines | undefined =>
   found.get(code)?.find(({ station }) => station?.code === code);
 
 /**

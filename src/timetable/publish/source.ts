@@ -27,7 +27,7 @@ export async function readSource(options: SourceOptions): Promise<TimetablePlan>
     if (error instanceof TimetableError) {
       throw new UsageError(
         error.message,
-        'correct it and import again; --dry-run reads a feed without publishing it',
+        error.next ?? 'correct it and import again; --dry-run reads a feed without publishing it',
       );
     }
     throw error;

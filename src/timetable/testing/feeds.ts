@@ -125,3 +125,25 @@ export const DEFAULTS: TimetableOptions = {
 /** Returns `line train date` for every run of the plan. */
 export const namesOf = (plan: TimetablePlan): string[] =>
   [...plan.runs()].map(({ run }) => `${run.line} ${run.train} ${run.date}`);
+
+/** Returns the files of a feed in which each train has its own route and four stations. @param prefix Starts route and trip ids. */
+export function routeForEachTrain(trains: number, prefix = 'r'): FeedFiles {
+  const numbers = Array.from({ length: trains }, (_, at) => 500 + at);
+  const calls = numbers.flatMap((number) => [1, 2, 3, 4].map((stop) => ({ number, stop })));
+  return {
+    'routes.txt': rows('route_id', ...numbers.map((number) => `${prefix}${number}`)),
+    'trips.txt': rows(
+      'route_id,service_id,trip_id,trip_short_name',
+      ...numbers.map((number) => `${prefix}${number},daily,${prefix}${number},${number}`),
+    ),
+    'stops.txt': rows(
+      'stop_id,stop_name',
+      ...calls.map(({ number, stop }) => `${number}-${stop},Halt ${number}-${stop}`),
+    ),
+    'stop_times.txt': stopTimes(
+      ...calls.map(
+        ({ number, stop }) => `${prefix}${number},${stop}:00:00,${stop}:00:00,${number}-${stop},${stop}`,
+      ),
+    ),
+  };
+}

@@ -1,0 +1,181 @@
+import { describe, expect, it } from 'vitest';
+import { type FeedFiles, planOf, writeFeed, writeZip } from '../testing/feeds.js';
+import { checkFeedFares } from './fare-coverage.js';
+import { readFeedFares } from './feed-fares.js';
+
+const rows = (...lines: string[]): string => `${lines.join('\n')}\n`;
+const NAMES = { K: 'Köln Hbf', D: 'Düsseldorf Hbf', B: 'Berlin Hbf', H: 'Hannover Hbf' };
+type Code = keyof typeof NAMES;
+
+const ZONES = rows(
+  'stop_id,stop_name,zone_id',
+  'K,Köln Hbf,rhine',
+  'D,Düsseldorf Hbf,rhine',
+  'B,Berlin Hbf,east',
+  'H,Hannover Hbf,middle',
+);
+const v1 = (attributes: string[], ...rules: string[]): FeedFiles => ({
+  'stops.txt': ZONES,
+  'fare_attributes.txt': rows('fare_id,price,currency_type,agency_id', ...attributes),
+  'fare_rules.txt': rows('fare_id,route_id,origin_id,destination_id,contains_id', ...rules),
+});
+const v2 = (...rules: string[]): FeedFiles => ({
+  'fare_products.txt': rows('fare_product_id,amount,currency', 'low,9.90,EUR', 'high,79,EUR'),
+  'stop_areas.txt': rows('area_id,stop_id', 'rhine,K', 'rhine,D', 'east,B', 'middle,H'),
+  'route_networks.txt': rows('network_id,route_id', 'fast,west', 'slow,north'),
+  'fare_leg_rules.txt': rows(...rules),
+});
+
+const journey = (line: string, train: string, from: Code, to: Code) => ({
+  line,
+  train,
+  from: { station: from, name: NAMES[from] },
+  to: { station: to, name: NAMES[to] },
+});
+const JOURNEYS = [
+  journey('west', 'ICE1', 'K', 'D'),
+  journey('west', 'ICE1', 'K', 'B'),
+  journey('north', 'ICE9', 'H', 'B'),
+];
+
+/** Returns the amount of each of `JOURNEYS`, or why it has none. */
+async function prices(files: FeedFiles): Promise<unknown[]> {
+  const fares = await readFeedFares(writeFeed(files));
+  return JOURNEYS.map((each) => fares?.of(each)).map(
+    (fare) => fare && ('why' in fare ? fare.why : fare.amount),
+  );
+}
+const NO_RULE = 'no fare rule of the feed applies';
+const because = (text: string): unknown => expect.stringContaining(text);
+
+describe('GTFS-Fares v1', () => {
+  it('prices by zones in the direction of the rule only', async () => {
+    const files = v1(['a,9.90,EUR', 'b,79,EUR'], 'a,,rhine,rhine', 'b,,rhine,east', 'b,,east,middle');
+    expect(await prices(files)).toEqual([990, 7_900, NO_RULE]);
+  });
+
+  it('prices by route, and by the zones that a journey passes', async () => {
+    const fares = ['a,5,EUR', 'b,50,EUR', 'c,20,EUR'];
+    const files = v1(fares, 'a,,,,rhine', 'b,west,,,rhine', 'b,west,,,east', 'c,north');
+    expect(await prices(files)).toEqual([500, 5_000, 2_000]);
+  });
+
+  it('uses a fare without rules as the flat fare of its agency', async () => {
+    expect(await prices(v1(['a,5,EUR,A', 'b,7,EUR,other']))).toEqual([500, 500, 500]);
+  });
+
+  it('leaves out a fare without rules beside fares with rules', async () => {
+    const files = v1(['pass,5,EUR', 'b,50,EUR'], 'b,north');
+    expect(await prices(files)).toEqual([NO_RULE, NO_RULE, 5_000]);
+    expect((await readFeedFares(writeFeed(files)))?.leftOut).toEqual([because('such as pass')]);
+  });
+
+  it('gives no price where two fares differ, and names both', async () => {
+    const [, fare] = await prices(v1(['adult,50,EUR', 'child,25,EUR'], 'adult,west', 'child,west'));
+    expect(fare).toBe(
+      'two fares apply, EUR 50.00 (fare_attributes.txt:2) and EUR 25.00 (fare_attributes.txt:3)',
+    );
+  });
+
+  it.each([
+    ['0.00,EUR', 'only a positive amount'],
+    ['-0.50,EUR', 'only a positive amount'],
+    ['1.250,EUR', 'ambiguous'],
+    ['5.5,JPY', 'too many decimal places'],
+    ['5,Euro', 'not an ISO 4217 currency'],
+    ['5,CHF', 'the price is in CHF'],
+  ])('does not let a general fare replace the unusable price %s', async (price, why) => {
+    const files = v1(['all,9,EUR', `odd,${price}`], 'all', 'odd,north');
+    expect(await prices(files)).toEqual([900, 900, because(why)]);
+  });
+
+  it('reads three decimal places in a currency that has them', async () => {
+    expect(await prices(v1(['a,1.250,KWD']))).toEqual([1_250, 1_250, 1_250]);
+  });
+
+  it('takes the zone of the platform at which the train calls', async () => {
+    const files = v1(['a,5,EUR'], 'a,,inner,rhine');
+    const stops = rows(
+      'stop_id,stop_name,zone_id,parent_station',
+      'KS,Köln Hbf,outer,',
+      'K,Platform 1,inner,KS',
+      'DS,Düsseldorf Hbf,rhine,',
+      'D,Platform 2,,DS',
+    );
+    const fares = await readFeedFares(writeFeed({ ...files, 'stops.txt': stops }));
+    const [from, to] = [
+      { station: 'KS', name: NAMES.K },
+      { station: 'DS', name: NAMES.D },
+    ];
+    expect(fares?.of({ line: 'west', train: 'ICE1', from, to })).toMatchObject({ amount: 500 });
+  });
+});
+
+describe('GTFS-Fares v2', () => {
+  it('lets an empty field stand only for values that no rule names', async () => {
+    const files = v2('from_area_id,to_area_id,fare_product_id', 'rhine,rhine,low', ',,high');
+    expect(await prices(files)).toEqual([990, NO_RULE, 7_900]);
+  });
+
+  it('lets an empty field match anything if rules have priorities', async () => {
+    const header = 'network_id,to_area_id,fare_product_id,rule_priority';
+    expect(await prices(v2(header, ',,high,', 'fast,rhine,low,1'))).toEqual([990, 7_900, 7_900]);
+  });
+
+  it('charges the default rider category, and takes precedence over v1', async () => {
+    const files = {
+      ...v1(['a,1,EUR']),
+      ...v2('network_id,fare_product_id', 'fast,single'),
+      'rider_categories.txt': rows('rider_category_id,is_default_fare_category', 'adult,1', 'child,0'),
+      'fare_products.txt': rows(
+        'fare_product_id,rider_category_id,amount,currency',
+        'single,child,10,EUR',
+        'single,adult,20,EUR',
+      ),
+    };
+    expect(await prices(files)).toEqual([2_000, 2_000, NO_RULE]);
+    const { leftOut } = (await readFeedFares(writeZip(files))) ?? {};
+    expect(leftOut).toEqual([because('1 price of rider categories'), because('v2 fares take precedence')]);
+  });
+
+  it.each(['from_timeframe_group_id', 'max_distance'])(
+    'gives no price that depends on %s',
+    async (column) => {
+      const files = v2(`network_id,${column},fare_product_id`, 'fast,,low', 'slow,,low', 'slow,7,high');
+      expect(await prices(files)).toEqual([990, 990, because(`depend on ${column}`)]);
+    },
+  );
+});
+
+describe('the fares of a feed', () => {
+  const BY_ROUTE = v1(['a,5,EUR', 'b,7,EUR'], 'a,west', 'b,north');
+
+  it.each([{}, { lineBy: 'agency' }, { lineBy: 'train:4' }, { railway: 'db' }, { numberBy: 'service_id' }])(
+    'price every journey of an import with %j',
+    async (options) => {
+      const coverage = await checkFeedFares(writeFeed(BY_ROUTE), await planOf(BY_ROUTE, options));
+      expect(coverage).toMatchObject({ kind: 'usable', fares: { currency: 'EUR' }, journeys: 5, priced: 5 });
+    },
+  );
+
+  it('do not price another railway that uses the same ids', async () => {
+    const fares = await readFeedFares(writeFeed(BY_ROUTE));
+    const from = { station: 'K', name: 'Kyoto' };
+    expect(fares?.of({ ...journey('west', 'ICE1', 'K', 'B'), from })).toBeUndefined();
+    expect(fares?.of(journey('other', 'FLX1', 'K', 'B'))).toBeUndefined();
+  });
+
+  it('are absent if the fare files are missing or have no rows', async () => {
+    expect(await readFeedFares(writeFeed({}))).toBeUndefined();
+    expect(await readFeedFares(writeFeed(v1([])))).toBeUndefined();
+  });
+
+  it.each([
+    [{ 'fare_attributes.txt': rows('fare_id,currency_type,price', 'a,EUR,12,50') }, 'fare_attributes.txt:2'],
+    [{ ...v1(['a,5,EUR']), 'fare_rules.txt': undefined, 'fare_rules (1).txt': 'x' }, 'fare_rules (1).txt'],
+    [v1(['a,0,EUR']), 'no fare of the feed has a usable price'],
+  ])('are unusable if a file could be misread (%#)', async (files, why) => {
+    const coverage = await checkFeedFares(writeFeed(files), await planOf({}));
+    expect(coverage).toEqual({ kind: 'unusable', why: because(why) });
+  });
+});
