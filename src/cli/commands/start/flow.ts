@@ -1,6 +1,6 @@
 /**
  * The sequence of `railkv start`: check the directories and ports, initialise a new cluster, start the nodes, wait until they are
- * ready, publish the sample timetable, show the start screen, and run until stopped. Processes, the network and the clock are
+ * ready, publish the sample timetable or the user's feed, show the start screen, and run until stopped. Processes, the network and the clock are
  * injected through `StartMachine`.
  */
 import type { RailkvClient } from '../../../client/index.js';
@@ -32,12 +32,15 @@ import { errorReportOf, renderError } from '../../output/errors.js';
 import type { Terminal } from '../../terminal.js';
 import { newInFile, othersOf } from './file-node.js';
 import { renderProblem, renderResolved, renderScreen } from './screen.js';
+import type { StartTimetable } from './start-timetable.js';
 import { suggestCommands } from './suggestions.js';
 
 export interface StartOptions {
   readonly file: ClusterFile;
   readonly restart: boolean;
+  /** Whether a first start publishes the sample timetable. It never does if `timetable` has a feed. */
   readonly sample: boolean;
+  readonly timetable?: Pick<StartTimetable, 'feed' | 'remember'>;
   readonly readyTimeoutMs: number;
 }
 
@@ -99,6 +102,7 @@ class Start {
   async run(): Promise<ExitCode> {
     const startedMs = this.#machine.nowMs();
     await this.#prepare();
+    this.#options.timetable?.remember();
     this.#supervisor.start();
     try {
       const readiness = await this.#waitUntilReady();
@@ -119,7 +123,8 @@ class Start {
 
   /** Fails if some node directories are missing or a port is taken. Creates the directories if the cluster is entirely new. */
   async #prepare(): Promise<void> {
-    const { file, sample } = this.#options;
+    const { file, timetable } = this.#options;
+    const sample = this.#options.sample && timetable?.feed === undefined;
     const { config, places } = file;
     const halfMade = [...(await unfinishedIn(places.data)).keys()].map((id) => places.directoryOf(id));
     const found = inspectDirectories(
@@ -198,7 +203,7 @@ class Start {
     const { terminal, colours, version, today, command, prelude, nowMs } = this.#machine;
     const { config, places } = this.#options.file;
     try {
-      const { view, published } = await this.#withSample(readiness);
+      const { view, published } = await this.#withTimetable(readiness);
       const lines = await client.tickets.lines();
       const services = await this.#machine.sidecars?.start(client, this.#isFirst);
       const cluster = await client.cluster.describe().catch(() => view.cluster); // The services have connected meanwhile.
@@ -223,6 +228,7 @@ class Start {
                 lines,
                 [addDays(today, 1), addDays(today, 2), addDays(today, 7)],
                 command,
+                this.#options.timetable?.feed?.example,
               )),
             ],
             elapsedMs: nowMs() - startedMs,
@@ -250,25 +256,32 @@ class Start {
     });
   }
 
-  /** Publishes the sample timetable if the first start left it pending, then waits for the new groups to elect leaders. */
-  async #withSample(
+  /** Publishes the timetable, if there is one to publish, then waits for the new groups to elect leaders. */
+  async #withTimetable(
     ready: Extract<Readiness, { kind: 'ready' }>,
   ): Promise<{ view: typeof ready.view; published: string | undefined }> {
-    const { data } = this.#options.file.places;
-    const firstDate = pendingSample(data);
-    if (firstDate === undefined) return { view: ready.view, published: undefined };
-    let published: string;
+    let published: string | undefined;
     try {
-      published = await this.#machine.publishSample(ready.client, firstDate);
-      unmarkSamplePending(data);
+      published = await this.#publish(ready.client);
     } catch (error) {
       this.#warn(renderError(errorReportOf(error, true), this.#machine.colours));
-      return { view: ready.view, published: undefined };
     }
+    if (published === undefined) return { view: ready.view, published };
     const again = await this.#waitUntilReady();
     if (again.kind === 'not-ready') return { view: ready.view, published };
     await again.client.close();
     return { view: again.view, published };
+  }
+
+  /** Publishes the user's feed, or else the sample timetable if the first start left it pending. @returns a summary */
+  async #publish(client: RailkvClient): Promise<string | undefined> {
+    const { file, timetable } = this.#options;
+    if (timetable?.feed !== undefined) return (await timetable.feed.publish(client)).join('\n  ');
+    const firstDate = pendingSample(file.places.data);
+    if (firstDate === undefined) return undefined;
+    const published = await this.#machine.publishSample(client, firstDate);
+    unmarkSamplePending(file.places.data);
+    return published;
   }
 
   #died(death: Death): void {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatElapsed, plural } from '../../../text/format.js';
-import { publishTimetable } from '../../../timetable/publish/publish.js';
-import { readSource, registrations } from '../../../timetable/publish/source.js';
+import { readSource } from '../../../timetable/publish/source.js';
 import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import { startProgress } from '../../output/progress.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
+import { publishPlan } from '../timetable/publish-plan.js';
 
 const SAMPLE_DAYS = 14;
 export function sampleFeedPath(main: string): string {
@@ -21,20 +21,13 @@ export interface SampleOptions {
   /** The first date to publish, as YYYY-MM-DD. The sample feed's calendar covers decades, so any current date works. */
   readonly firstDate: string;
   readonly terminal: Terminal;
-  readonly wait: (ms: number) => Promise<void>;
 }
 
 /**
  * @returns a one-line summary
  * @throws CommandFailed if any run (one train on one date) was not published
  */
-export async function publishSample({
-  client,
-  feed,
-  firstDate,
-  terminal,
-  wait,
-}: SampleOptions): Promise<string> {
+export async function publishSample({ client, feed, firstDate, terminal }: SampleOptions): Promise<string> {
   const plan = await readSource({
     path: feed,
     from: firstDate,
@@ -46,15 +39,7 @@ export async function publishSample({
     nowMs: terminal.now(),
   });
   const progress = startProgress(terminal, 'sample timetable', plan.runCount);
-  const publishing = publishTimetable({
-    client,
-    lines: registrations(plan),
-    runs: () => plan.runs(),
-    nowMs: () => terminal.now(),
-    wait,
-    onProgress: (done, note) => progress.update(done, note),
-  });
-  const tally = await publishing.finally(() => progress.stop());
+  const tally = await publishPlan(plan, { isWhole: false }, { client, terminal, progress });
   check(tally, feed);
   const days = plan.dates;
   return `sample timetable published: ${plural(tally.published + tally.alreadyThere, 'run')} on ${plural(tally.lines, 'line')}, ${days[0]?.date ?? ''} to ${days.at(-1)?.date ?? ''}, in ${formatElapsed(tally.elapsedMs)}`;

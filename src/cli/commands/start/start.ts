@@ -20,13 +20,13 @@ import type { Terminal } from '../../terminal.js';
 import { startCluster } from './flow.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { operatorCertificate, operatorSecurity, secureCluster } from './secure-cluster.js';
+import { addTimetableOptions, startTimetable, type TimetableValues } from './start-timetable.js';
 import { clusterExport } from './suggestions.js';
 
-interface StartValues {
+interface StartValues extends TimetableValues {
   readonly config?: string;
   readonly restart?: true;
   readonly sample: boolean;
-  readonly services: boolean;
   readonly wait: string;
   readonly secure?: true;
   readonly ca?: string;
@@ -37,6 +37,8 @@ interface StartValues {
 
 const NOTES = `The first start creates the nodes' directories and publishes a sample timetable. Later starts reuse the data. If only some nodes
 have a directory, the command fails and creates nothing.
+With --feed, your own GTFS feed is published in place of the sample, and its fares are charged. Every train has 240 seats of second class
+unless you give --layout. Later starts remember the fares and how to read the feed; pass --feed again to publish further dates.
 Ctrl-C or SIGTERM stops all nodes cleanly. A second signal kills them, which loses nothing that was acknowledged.
 The order, payment and notification services run too, with a bank that takes no real money (.railkv/bank). Notifications to buyers
 are shown on the screen.
@@ -59,12 +61,18 @@ export function addStart(parent: Command, cli: Cli): void {
     .option('--no-services', 'run only the nodes, without the order, payment and notification services')
     .option('--secure', 'create certificates for this machine, and run the cluster with TLS')
     .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
+  addTimetableOptions(command);
   for (const option of securityOptions()) command.addOption(option);
   timezoneOption(command)
     .addHelpText(
       'after',
       examples(
-        ['railkv start', 'railkv start --secure', 'railkv start --config big.yaml --no-sample'],
+        [
+          'railkv start',
+          'railkv start --feed gtfs.zip',
+          'railkv start --secure',
+          'railkv start --config big.yaml --no-sample',
+        ],
         NOTES,
       ),
     )
@@ -75,6 +83,9 @@ export function addStart(parent: Command, cli: Cli): void {
         const given = readClusterFile(values.config);
         const file = values.secure === true ? secureCluster(given, terminal.now()) : given;
         const security = operatorSecurity(file, values, terminal.env);
+        const samples = join(packageRoot(host.main), 'examples');
+        if (values.feed !== undefined) terminal.out(`reading ${values.feed}\n`);
+        const timetable = await startTimetable(values, file, samples, terminal);
         const signals = listenForStop();
         try {
           const exitCode = await startCluster(
@@ -82,6 +93,7 @@ export function addStart(parent: Command, cli: Cli): void {
               file,
               restart: values.restart === true,
               sample: values.sample,
+              timetable,
               readyTimeoutMs: parseDurationFlag(values.wait),
             },
             {
@@ -96,11 +108,11 @@ export function addStart(parent: Command, cli: Cli): void {
               createNodes: (file, beforeLast) => createNodes(file, host.version, beforeLast),
               connect: (seeds) => host.connect({ seeds, caller, readTimeoutMs: 2_000, ...security }),
               publishSample: (client, firstDate) =>
-                publishSample({ client, feed: sampleFeedPath(host.main), firstDate, terminal, wait }),
+                publishSample({ client, feed: sampleFeedPath(host.main), firstDate, terminal }),
               nowMs: () => performance.now(),
               wait,
               signals,
-              sidecars: values.services ? sidecarsOf(file, host, terminal) : undefined,
+              sidecars: values.services ? sidecarsOf(file, timetable.fares, host, terminal) : undefined,
             },
           );
           return { human: '', json: {}, exitCode };
@@ -111,10 +123,8 @@ export function addStart(parent: Command, cli: Cli): void {
     );
 }
 
-function sidecarsOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): Sidecars {
-  const samples = join(packageRoot(main), 'examples');
-  const fares = join(samples, 'sample-fares');
-  const rules = join(samples, 'sample-rules.yaml');
+function sidecarsOf(file: ClusterFile, fares: string, { main }: CliHost, terminal: Terminal): Sidecars {
+  const rules = join(packageRoot(main), 'examples', 'sample-rules.yaml');
   return new Sidecars({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
 }
 

@@ -8,17 +8,27 @@ const STATUS = 'status';
 /** The search for an example train examines at most this many rail lines, and this many trains on each line. */
 const CANDIDATES_MAX = 20;
 
+export interface ExampleJourney {
+  readonly train: string;
+  /** Station codes or names. */
+  readonly from: string;
+  readonly to: string;
+  readonly date: string;
+}
+
 /**
  * @param dates The travel dates to try, in order of preference.
  * @param command How the user invokes the CLI, such as `npx railkv`.
+ * @param preferred The journey to suggest if it is on sale.
  */
 export async function suggestCommands(
   client: RailkvClient,
   lines: readonly Line[],
   dates: readonly string[],
   command: string,
+  preferred?: ExampleJourney,
 ): Promise<string[]> {
-  const offer = await findOffer(client, lines, dates);
+  const offer = await findOffer(client, lines, dates, preferred);
   const suggested =
     offer === undefined
       ? ['timetable import --help', 'kv put hello world']
@@ -53,8 +63,11 @@ async function findOffer(
   client: RailkvClient,
   lines: readonly Line[],
   dates: readonly string[],
+  preferred: ExampleJourney | undefined,
 ): Promise<Found | undefined> {
   try {
+    const first = preferred && (await openOffer(client, preferred));
+    if (first !== undefined) return first;
     for (const date of dates) {
       const runs = await Promise.all(
         lines.slice(0, CANDIDATES_MAX).map(({ line }) => longestRun(client, line, date)),
@@ -65,14 +78,18 @@ async function findOffer(
       );
       if (longest === undefined) continue;
       const { fromName, toName, run } = longest;
-      const found = await client.tickets.search({ from: fromName, to: toName, date, train: run.train });
-      const offer = found.offers.find((each) => each.open);
-      if (offer !== undefined) return { offer, date };
+      const found = await openOffer(client, { from: fromName, to: toName, date, train: run.train });
+      if (found !== undefined) return found;
     }
   } catch {
     // A failed search must not fail the start. The screen then suggests other commands.
   }
   return undefined;
+}
+
+async function openOffer(client: RailkvClient, journey: ExampleJourney): Promise<Found | undefined> {
+  const offer = (await client.tickets.search(journey)).offers.find((each) => each.open);
+  return offer && { offer, date: journey.date };
 }
 
 /** Returns the candidate run with the most stops, because it makes the best example. */

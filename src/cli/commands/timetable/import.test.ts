@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RailkvError, type RunPlan } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { routeForEachTrain, writeFeed } from '../../../timetable/testing/feeds.js';
 import { each, runWith } from '../../testing/fakes.js';
 
 const FEED = {
@@ -93,6 +94,44 @@ describe('timetable import', () => {
     ]);
     expect(ran).toMatchObject({ code: EXIT.ok, connectedWith: undefined });
     expect(JSON.parse(ran.stdout)).toMatchObject({ dryRun: true, feed: { lines: 1, runs: 2 } });
+  });
+
+  it('says that the feed has fares, which journeys they leave out, and how to charge them', async () => {
+    const path = writeFeed({
+      'fare_attributes.txt': 'fare_id,price,currency_type\nwest,30.00,EUR\n',
+      'fare_rules.txt': 'fare_id,route_id\nwest,west\n',
+    });
+    const layout = ['--layout', 'examples/layouts/one-class.yaml'];
+    const ran = await runWith(
+      ['timetable', 'import', path, '--from', '2026-12-06', ...layout],
+      publishing([]),
+    );
+    expect(ran.stderr).toContain('fares in EUR (GTFS-Fares v1) for 1 of 2 journeys');
+    expect(ran.stderr).toContain('no fare for ICE9 from Hannover Hbf to Berlin Hbf');
+    expect(ran.stderr).toContain(`railkv services --fares ${path}`);
+  });
+
+  it('predicts the limits on lines with --dry-run, and registers nothing beyond them', async () => {
+    const path = writeFeed(routeForEachTrain(1_030));
+    const line = [
+      'timetable',
+      'import',
+      path,
+      '--from',
+      '2026-12-06',
+      '--layout',
+      'examples/layouts/one-class.yaml',
+    ];
+    const cluster = { tickets: { lines: () => Promise.resolve([]) } };
+    const many = await runWith([...line, '--dry-run']);
+    expect([many.code, many.stderr]).toEqual([
+      EXIT.ok,
+      expect.stringContaining('warning: the feed has 1030'),
+    ]);
+    for (const more of [[], ['--dry-run', '--cluster', 'n1:1'], ['--dry-run', '--line-by', 'agency']]) {
+      const ran = await runWith([...line, ...more], cluster);
+      expect([ran.code, ran.stderr]).toEqual([EXIT.usage, expect.stringContaining('--line-by train:8')]);
+    }
   });
 
   it('is a usage error when the feed is not usable', async () => {

@@ -39,7 +39,7 @@ export function nothingToPublish(plan: TimetablePlan): Pick<Result, 'aside' | 'n
   const [most] = plan.refused;
   const next =
     most?.reason === 'NO_LAYOUT'
-      ? 'define the seats of these trains with --layout FILE; examples/layouts/china-high-speed.yaml documents the format'
+      ? 'define the seats of these trains with --layout FILE; examples/layouts/one-class.yaml fits every train, and china-high-speed.yaml beside it documents the format'
       : 'correct the problems listed above, and import again';
   const aside = `error: nothing to publish: ${plural(plan.refusedCount, 'run')} left out${most === undefined ? '' : `, ${most.count} for ${most.reason}`}\n`;
   return { aside, next };

@@ -1,0 +1,145 @@
+/**
+ * Prepares the GTFS feed of `railkv start --feed`. The feed is read before any node is created, so that a feed that cannot be sold
+ * leaves nothing behind.
+ */
+import type { RailkvClient } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
+import { plural } from '../../../text/format.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { checkFeedFares, type FareCoverage, journeysOf } from '../../../timetable/fares/fare-coverage.js';
+import {
+  exceededLimits,
+  refuseIfExceeded,
+  suggestTrainLines,
+} from '../../../timetable/publish/line-limits.js';
+import { readSource } from '../../../timetable/publish/source.js';
+import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
+import { startProgress } from '../../output/progress.js';
+import type { Terminal } from '../../terminal.js';
+import { describeFares } from '../timetable/fares-report.js';
+import { type FeedValues, sourceOptions } from '../timetable/feed-options.js';
+import { renderTally, unpublishedAdvice } from '../timetable/import-report.js';
+import { nothingToPublish, renderOutline } from '../timetable/outline.js';
+import { publishPlan } from '../timetable/publish-plan.js';
+import type { ExampleJourney } from './suggestions.js';
+
+export interface OwnFeedOptions {
+  readonly path: string;
+  readonly values: FeedValues;
+  /** The layout file that applies if `values` names none. */
+  readonly defaultLayout: string;
+  /** The fares that the user named, which replace those of the feed. */
+  readonly fares: string | undefined;
+  /** The feed whose fares an earlier start charged. They stay in force if this feed has none. */
+  readonly earlierFeed: string | undefined;
+  readonly hasServices: boolean;
+  readonly terminal: Terminal;
+}
+
+export interface OwnFeed {
+  /** The value of --line-by that was used. It was chosen automatically if the feed has too many routes. */
+  readonly lineBy: string | undefined;
+  readonly hasFares: boolean;
+  /** A future journey for the suggested commands. It has a fare if the feed has fares. */
+  readonly example: ExampleJourney | undefined;
+  /** @returns the lines for the start screen */
+  publish(client: RailkvClient): Promise<readonly string[]>;
+}
+
+/** @throws UsageError if the feed has nothing to sell, exceeds a limit, or has fares that are needed but unusable */
+export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
+  const { path, values, terminal } = options;
+  const { plan, lineBy } = await readPlan(options);
+  const coverage: FareCoverage =
+    options.fares === undefined ? await checkFeedFares(path, plan) : { kind: 'none' };
+  const pricesNothing = coverage.kind === 'unusable' || (coverage.kind === 'usable' && coverage.priced === 0);
+  if (options.hasServices && pricesNothing)
+    throw new UsageError(
+      describeFares(coverage).join('\n'),
+      `correct the fare files of the feed, or ${ADD_FARE_TABLE}`,
+    );
+  const notes = [
+    ...(lineBy === values.lineBy
+      ? []
+      : [
+          `the feed has too many routes for a Raft group each, so its lines are made with --line-by ${lineBy}`,
+        ]),
+    values.layout === undefined
+      ? `seats: GTFS has none, so every train has ${seatsOf(plan)}; --layout FILE gives your own, as in ${options.defaultLayout}`
+      : `seats: from ${values.layout}`,
+    ...fareNotes(coverage, options),
+  ];
+  return {
+    lineBy,
+    hasFares: coverage.kind !== 'none',
+    example: exampleOf(plan, coverage, terminal.now()),
+    async publish(client) {
+      const progress = startProgress(terminal, 'runs', plan.runCount);
+      const tally = await publishPlan(plan, { lineBy, isWhole: true }, { client, terminal, progress });
+      const { aside, next = '' } = unpublishedAdvice(tally);
+      const report = `${path}: ${renderOutline(plan)}${renderTally(tally)}${aside}${next}`;
+      return [...report.trimEnd().split('\n'), ...notes];
+    },
+  };
+}
+
+const ADD_FARE_TABLE = 'pass --fares FILE, a table with the columns from, to, class, fare and currency';
+
+async function readPlan({
+  path,
+  values,
+  defaultLayout,
+  terminal,
+}: OwnFeedOptions): Promise<{ plan: TimetablePlan; lineBy: string | undefined }> {
+  const source = { ...sourceOptions(path, values, terminal.now()), layout: values.layout ?? defaultLayout };
+  let { lineBy } = values;
+  let plan = await readSource(source);
+  if (plan.runCount === 0) {
+    const { next = '' } = nothingToPublish(plan);
+    throw new UsageError(`nothing to publish: ${renderOutline(plan).trimEnd()}`, next);
+  }
+  if (lineBy === undefined && exceededLimits(plan, {}).length > 0) {
+    ({ lineBy } = suggestTrainLines(plan));
+    plan = await readSource({ ...source, lineBy });
+  }
+  refuseIfExceeded(exceededLimits(plan, { lineBy }));
+  const last = plan.dates.findLast(({ runs }) => runs > 0)?.date ?? '';
+  if (last < dateIn(plan.timezone, terminal.now()))
+    throw new UsageError(
+      `the last train to publish runs on ${last}, which is in the past, so no ticket could be sold`,
+      'add --as tomorrow, which publishes the same trains on future dates',
+    );
+  return { plan, lineBy };
+}
+
+function seatsOf(plan: TimetablePlan): string {
+  const [{ coaches = [] } = {}] = plan.runs();
+  const seats = coaches.reduce((sum, { rows, letters }) => sum + rows * letters.length, 0);
+  return `${plural(seats, 'seat')} of ${coaches[0]?.class} class in ${plural(coaches.length, 'coach', 'coaches')}`;
+}
+
+function fareNotes(coverage: FareCoverage, { fares, earlierFeed, hasServices }: OwnFeedOptions): string[] {
+  if (!hasServices) return [];
+  if (fares !== undefined) return [`fares: from ${fares}`];
+  if (coverage.kind !== 'none') return describeFares(coverage);
+  if (earlierFeed !== undefined) return [`the feed has no fares, so those of ${earlierFeed} stay in force`];
+  return [
+    'the feed has no fares, so its tickets have no price',
+    `  to charge for them, add fare_attributes.txt to the feed, or ${ADD_FARE_TABLE}`,
+  ];
+}
+
+function exampleOf(plan: TimetablePlan, coverage: FareCoverage, nowMs: number): ExampleJourney | undefined {
+  const tomorrow = addDays(dateIn(plan.timezone, nowMs), 1);
+  for (const run of plan.runs()) {
+    if (run.run.date < tomorrow) continue;
+    for (const journey of journeysOf(run)) {
+      if (coverage.kind === 'usable' && !('amount' in (coverage.fares.of(journey) ?? {}))) continue;
+      const { train, from, to } = journey;
+      const date = dateIn(from.timezone ?? plan.timezone, run.dayStartMs + 1_000 * from.departureS);
+      return { train, from: from.station, to: to.station, date };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,42 @@
+/**
+ * Remembers the feed and the fares of `railkv start` in the data directory. A later start then charges the same fares, and puts the
+ * trains of a newer feed on the same lines with the same seats, although the options are not repeated.
+ */
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { z } from 'zod';
+import { readTextFile } from '../../../text/text-file.js';
+import { parseYaml } from '../../../text/yaml-file.js';
+import { MODES } from '../../../timetable/transport-mode.js';
+
+const FILE = '.feed.json';
+
+const path = z.string().transform((text) => resolve(text));
+const schema = z
+  .object({
+    /** The value of --fares. */
+    fares: path,
+    /** The path of the latest feed that had fares. */
+    feedWithFares: path,
+    layout: path,
+    lineBy: z.string(),
+    numberBy: z.string(),
+    mode: z.array(z.enum([...MODES, 'all'])).readonly(),
+    encoding: z.string(),
+  })
+  .partial();
+
+export type RememberedFeed = z.output<typeof schema>;
+
+/** @throws FileError if the file is invalid */
+export function rememberedFeed(data: string): RememberedFeed {
+  const file = join(data, FILE);
+  return existsSync(file) ? parseYaml(readTextFile(file), file, schema) : {};
+}
+
+/** Stores the fields of `values` that a later start needs, with absolute paths. */
+export function rememberFeed(data: string, values: RememberedFeed): void {
+  const file = join(data, FILE);
+  writeFileSync(`${file}.new`, `${JSON.stringify(schema.parse(values), undefined, 2)}\n`, { flush: true });
+  renameSync(`${file}.new`, file);
+}

@@ -1,0 +1,86 @@
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { RunPlan } from '../../../client/index.js';
+import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { routeForEachTrain, writeFeed } from '../../../timetable/testing/feeds.js';
+import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
+import { startTimetable, type TimetableValues } from './start-timetable.js';
+
+const FARES = {
+  'fare_attributes.txt': 'fare_id,price,currency_type\nnorth,30.00,EUR\n',
+  'fare_rules.txt': 'fare_id,route_id\nnorth,north\n',
+};
+const SAMPLE_FARES = resolve('examples/sample-fares');
+
+/** Returns a function that prepares starts of one cluster. The fake terminal's date is 2026-11-22. */
+function starter() {
+  const folder = mkdtempSync(join(tmpdir(), 'railkv-start-'));
+  mkdirSync(join(folder, 'data'));
+  const node = "{ id: n1, peer: '127.0.0.1:7101', client: '127.0.0.1:7201', http: '127.0.0.1:7301' }";
+  const yaml = `cluster: { name: test, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: [${node}]\n`;
+  writeFileSync(join(folder, 'cluster.yaml'), yaml);
+  const file = readClusterFile(join(folder, 'cluster.yaml'));
+  return (values: Partial<TimetableValues>) =>
+    startTimetable({ services: true, ...values }, file, resolve('examples'), new FakeTerminal());
+}
+
+const cluster = (published: RunPlan[]) =>
+  fakeClient({
+    tickets: {
+      lines: () => Promise.resolve([]),
+      registerLines: () => Promise.resolve({ lines: [], created: 2 }),
+      runs: () => each([]),
+      publish: async (plan: RunPlan) => void published.push(plan),
+    },
+  });
+
+describe('start --feed', () => {
+  it('publishes a week with the default seats, and suggests a journey that has a fare', async () => {
+    const path = writeFeed(FARES);
+    const { feed, fares } = await starter()({ feed: path, from: '2026-12-01' });
+    const published: RunPlan[] = [];
+    const screen = (await feed?.publish(cluster(published)))?.join('\n');
+    expect([fares, published.length]).toEqual([path, 13]);
+    expect(screen).toContain('every train has 240 seats of second class in 4 coaches');
+    expect(feed?.example).toEqual({ train: 'ICE9', from: 'H', to: 'B', date: '2026-12-06' });
+  });
+
+  it('says how to add fares to a feed that has none', async () => {
+    const { feed } = await starter()({ feed: writeFeed({}), from: '2026-12-01' });
+    expect((await feed?.publish(cluster([])))?.join('\n')).toMatch(/has no fares.*\n.*--fares FILE/);
+  });
+
+  it('charges the same fares and keeps the grouping in later starts', async () => {
+    const start = starter();
+    expect((await start({})).fares).toBe(SAMPLE_FARES);
+    const flat = { 'fare_attributes.txt': FARES['fare_attributes.txt'] };
+    const wide = writeFeed({ ...routeForEachTrain(1_001), ...flat });
+    (await start({ feed: wide, from: '2026-12-01', days: '1' })).remember();
+    expect((await start({})).fares).toBe(wide);
+    const later = await start({ feed: writeFeed(routeForEachTrain(3)), from: '2026-12-01' });
+    expect(later.feed?.lineBy).toBe('train:8');
+  });
+
+  const PAST = {
+    'calendar.txt': undefined,
+    'calendar_dates.txt': 'service_id,date,exception_type\ndaily,20160310,1\n',
+  };
+
+  it.each([
+    [PAST, {}, '--from 2016-03-10 --as tomorrow'],
+    [PAST, { from: '2016-03-10' }, 'add --as tomorrow'],
+    [{}, {}, 'pass --from 2026-12-01'],
+    [{ 'fare_attributes.txt': 'fare_id,price\na,1\n' }, { from: '2026-12-01' }, 'correct the fare files'],
+    [{}, { fares: '/nowhere' }, 'correct the path of --fares'],
+  ])('refuses a feed that it cannot sell, with the next step (%#)', async (files, values, next) => {
+    await expect(starter()({ feed: writeFeed(files), ...values })).rejects.toMatchObject({
+      next: expect.stringContaining(next),
+    });
+  });
+
+  it('refuses the options of a feed without a feed', async () => {
+    await expect(starter()({ layout: 'seats.yaml' })).rejects.toThrow('--layout says how to read a feed');
+  });
+});

@@ -1,0 +1,31 @@
+/** Reports whether a GTFS feed has fares of its own, how many journeys they price, and what is left out. */
+import { plural } from '../../../text/format.js';
+import type { FareCoverage } from '../../../timetable/fares/fare-coverage.js';
+import type { Json } from '../../output/json.js';
+
+export function describeFares(coverage: FareCoverage): string[] {
+  if (coverage.kind === 'none') return ['the feed has no fares'];
+  if (coverage.kind === 'unusable') return [`the fares of the feed cannot be used: ${coverage.why}`];
+  const { fares, journeys, priced, examples } = coverage;
+  return [
+    `the feed has fares in ${fares.currency} (GTFS-Fares v${fares.version}) for ${priced} of ${plural(journeys, 'journey')}, the same in every class`,
+    ...examples.map((example) => `  no fare for ${example}`),
+    ...fares.leftOut.map((part) => `  not used: ${part}`),
+  ];
+}
+
+export function faresJson(coverage: FareCoverage): Json {
+  if (coverage.kind === 'none') return null;
+  if (coverage.kind === 'unusable') return { usable: false, why: coverage.why };
+  const { fares, journeys, priced, examples } = coverage;
+  const { version, currency, leftOut } = fares;
+  return {
+    usable: true,
+    version,
+    currency,
+    journeys,
+    priced,
+    examples: [...examples],
+    leftOut: [...leftOut],
+  };
+}
