@@ -92,6 +92,7 @@ const purity = {
     'src/client/grpc/**', // the channel adapter of the SDK
     'src/services/{grpc,http,nats,smtp,main}/**',
     'src/services/payments/sandbox/main/**',
+    'src/services/payments/{stripe,alipay,testing/fakes}/**', // the adapters of the providers' SDKs, and the servers that imitate the providers
   ],
   rules: {
     'no-restricted-globals': ['error', ...AMBIENT],

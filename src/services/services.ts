@@ -31,9 +31,16 @@ export interface TakesWebhooks {
   /**
    * Processes a webhook, and resolves once the store has acknowledged any change. Only then does the provider receive a 2xx
    * status and stop retrying.
+   * @param admit Called after the signature has been verified. It throws if too many webhooks are in progress.
+   * @returns The response body that the provider expects.
    * @throws RailkvError UNAUTHENTICATED if the webhook is forged or too old, or INVALID_REQUEST if the provider is unknown.
    */
-  takeWebhook(webhook: Webhook): Promise<void>;
+  takeWebhook(webhook: Webhook, admit?: () => void): Promise<string>;
+}
+
+export interface ChecksPrices {
+  /** @throws RailkvError NO_FARE if the payment provider cannot charge in this currency, or this amount if one is given. */
+  checkPrice(currency: string, amount?: number): void;
 }
 
 /** The background work of a service, such as consuming the outbox. */

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { nodeEnv } from '../../src/client/grpc/node-env.js';
 import { httpSend } from '../../src/services/http/http-client.js';
 import { SandboxProvider } from '../../src/services/payments/sandbox/sandbox-provider.js';
+import { termsOf } from '../../src/services/payments/testing/terms.js';
 import { railkv, type Watched } from './faults/command-line.js';
 
 let folder: string;
@@ -30,7 +31,7 @@ async function start(): Promise<SandboxProvider> {
 it('a bank that is killed with kill -9 keeps and lists every payment that it acknowledged', async () => {
   const order = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'alice' };
   const first = await start();
-  const { id, url } = await first.create(order, 55_300, 'CNY', 'k');
+  const { id, url } = await first.create(termsOf(order), 'k');
   await httpSend({ method: 'POST', url, headers: { accept: 'application/json' }, body: 'card=good' });
   bank.child.kill('SIGKILL');
   await bank.ended;

@@ -1,17 +1,20 @@
 /**
  * Tests the crash table of payments on a whole cluster. A payment service dies at each call that it makes, and in the end the
- * bank must agree with the orders to the cent. All orders run concurrently, each with its own service.
+ * bank must agree with the orders to the cent. All orders run concurrently, each with its own service. Every provider passes the
+ * same table.
  */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
+import type { Clock } from '../../src/env/env.js';
 import type { Payments } from '../../src/services/payments/payments.js';
 import type { ProviderPayment } from '../../src/services/payments/provider.js';
 import { Reconciliation } from '../../src/services/payments/reconciliation.js';
-import { BankInMemory } from '../../src/services/payments/testing/bank-in-memory.js';
 import { disagreements } from '../../src/services/payments/testing/books-agree.js';
 import { CRASH_TABLE, type CrashName } from '../../src/services/payments/testing/crash-table.js';
 import { CrashingService } from '../../src/services/payments/testing/crashing-service.js';
+import { RIGS, type Rig } from '../../src/services/payments/testing/fakes/provider-rigs.js';
 import type { Cluster } from '../sim/cluster.js';
+import { RealCalls } from '../sim/real-calls.js';
 import { apply, planned } from '../sim/recover.js';
 import { connect, onSale, runOf, TRAINS } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';
@@ -25,16 +28,20 @@ const BUYER = 'alice';
 let cluster: Cluster;
 let group: number;
 let store: RailkvClient;
-let bank: BankInMemory;
+let bank: Rig;
 let clock: NodeClock;
 let following: Following;
 const passages = new Map<string, Passage>();
 
-async function open(): Promise<void> {
+async function open(name: string, rigOf: (clock: Clock) => Promise<Rig>): Promise<void> {
   ({ cluster, group } = await onSale({ seed: 7 }));
   store = await connect(cluster, 'services');
   clock = new NodeClock(cluster.time);
-  bank = new BankInMemory(clock);
+  passages.clear();
+  // The sandbox bank runs in virtual time. The other providers' SDKs use real sockets.
+  const real = name === 'sandbox' ? undefined : new RealCalls(cluster.time);
+  const rig = await rigOf(real?.clockOf(clock) ?? clock);
+  bank = real === undefined ? rig : real.of({ ...rig, provider: real.of(rig.provider) });
   following = store.ledger.follow({ kinds: ['money'], atOnce: 32 }, (owed) =>
     passages.get(owed.order.reference)!.settle(owed),
   );
@@ -43,10 +50,8 @@ async function open(): Promise<void> {
 async function close(): Promise<void> {
   await cluster.finish(following.stop());
   cluster.shutDown();
+  bank.close();
 }
-
-beforeAll(open);
-afterAll(close);
 
 const pass = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
 
@@ -94,11 +99,12 @@ class Passage {
     }
   }
 
-  begin = (): Promise<ProviderPayment> => this.ask((payments) => payments.begin(this.reference, BUYER));
+  begin = (): Promise<ProviderPayment> =>
+    this.ask((payments) => payments.begin(this.reference, BUYER, clock.wallMs()));
   look = (): Promise<Order> => this.ask((payments) => payments.look(this.reference, BUYER));
 
   async pay(card = 'good'): Promise<void> {
-    await bank.pay((await this.begin()).id, card).catch(() => undefined);
+    await bank.pay(await this.begin(), card).catch(() => undefined);
   }
 
   async buy(card = 'good'): Promise<void> {
@@ -119,17 +125,16 @@ class Passage {
   }
 
   async compare(): Promise<void> {
-    for (const payment of await payments(this.reference))
-      await this.ask((service) => new Reconciliation(service, clock).compare(payment, 'all'));
+    for (const { id } of payments(this.reference)) {
+      const payment = (await bank.provider.get(id))!;
+      await this.ask((service) =>
+        new Reconciliation(service, service.providerOf(id), clock).compare(payment, 'all'),
+      );
+    }
   }
 }
 
-async function payments(reference: string): Promise<ProviderPayment[]> {
-  const all: ProviderPayment[] = [];
-  for await (const payment of bank.provider.list(0))
-    if (payment.order.reference === reference) all.push(payment);
-  return all;
-}
+const payments = (reference: string) => bank.accounts().filter(({ order }) => order.reference === reference);
 
 const isBack = ({ money }: Order): boolean => money?.debts.every(({ state }) => state === 'back') === true;
 
@@ -189,7 +194,7 @@ const WAYS: Readonly<Record<Row, Way>> = {
     ends: 'sold',
     async go(passage) {
       await passage.buy();
-      const [{ id = '' } = {}] = await payments(passage.reference);
+      const [{ id = '' } = {}] = payments(passage.reference);
       const money = { payment: id, amount: 55_300, currency: 'CNY' };
       await store.ledger.paid(passage.reference, money, { buyer: BUYER });
     },
@@ -197,9 +202,9 @@ const WAYS: Readonly<Record<Row, Way>> = {
   'the buyer cancels while paying': {
     ends: 'cancelled',
     async go(passage) {
-      const { id } = await passage.begin();
+      const payment = await passage.begin();
       await store.tickets.cancel(passage.reference, { buyer: BUYER });
-      await bank.pay(id);
+      await bank.pay(payment);
     },
   },
   'the store records a refund but the provider does not receive it': {
@@ -223,7 +228,7 @@ const WAYS: Readonly<Record<Row, Way>> = {
       await passage.buy('unreturnable');
       await passage.refund();
       await passage.until(({ money }) => money?.debts[0]?.state !== 'owed');
-      await bank.bank.forward(4 * 1_440 * MINUTE_MS);
+      await bank.forward(4 * 1_440 * MINUTE_MS, payments(passage.reference)[0]!.id);
       await passage.compare();
       expect((await passage.order()).money?.debts).toMatchObject([{ state: 'failed' }]);
       await passage.ask(async (service) => {
@@ -246,7 +251,7 @@ async function travel(name: Row, diesAt: number): Promise<number> {
   const at = `${name}, and the service died ${passage.service.died}`;
   const order = await passage.order();
   expect([at, order.state]).toEqual([at, WAYS[name].ends]);
-  expect([at, ...disagreements([order], await payments(passage.reference))]).toEqual([at]);
+  expect([at, ...disagreements([order], payments(passage.reference))]).toEqual([at]);
   return passage.service.points;
 }
 
@@ -260,77 +265,80 @@ async function travelAll(name: Row): Promise<void> {
 const MOVES_CLOCK = 'a refund fails days later';
 const ROWS = CRASH_TABLE.map(({ dies }) => dies).filter((dies) => dies !== LOSES_DISKS);
 const TOGETHER = ROWS.filter((dies) => dies !== MOVES_CLOCK);
-const travels = new Map<Row, Promise<void>>();
-beforeAll(() => {
-  for (const dies of TOGETHER) {
-    const travelling = travelAll(dies);
-    travelling.catch(() => {}); // its test says so
-    travels.set(dies, travelling);
-  }
-});
 
-it.each(TOGETHER)('money is where it belongs when %s', async (name) => {
-  await cluster.finish(travels.get(name)!, 60 * MINUTE_MS);
-});
-
-it(`money is where it belongs when ${MOVES_CLOCK}`, async () => {
-  await cluster.finish(travelAll(MOVES_CLOCK), 60 * MINUTE_MS);
-});
-
-it('a payment made before a group stalled buys its tickets long after the payment deadline', async () => {
-  const passage = new Passage('still', TRAINS[0]!, 0);
-  await cluster.finish(passage.place().then(() => passage.pay()));
-  const leader = await cluster.waitForLeader(group);
-  const stopped = [leader, cluster.nodes.find((node) => node !== leader)!];
-  for (const node of stopped) node.kill();
-  await cluster.run(PAY_MS + 2 * CLOSING_MS);
-  for (const node of stopped) await cluster.finish(node.start());
-  await cluster.finish(passage.until(isSettled), 60 * MINUTE_MS);
-  expect((await cluster.finish(passage.order())).state).toBe('sold');
-});
-
-it(`money is where it belongs when ${LOSES_DISKS}`, async () => {
-  await close();
-  await open();
-  const [survivor, ...others] = cluster.nodes;
-  const passagesOf = (when: string): Passage[] =>
-    Array.from({ length: 8 }, (_, at) => new Passage(`${when}-${at}`, TRAINS[at % TRAINS.length]!, 0));
-  const all = (those: readonly Passage[], act: (passage: Passage) => Promise<unknown>): Promise<unknown> =>
-    cluster.finish(Promise.all(those.map(act)), 60 * MINUTE_MS);
-  const [unpaid, unheard] = [passagesOf('unpaid'), passagesOf('unheard')];
-  await all(unpaid, (passage) => passage.place());
-  // The one that will be left hears of no payment, and of nothing that is ordered since.
-  cluster.network.isolate(
-    survivor!.id,
-    cluster.nodes.map(({ id }) => id),
-  );
-  await all(unheard, (passage) => passage.place());
-  await all([...unpaid, ...unheard], (passage) => passage.buy());
-  const lost = lose(...others);
-  cluster.network.heal();
-  await cluster.run(5_000);
-  await apply(cluster, await planned(cluster, lost));
-  await cluster.waitForLeader(group);
-
-  await all(unheard, (passage) =>
-    expect(passage.order()).rejects.toMatchObject({ reason: 'ORDER_NOT_FOUND' }),
-  );
-  for (const those of [unpaid, unheard]) {
-    const [first] = those;
-    const before = first!.service.points;
-    await all([first!], (passage) => passage.compare());
-    const points = first!.service.points - before;
-    expect(points).toBeLessThan(those.length);
-    for (const [at, { service }] of those.entries()) if (at > 0) service.diesAt = service.points + at;
-    await all(those, (passage) => passage.compare());
-    expect(those.filter(({ service }) => service.died !== undefined)).toHaveLength(points);
-  }
-  await all(unpaid, async (passage) => {
-    await passage.until(isSettled);
-    const order = await passage.order();
-    expect([order.state, ...disagreements([order], await payments(passage.reference))]).toEqual(['sold']);
+describe.each(RIGS)('with the provider %s', (provider, rigOf) => {
+  const travels = new Map<Row, Promise<void>>();
+  afterAll(close);
+  beforeAll(async () => {
+    await open(provider, rigOf);
+    for (const dies of TOGETHER) {
+      const travelling = travelAll(dies);
+      travelling.catch(() => {}); // its test says so
+      travels.set(dies, travelling);
+    }
   });
-  await all(unheard, async ({ reference }) =>
-    expect(disagreements([], await payments(reference))).toEqual([]),
-  );
+
+  it.each(TOGETHER)('money is where it belongs when %s', async (name) => {
+    await cluster.finish(travels.get(name)!, 60 * MINUTE_MS);
+  });
+
+  it(`money is where it belongs when ${MOVES_CLOCK}`, async () => {
+    await cluster.finish(travelAll(MOVES_CLOCK), 60 * MINUTE_MS);
+  });
+
+  it('a payment made before a group stalled buys its tickets long after the payment deadline', async () => {
+    const passage = new Passage('still', TRAINS[0]!, 0);
+    await cluster.finish(passage.place().then(() => passage.pay()));
+    const leader = await cluster.waitForLeader(group);
+    const stopped = [leader, cluster.nodes.find((node) => node !== leader)!];
+    for (const node of stopped) node.kill();
+    await cluster.run(PAY_MS + 2 * CLOSING_MS);
+    for (const node of stopped) await cluster.finish(node.start());
+    await cluster.finish(passage.until(isSettled), 60 * MINUTE_MS);
+    expect((await cluster.finish(passage.order())).state).toBe('sold');
+  });
+
+  it(`money is where it belongs when ${LOSES_DISKS}`, async () => {
+    await close();
+    await open(provider, rigOf);
+    const [survivor, ...others] = cluster.nodes;
+    const passagesOf = (when: string): Passage[] =>
+      Array.from({ length: 8 }, (_, at) => new Passage(`${when}-${at}`, TRAINS[at % TRAINS.length]!, 0));
+    const all = (those: readonly Passage[], act: (passage: Passage) => Promise<unknown>): Promise<unknown> =>
+      cluster.finish(Promise.all(those.map(act)), 60 * MINUTE_MS);
+    const [unpaid, unheard] = [passagesOf('unpaid'), passagesOf('unheard')];
+    await all(unpaid, (passage) => passage.place());
+    // The one that will be left hears of no payment, and of nothing that is ordered since.
+    cluster.network.isolate(
+      survivor!.id,
+      cluster.nodes.map(({ id }) => id),
+    );
+    await all(unheard, (passage) => passage.place());
+    await all([...unpaid, ...unheard], (passage) => passage.buy());
+    const lost = lose(...others);
+    cluster.network.heal();
+    await cluster.run(5_000);
+    await apply(cluster, await planned(cluster, lost));
+    await cluster.waitForLeader(group);
+
+    await all(unheard, (passage) =>
+      expect(passage.order()).rejects.toMatchObject({ reason: 'ORDER_NOT_FOUND' }),
+    );
+    for (const those of [unpaid, unheard]) {
+      const [first] = those;
+      const before = first!.service.points;
+      await all([first!], (passage) => passage.compare());
+      const points = first!.service.points - before;
+      expect(points).toBeLessThan(those.length);
+      for (const [at, { service }] of those.entries()) if (at > 0) service.diesAt = service.points + at;
+      await all(those, (passage) => passage.compare());
+      expect(those.filter(({ service }) => service.died !== undefined)).toHaveLength(points);
+    }
+    await all(unpaid, async (passage) => {
+      await passage.until(isSettled);
+      const order = await passage.order();
+      expect([order.state, ...disagreements([order], payments(passage.reference))]).toEqual(['sold']);
+    });
+    await all(unheard, async ({ reference }) => expect(disagreements([], payments(reference))).toEqual([]));
+  });
 });

@@ -1,24 +1,35 @@
 /**
  * The HTTP listener of a process. It serves /metrics, /healthz (liveness), /readyz (readiness) and, in service processes, the
- * webhooks of payment providers.
+ * webhooks of payment providers. A listener that faces the internet serves only the webhooks, and can use TLS.
  *
  * Health checks respond under any load of webhooks, for two reasons. POSTs in progress have their own limit, and at the
  * connection limit a new connection replaces the least recently used one that has no POST in progress.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { describe } from '../../env/describe.js';
+import { RailkvError } from '../../proto/errors.js';
 import { formatAddress, parseAddress } from '../address.js';
 import { listenError } from '../grpc/listener.js';
 import { headersOf, readBody } from './incoming-message.js';
 
 export interface HttpParts {
-  metrics(): Promise<{ readonly contentType: string; readonly text: string }>;
-  /** @returns why the process is not ready, or undefined when it is */
-  notReady(): string | undefined;
+  /** If this member is absent, the server has no /metrics. */
+  metrics?(): Promise<{ readonly contentType: string; readonly text: string }>;
+  /** Returns why the process is not ready, or undefined when it is. If this member is absent, the server has no /readyz. */
+  notReady?(): string | undefined;
   /** Handles a POST, or returns undefined for an unknown path. If this member is absent, the server rejects all POSTs. */
   posted?(post: Post): Promise<PostResponse> | undefined;
+  /** If present, the server speaks HTTPS. */
+  readonly certificate?: ServerCertificate | undefined;
+}
+
+/** A certificate chain and its private key, in PEM. */
+export interface ServerCertificate {
+  readonly cert: string;
+  readonly key: string;
 }
 
 export interface Post {
@@ -26,6 +37,12 @@ export interface Post {
   /** Header names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
+  /**
+   * Counts the POST as in progress. The handler calls this after it has authenticated the sender and before any slow work, so that
+   * strangers cannot use up the limit.
+   * @throws RailkvError SERVER_BUSY if POSTS_MAX are in progress.
+   */
+  admit(): void;
 }
 
 export interface PostResponse {
@@ -44,32 +61,38 @@ const REQUEST_MS_MAX = 5_000;
 const BODY_BYTES_MAX = 2 ** 20;
 const TEXT = 'text/plain; charset=utf-8';
 
+/** Identifies a connection by its addresses, because with TLS a request's socket is not the socket that was accepted. */
+const peerOf = ({ remoteAddress, remotePort, localAddress }: Socket): string =>
+  `${remoteAddress} ${remotePort} ${localAddress}`;
+
 export class HttpServer {
   /** The number of POSTs that were rejected because POSTS_MAX were in progress. */
   postsRefused = 0;
   readonly #server: Server;
-  /** Open connections, the least recently used first. */
-  readonly #connections = new Set<Socket>();
+  /** Open connections by `peerOf`, the least recently used first. */
+  readonly #connections = new Map<string, Socket>();
   readonly #posts = new Set<IncomingMessage>();
 
   /**
    * @param silentMs A connection without traffic for this long is closed. That includes a client that does not read its
-   *   responses.
+   *   responses, but not one that waits for the response to an admitted POST.
    */
   constructor(
     private readonly parts: HttpParts,
-    silentMs = REQUEST_MS_MAX,
+    private readonly silentMs = REQUEST_MS_MAX,
   ) {
-    this.#server = createServer(
-      {
-        requestTimeout: REQUEST_MS_MAX,
-        headersTimeout: REQUEST_MS_MAX,
-        keepAliveTimeout: REQUEST_MS_MAX,
-        connectionsCheckingInterval: REQUEST_MS_MAX,
-        maxHeaderSize: 8_192,
-      },
-      (request, response) => void this.#answer(request, response),
-    );
+    const limits = {
+      requestTimeout: REQUEST_MS_MAX,
+      headersTimeout: REQUEST_MS_MAX,
+      keepAliveTimeout: REQUEST_MS_MAX,
+      connectionsCheckingInterval: REQUEST_MS_MAX,
+      maxHeaderSize: 8_192,
+    };
+    this.#server =
+      parts.certificate === undefined
+        ? createServer(limits)
+        : createSecureServer({ ...limits, ...parts.certificate, handshakeTimeout: REQUEST_MS_MAX });
+    this.#server.on('request', (request, response) => void this.#answer(request, response));
     this.#server.on('connection', (socket) => this.#admit(socket));
     this.#server.setTimeout(silentMs);
   }
@@ -90,32 +113,43 @@ export class HttpServer {
     return typeof bound === 'object' && bound !== null ? formatAddress({ host, port: bound.port }) : address;
   }
 
+  /** Presents a renewed certificate to new connections of an HTTPS server. */
+  setCertificate(certificate: ServerCertificate): void {
+    if (this.#server instanceof SecureServer) this.#server.setSecureContext(certificate);
+  }
+
   async close(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
-      this.#server.closeAllConnections();
+      for (const socket of this.#connections.values()) socket.destroy();
     });
   }
 
   #admit(socket: Socket): void {
     const connectionsMax = this.parts.posted === undefined ? CONNECTIONS_MAX : CONNECTIONS_WITH_POSTS_MAX;
     if (this.#connections.size >= connectionsMax) this.#closeLeastRecentlyUsed();
-    this.#connections.add(socket);
-    socket.once('close', () => this.#connections.delete(socket));
+    const peer = peerOf(socket);
+    this.#connections.get(peer)?.destroy();
+    this.#connections.set(peer, socket);
+    socket.once('close', () => {
+      if (this.#connections.get(peer) === socket) this.#connections.delete(peer);
+    });
   }
 
   #closeLeastRecentlyUsed(): void {
-    const busy = new Set([...this.#posts].map(({ socket }) => socket));
-    for (const socket of this.#connections) {
-      if (busy.has(socket)) continue;
-      this.#connections.delete(socket);
+    const busy = new Set([...this.#posts].map(({ socket }) => peerOf(socket)));
+    for (const [peer, socket] of this.#connections) {
+      if (busy.has(peer)) continue;
+      this.#connections.delete(peer);
       socket.destroy();
       return;
     }
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (this.#connections.delete(request.socket)) this.#connections.add(request.socket);
+    const peer = peerOf(request.socket);
+    const socket = this.#connections.get(peer);
+    if (socket !== undefined && this.#connections.delete(peer)) this.#connections.set(peer, socket);
     const send = (status: number, text: string, type = TEXT): void => {
       const length = Buffer.byteLength(text);
       response
@@ -132,50 +166,52 @@ export class HttpServer {
       send(405, 'method not allowed: use GET\n');
       return;
     }
-    switch (path) {
-      case '/healthz':
-        send(200, 'ok\n');
-        return;
-      case '/readyz': {
-        const why = this.parts.notReady();
-        send(why === undefined ? 200 : 503, `${why ?? 'ready'}\n`);
-        return;
+    const { parts } = this;
+    if (path === '/healthz') send(200, 'ok\n');
+    else if (path === '/readyz' && parts.notReady !== undefined) {
+      const why = parts.notReady();
+      send(why === undefined ? 200 : 503, `${why ?? 'ready'}\n`);
+    } else if (path === '/metrics' && parts.metrics !== undefined)
+      try {
+        const { contentType, text } = await parts.metrics();
+        send(200, text, contentType);
+      } catch (error) {
+        send(500, `the metrics could not be collected: ${describe(error)}\n`);
       }
-      case '/metrics':
-        try {
-          const { contentType, text } = await this.parts.metrics();
-          send(200, text, contentType);
-        } catch (error) {
-          send(500, `the metrics could not be collected: ${describe(error)}\n`);
-        }
-        return;
-      default:
-        send(404, 'not found: use /metrics, /healthz or /readyz\n');
-    }
+    else
+      send(
+        404,
+        parts.metrics === undefined ? 'not found\n' : 'not found: use /metrics, /healthz or /readyz\n',
+      );
   }
 
   async #post(path: string, request: IncomingMessage, response: ServerResponse): Promise<PostResponse> {
-    if (this.#posts.size >= POSTS_MAX) {
-      this.postsRefused += 1;
-      response.setHeader('retry-after', RETRY_AFTER_S);
-      return {
-        status: 503,
-        text: `${POSTS_MAX} webhooks are in progress, the maximum: send this one again\n`,
-      };
-    }
-    this.#posts.add(request);
+    const { socket } = request;
+    const admit = (): void => {
+      if (this.#posts.size >= POSTS_MAX) {
+        this.postsRefused += 1;
+        response.setHeader('retry-after', RETRY_AFTER_S);
+        throw new RailkvError(
+          'SERVER_BUSY',
+          `${POSTS_MAX} webhooks are in progress, the maximum: send this one again`,
+        );
+      }
+      this.#posts.add(request);
+      socket.setTimeout(0); // The handler's own calls have deadlines, which add up to more than the limit on silence.
+    };
     try {
       const body = await readBody(request, BODY_BYTES_MAX);
       if (body === undefined) {
         response.setHeader('connection', 'close');
         return { status: 413, text: `the request body exceeds the limit of ${BODY_BYTES_MAX} bytes\n` };
       }
-      const reply = await this.parts.posted?.({ path, headers: headersOf(request), body });
+      const reply = await this.parts.posted?.({ path, headers: headersOf(request), body, admit });
       return reply ?? { status: 404, text: 'not found: this path accepts no POST requests\n' };
     } catch (error) {
-      return { status: 500, text: `${describe(error)}\n` };
+      const isBusy = error instanceof RailkvError && error.reason === 'SERVER_BUSY';
+      return { status: isBusy ? 503 : 500, text: `${describe(error)}\n` };
     } finally {
-      this.#posts.delete(request);
+      if (this.#posts.delete(request)) socket.setTimeout(this.silentMs);
     }
   }
 }

@@ -2,8 +2,9 @@
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
+import { address, file } from './field-schemas.js';
 import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
-import { address, file, limit, servicesSchema } from './services-section.js';
+import { limit, servicesSchema } from './services-section.js';
 
 const name = (what: string) =>
   z

@@ -1,25 +1,10 @@
 /** The schema of the `services` section of cluster.yaml. `railkv services` uses it, and nodes do not. */
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
-import { parseAddress } from '../../edge/address.js';
 import { DAY_MS } from '../../proto/dates.js';
+import { address, checked, file, secretSource, webAddress } from './field-schemas.js';
 import { type LimitRow, parseLimit } from './limits.js';
-
-/** @returns An error message, or undefined if the text is a valid listen address. */
-export const addressProblem = (text: string): string | undefined =>
-  parseAddress(text) ? undefined : `must be host:port, such as 127.0.0.1:7201 or [::1]:7201, not "${text}"`;
-
-/** A string that `problemOf` accepts. */
-const checked = (what: string, problemOf: (text: string) => string | undefined) =>
-  z.string(`must be ${what}`).superRefine((text, context) => {
-    const problem = problemOf(text);
-    if (problem !== undefined) context.addIssue(problem);
-  });
-
-export const address = checked('host:port', addressProblem);
-
-export const file = (what: string) =>
-  z.string(`must be the path of ${what}`).min(1, `must be the path of ${what}`);
+import { paymentsSchema } from './payments-section.js';
 
 export const limit = (row: LimitRow) =>
   z
@@ -32,17 +17,9 @@ export const limit = (row: LimitRow) =>
     })
     .optional();
 
-const webAddress = (what: string) =>
-  z.string(`must be ${what}`).refine((text) => /^https?:\/\//.test(text) && URL.canParse(text), {
-    error: ({ input }) => `must be ${what}, such as http://127.0.0.1:7500, not "${String(input)}"`,
-  });
-
 const network = z.string('must be a network').refine((text) => ipaddr.isValidCIDR(text), {
   error: ({ input }) => `must be a network, such as 10.1.0.0/16 or fd00::/8, not "${String(input)}"`,
 });
-
-/** The source of a secret: the path of a file, or `env:NAME`. */
-export const secretSource = (what: string) => file(`a file with ${what}, or env:NAME`);
 
 /** An unescaped separator in a password ends the URL's host early, so that a part of the password would be taken for the host. */
 const passwordAdvice = (key: string): string =>
@@ -108,6 +85,7 @@ export const servicesSchema = z.strictObject({
         .optional(),
     })
     .optional(),
+  payments: paymentsSchema.optional(),
   messages: file('a folder of message templates').optional(),
   mail: mail.optional(),
   webhookNetworks: z.array(network, 'must be a list of networks').default([]),

@@ -17,8 +17,8 @@ export function postedWebhook(
 ): Promise<PostResponse> | undefined {
   const provider = PATH.exec(post.path)?.[1];
   if (provider === undefined) return undefined;
-  return payments.takeWebhook({ provider, headers: post.headers, body: post.body }).then(
-    () => ({ status: 200, text: 'ok\n' }),
+  return payments.takeWebhook({ provider, headers: post.headers, body: post.body }, post.admit).then(
+    (text) => ({ status: 200, text }),
     (error: unknown) => {
       const { reason, message } = failureOf(error, log, { path: post.path });
       return { status: statusOf(reason ?? ''), text: `${message ?? ''} (${reason ?? ''})\n` };

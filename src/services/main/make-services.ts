@@ -5,6 +5,7 @@ import { httpSend } from '../http/http-client.js';
 import { Orders } from '../orders/orders.js';
 import type { Tariff } from '../orders/tariff.js';
 import { ProviderPayments } from '../payments/payments-service.js';
+import type { PaymentProvider } from '../payments/provider.js';
 import { SandboxProvider } from '../payments/sandbox/sandbox-provider.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { makeNotifications, type NotificationsOptions } from './make-notifications.js';
@@ -15,8 +16,12 @@ export interface ServicesSettings {
   readonly formerly: readonly string[];
   /** Returns the current fares and rules. Undefined if this process does not serve orders. */
   readonly tariff: (() => Tariff) | undefined;
-  /** Undefined if this process serves neither orders nor payments. */
+  /** The name of the provider that takes new payments. The others only close and refund the payments that they took earlier. */
+  readonly provider: string;
+  /** Undefined if this process does not use the sandbox bank. */
   readonly bank: BankSettings | undefined;
+  /** The providers other than the sandbox bank. */
+  readonly providers: readonly PaymentProvider[];
   readonly notifications: NotificationsOptions;
 }
 
@@ -25,16 +30,28 @@ export interface BankSettings {
   readonly secret: string;
   /** The URLs to which the bank posts webhooks. By default it posts to this process. */
   readonly webhooks: readonly string[] | undefined;
+  readonly returnUrl: string | undefined;
 }
 
-export function factoriesOf({ formerly, tariff, bank, notifications }: ServicesSettings): ServiceFactories {
+export function factoriesOf({
+  formerly,
+  tariff,
+  provider,
+  bank,
+  providers,
+  notifications,
+}: ServicesSettings): ServiceFactories {
   return {
     payments: ({ railkv, clusterId, env, http }) => {
-      const { address, secret, webhooks } = bank ?? fail('the payment service needs bank settings');
-      const notify = webhooks ?? [`http://${http}/webhooks/sandbox`];
+      const notify = bank?.webhooks ?? [`http://${http}/webhooks/sandbox`];
+      const all = bank
+        ? [...providers, new SandboxProvider({ ...bank, notify }, httpSend, env.clock)]
+        : providers;
       return new ProviderPayments({
         store: railkv,
-        provider: new SandboxProvider({ address, secret, notify }, httpSend, env.clock),
+        provider:
+          all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
+        others: all.filter(({ name }) => name !== provider),
         clusters: { own: clusterId, formerly },
         env,
       });

@@ -1,5 +1,8 @@
+import { request } from 'node:https';
+import { text } from 'node:stream/consumers';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
+import { TestAuthority } from '../../../test/security/certificates.js';
 import { until } from '../../../test/until.js';
 import type { FollowOptions, RailkvClient } from '../../client/index.js';
 import { call, callerMetadata, testEnv } from '../../edge/grpc/testing.js';
@@ -76,6 +79,7 @@ function recording(notes: string[]): ServiceFactories {
         takeWebhook: async ({ provider, headers, body }: Webhook) => {
           if (headers['webhook-signature'] !== 'good') throw new RailkvError('UNAUTHENTICATED', 'forged');
           notes.push(`${provider} posts ${Buffer.from(body).toString()}`);
+          return 'success';
         },
       }),
     orders: () =>
@@ -173,6 +177,27 @@ describe('a service process', () => {
     expect(await post('/webhooks/sandbox', 'forged')).toBe(401);
     expect(await post('/metrics', 'good')).toBe(404);
     expect(notes).toContain('sandbox posts paid');
+  });
+
+  it('serves webhooks over TLS on a listener of their own, which has no metrics', async () => {
+    const authority = new TestAuthority().node('n1');
+    ends.push(() => authority.remove());
+    const ca = authority.read('client-ca.crt');
+    const tls = { cert: authority.path('n1.client.crt'), key: authority.path('n1.client.key') };
+    const { addresses } = await run({ webhookListener: { address: '127.0.0.1:0', tls } });
+    const send = (method: string, path: string): Promise<string> =>
+      new Promise((resolve, reject) => {
+        const headers = { 'webhook-signature': 'good' };
+        request(`https://${addresses.webhooks}${path}`, { method, headers, ca, agent: false }, (response) =>
+          text(response).then((body) => resolve(`${response.statusCode} ${body}`), reject),
+        )
+          .on('error', reject)
+          .end();
+      });
+    expect(await send('POST', '/webhooks/alipay')).toBe('200 success');
+    for (const path of ['/metrics', '/readyz']) expect(await send('GET', path)).toBe('404 not found\n');
+    const unreadable = { address: '127.0.0.1:0', tls: { ...tls, key: tls.cert } };
+    await expect(run({ webhookListener: unreadable })).rejects.toThrow('cannot use the certificate');
   });
 
   it('waits for nodes that start later, and reports that it is not ready', async () => {

@@ -7,12 +7,14 @@ import type { Following, RailkvClient } from '../../client/index.js';
 import { formatAddress, isLoopback, isWildcardHost, parseAddress } from '../../edge/address.js';
 import { Admission, type AdmissionLimits } from '../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
-import { HttpServer } from '../../edge/http/http-server.js';
+import { HttpServer, type Post } from '../../edge/http/http-server.js';
 import type { Env } from '../../env/env.js';
 import { ServicesServer, type ServicesServerParts } from '../grpc/services-server.js';
 import { ServicesMetrics } from '../http/metrics.js';
+import { WebhookListener, type WebhookListenerOptions } from '../http/webhook-listener.js';
 import { postedWebhook } from '../http/webhooks.js';
 import type {
+  ChecksPrices,
   Fault,
   HasFaults,
   HasMetrics,
@@ -37,7 +39,11 @@ export interface ServiceDependencies {
   readonly http: string;
 }
 
-export type Payments = PaymentsService & TakesWebhooks & Partial<HasMetrics & HasFaults> & Worker;
+export type Payments = PaymentsService &
+  TakesWebhooks &
+  Partial<HasMetrics & HasFaults> &
+  Worker &
+  ChecksPrices & { readonly monitor?: Worker };
 export type Orders = OrdersService & Partial<HasMetrics & HasFaults>;
 export type Notifications = NotificationsService & Partial<HasMetrics & HasFaults> & Worker;
 
@@ -54,6 +60,8 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   /** `client` and `http` are listen addresses of the form `host:port`. With port 0 the system picks a free port. */
   readonly client: string;
   readonly http: string;
+  /** A second listener for the webhooks of payment providers, which can be exposed to the internet because it serves no metrics. */
+  readonly webhookListener?: WebhookListenerOptions | undefined;
   readonly limits: ServicesServerParts['limits'] & AdmissionLimits;
   /** If absent, the process uses plain text and trusts the name that each caller claims. */
   readonly security?: ClientSecurity | undefined;
@@ -64,7 +72,7 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
 export interface RunningServices {
   readonly env: Env;
   /** The bound addresses. */
-  readonly addresses: { readonly client: string; readonly http: string };
+  readonly addresses: { readonly client: string; readonly http: string; readonly webhooks?: string };
   /** Shuts down after finishing or handing back the tasks in progress. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
@@ -105,6 +113,9 @@ interface Made {
 
 class ServicesRun {
   readonly #http: HttpServer;
+  readonly #webhooks: WebhookListener | undefined;
+  /** Probes the payment providers. It also runs in a process that serves orders without payments. */
+  #monitor: Worker | undefined;
   readonly #metrics: ServicesMetrics;
   readonly #admission: Admission;
   #railkv: RailkvClient | undefined;
@@ -130,10 +141,13 @@ class ServicesRun {
       nowMs: clock.monotonicMs,
       random: () => random.next(),
     });
+    const posted = (post: Post) => this.#made.payments && postedWebhook(this.#made.payments, post, env.log);
+    if (options.webhookListener !== undefined && options.only.has('payments'))
+      this.#webhooks = new WebhookListener(options.webhookListener, posted, env);
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#metrics.text() }),
       notReady: () => this.#notReady,
-      posted: (post) => this.#made.payments && postedWebhook(this.#made.payments, post, env.log),
+      posted,
     });
   }
 
@@ -170,6 +184,8 @@ class ServicesRun {
       this.#made,
     );
     const client = await this.#listener.start(options.client);
+    const webhooks = await this.#webhooks?.listen();
+    this.#monitor?.start();
     this.#working = [this.#made.payments, this.#made.notifications].filter((each) => each !== undefined);
     for (const worker of this.#working) worker.start();
     const address = options.advertise ?? client;
@@ -182,8 +198,8 @@ class ServicesRun {
     this.#notReady = undefined;
     this.#listener.setServing(true);
     const services = SERVICE_NAMES.filter((name) => options.only.has(name)).join(', ');
-    env.log.info({ cluster: clusterId, services, client, http }, 'services listening');
-    return { env, addresses: { client, http }, stop: () => this.stop() };
+    env.log.info({ cluster: clusterId, services, client, http, webhooks }, 'services listening');
+    return { env, addresses: { client, http, ...(webhooks && { webhooks }) }, stop: () => this.stop() };
   }
 
   /**
@@ -196,6 +212,7 @@ class ServicesRun {
     const payments = only.has('payments') || only.has('orders') ? makers.payments(surroundings) : undefined;
     const orders = only.has('orders') && payments ? makers.orders(surroundings, payments) : undefined;
     const notifications = only.has('notifications') ? await makers.notifications(surroundings) : undefined;
+    this.#monitor = payments?.monitor;
     this.#reporting = [orders, payments, notifications];
     return { orders, payments: only.has('payments') ? payments : undefined, notifications };
   }
@@ -214,7 +231,7 @@ class ServicesRun {
     await this.#registration?.stop();
     await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop())]);
     await this.#railkv?.close();
-    await this.#http.close();
+    await Promise.all([this.#http.close(), this.#webhooks?.close(), this.#monitor?.stop()]);
   }
 
   #faults(): Fault[] {
@@ -234,7 +251,7 @@ class ServicesRun {
       {
         name: 'railkv_payment_webhooks_refused_total',
         help: 'Webhooks of the provider that got 503 because too many were in progress',
-        value: this.#http.postsRefused,
+        value: this.#http.postsRefused + (this.#webhooks?.postsRefused ?? 0),
       },
       ...[orders, payments, notifications].flatMap((each) => each?.figures?.() ?? []),
     ];

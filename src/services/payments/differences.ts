@@ -34,12 +34,17 @@ export function updatesFor(
     news.push({ kind: 'unpaid', payment: id });
   for (const { number, state: known } of debts) {
     const last = triesOf(payment, number).at(-1);
-    if (last !== undefined && known !== (last.state === 'made' ? 'back' : 'failed'))
+    if (
+      last !== undefined &&
+      last.state !== 'pending' &&
+      known !== (last.state === 'made' ? 'back' : 'failed')
+    )
       news.push({ kind: 'money back', result: resultOf(number, last) });
   }
   return news;
 }
 
+/** Converts a refund that is no longer pending to the result that the store records. */
 export const resultOf = (debt: number, { id, state, failure }: ProviderRefund): MoneyBack => ({
   debt,
   ...(id !== '' && { refund: id }),
@@ -63,11 +68,29 @@ export function triesOf({ id, refunds }: ProviderPayment, debt: number): readonl
   return refunds.filter(({ key }) => key === first || key.startsWith(`${first}/`));
 }
 
-/** Describes the discrepancies that an operator must investigate. */
+/**
+ * Describes money that has left a payment without a refund of the order. The order must have been read after the payment, because it
+ * then has a record of every refund that railkv has issued.
+ */
+export function withdrawals({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
+  const { id, refunded = 0, isDisputed } = payment;
+  const recorded = (money?.debts ?? []).reduce(
+    (sum, debt) => sum + (debt.payment === id ? debt.amount : 0),
+    0,
+  );
+  return [
+    ...(isDisputed ? ['the payer has disputed the payment (a chargeback): respond at the provider'] : []),
+    ...(refunded > recorded
+      ? [`the provider refunded ${refunded}, but the order has refunds of ${recorded}`]
+      : []),
+  ];
+}
+
+/** Describes the discrepancies between the refunds of the provider and of the order, which an operator must investigate. */
 export function discrepancies({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
   const debts = (money?.debts ?? []).filter((debt) => debt.payment === payment.id);
   const known = new Set(debts.flatMap(({ number }) => triesOf(payment, number)));
-  const strange = payment.refunds.filter((refund) => refund.state === 'made' && !known.has(refund));
+  const strange = payment.refunds.filter((refund) => refund.state !== 'failed' && !known.has(refund));
   return [
     ...strange.map(
       ({ id, amount }) => `the provider refunded ${amount} (refund ${id}), but the order has no such refund`,

@@ -14,6 +14,7 @@ import { BankInMemory, SECRET } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
 import { keysInMemory } from './testing/keys-in-memory.js';
 import { CLOSING_MS, OrdersInMemory, PAY_MS } from './testing/orders-in-memory.js';
+import { termsOf } from './testing/terms.js';
 
 const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const BOB: Caller = { id: 'bob', role: 'buyer' };
@@ -87,9 +88,9 @@ describe('a payment', () => {
   it('is unique even if two calls begin it concurrently and the provider forgets keys', async () => {
     const { create } = bank.provider;
     let made = 0;
-    bank.provider.create = (of, amount, currency, key) => {
+    bank.provider.create = (terms, key) => {
       made += 1;
-      return create.call(bank.provider, of, amount, currency, `${key} ${made}`);
+      return create.call(bank.provider, terms, `${key} ${made}`);
     };
     const [first, second] = await Promise.all([begin(), begin()]);
     expect([made, second]).toEqual([2, first]);
@@ -213,7 +214,7 @@ describe('a webhook', () => {
 
   it('that comes before the store knows of the payment sells the ticket all the same', async () => {
     const of = { cluster: 'main', reference, buyer: 'alice' };
-    const { id } = await bank.provider.create(of, 55_300, 'CNY', keyOfOrder(of));
+    const { id } = await bank.provider.create(termsOf(of), keyOfOrder(of));
     await service.takeWebhook(webhookOf(id));
     expect(await order()).toMatchObject({ state: 'held', money: { state: 'due' } });
     await bank.pay(id);
@@ -269,7 +270,7 @@ describe('a restored copy of a cluster, which has another id', () => {
 
   it('does not return the payment of the original cluster for an order that both have', async () => {
     const of = { cluster: 'main', reference, buyer: 'alice' };
-    await bank.provider.create(of, 55_300, 'CNY', keyOfOrder(of));
+    await bank.provider.create(termsOf(of), keyOfOrder(of));
     await expect(serviceOf('copy').begin(ALICE, { reference })).rejects.toMatchObject({
       reason: 'WRONG_CLUSTER',
     });

@@ -11,6 +11,9 @@ import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { placedOrder } from '../order-message.js';
 import type {
+  ChecksPrices,
+  Fault,
+  HasFaults,
   HasMetrics,
   MetricSample,
   PaymentsService,
@@ -18,9 +21,11 @@ import type {
   Webhook,
   Worker,
 } from '../services.js';
-import { type PaymentClusters, type PaymentStore, Payments } from './payments.js';
+import { noSuchPayment, type PaymentClusters, type PaymentStore, Payments } from './payments.js';
 import { PeriodicReconciliation } from './periodic-reconciliation.js';
+import { PollLimiter } from './poll-limiter.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
+import { ProviderMonitor } from './provider-monitor.js';
 import { Reconciliation } from './reconciliation.js';
 import { ReconciliationShares, type SharesStore } from './reconciliation-shares.js';
 
@@ -29,7 +34,10 @@ const CONCURRENCY = 16;
 
 export interface PaymentParts {
   readonly store: PaymentStore & { readonly ledger: Pick<LedgerApi, 'follow'>; readonly kv: SharesStore };
+  /** The provider that takes new payments. */
   readonly provider: PaymentProvider;
+  /** Providers that only close and refund the payments that they took earlier. */
+  readonly others?: readonly PaymentProvider[];
   readonly clusters: PaymentClusters;
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
@@ -52,33 +60,55 @@ const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> 
   ],
 };
 
-export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker, HasMetrics {
+export class ProviderPayments
+  implements PaymentsService, TakesWebhooks, ChecksPrices, Worker, HasMetrics, HasFaults
+{
   readonly payments: Payments;
-  readonly #reconciliation: Reconciliation;
-  readonly #periodic: PeriodicReconciliation;
+  /** It is started separately, because a process that serves only orders calls the providers too. */
+  readonly monitor: ProviderMonitor;
+  readonly #polls: PollLimiter;
+  /** Each provider is reconciled on its own, so that an outage of one does not hold back the others. */
+  readonly #reconciliations: Reconciliation[] = [];
+  readonly #periodic: PeriodicReconciliation[] = [];
   readonly #counts = { settled: 0, failed: 0, webhooks: 0 };
   #following: Following | undefined;
 
   constructor(private readonly parts: PaymentParts) {
-    const { store, provider, clusters, env } = parts;
-    this.payments = new Payments(store, provider, clusters);
-    this.#reconciliation = new Reconciliation(this.payments, env.clock);
-    const shares = new ReconciliationShares(store.kv, provider.name, clusters, env);
-    this.#periodic = new PeriodicReconciliation(this.#reconciliation, shares, env);
+    const { store, provider, others, clusters, env } = parts;
+    this.payments = new Payments(store, provider, clusters, others);
+    this.monitor = new ProviderMonitor(this.payments.providers, env);
+    this.#polls = new PollLimiter(env.clock);
+    for (const each of this.payments.providers) {
+      const reconciliation = new Reconciliation(this.payments, each, env.clock);
+      const shares = new ReconciliationShares(store.kv, each.name, clusters, env);
+      this.#reconciliations.push(reconciliation);
+      this.#periodic.push(new PeriodicReconciliation(reconciliation, shares, env));
+    }
+  }
+
+  checkPrice(currency: string, amount?: number): void {
+    this.payments.checkPrice(currency, amount);
   }
 
   async begin(
     caller: Caller,
     { reference, buyer }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PaymentWay.$Properties> {
-    return wayOf(await this.payments.begin(reference ?? '', actingFor(caller, buyer).caller));
+    const owner = actingFor(caller, buyer).caller;
+    return wayOf(
+      await this.payments
+        .begin(reference ?? '', owner, this.parts.env.clock.wallMs())
+        .catch(this.#probeAndRethrow),
+    );
   }
 
   async look(
     caller: Caller,
     { reference, buyer }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PlacedOrder.$Properties> {
-    return placedOrder(await this.payments.look(reference ?? '', actingFor(caller, buyer).caller));
+    const mayFetch = (payment: string): boolean =>
+      this.#polls.admits(this.payments.providerOf(payment), payment);
+    return placedOrder(await this.payments.look(reference ?? '', actingFor(caller, buyer).caller, mayFetch));
   }
 
   async payBackAgain(
@@ -94,10 +124,11 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
   ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
     let compared = 0;
     const options = { sinceMs: sinceMs ?? 0, repairScope: onlyLook === true ? 'nothing' : 'all' } as const;
-    for await (const { payments, differences } of this.#reconciliation.run(options)) {
-      compared += payments;
-      yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
-    }
+    for (const reconciliation of this.#reconciliations)
+      for await (const { payments, differences } of reconciliation.run(options)) {
+        compared += payments;
+        yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
+      }
     yield { compared, differences: [], done: true };
   }
 
@@ -105,22 +136,23 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
    * A webhook only triggers a fetch of the payment, and its contents are not trusted. A webhook for another cluster's payment, or
    * one that changes nothing, is acknowledged too, because retrying it would be useless.
    */
-  async takeWebhook({ provider, headers, body }: Webhook): Promise<void> {
-    const own = this.parts.provider;
-    if (provider !== own.name)
+  async takeWebhook({ provider: name, headers, body }: Webhook, admit?: () => void): Promise<string> {
+    const { providers } = this.payments;
+    const provider = providers.find((each) => each.name === name);
+    if (provider === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `unknown payment provider ${provider}: this service uses ${own.name}`,
+        `unknown payment provider ${name}: this service uses ${providers.map((each) => each.name).join(', ')}`,
       );
-    const id = own.verify({ headers, body });
-    const payment = await own.get(id);
-    if (payment === undefined)
-      throw new RailkvError(
-        'INVALID_REQUEST',
-        `provider ${own.name} has no payment ${id}: check that the services use the right provider account`,
-      );
-    if (this.payments.isOurs(payment)) await this.payments.changed(payment);
+    const id = provider.verify({ headers, body });
+    if (id !== undefined) {
+      admit?.();
+      const payment = await provider.get(id);
+      if (payment === undefined) throw noSuchPayment(id);
+      if (this.payments.isOurs(payment)) await this.payments.changed(payment);
+    }
     this.#counts.webhooks += 1;
+    return provider.webhookReply;
   }
 
   start(): void {
@@ -132,20 +164,31 @@ export class ProviderPayments implements PaymentsService, TakesWebhooks, Worker,
         env.log.warn({ peer, reason, message }, 'subscription to pending payment tasks failed'),
     };
     this.#following = store.ledger.follow(options, (owed) => this.#settle(owed));
-    this.#periodic.start();
+    for (const periodic of this.#periodic) periodic.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#periodic.stop(), this.#following?.stop()]);
+    await Promise.all([...this.#periodic.map((periodic) => periodic.stop()), this.#following?.stop()]);
+  }
+
+  faults(): readonly Fault[] {
+    return this.monitor.faults();
   }
 
   figures(): readonly MetricSample[] {
-    const counts = { ...this.#counts, differences: this.#periodic.differences };
+    const differences = this.#periodic.reduce((sum, periodic) => sum + periodic.differences, 0);
+    const counts = { ...this.#counts, differences };
     return (Object.keys(FIGURES) as Counted[]).map((counted) => {
       const [name, help] = FIGURES[counted];
       return { name, help, value: counts[counted] };
     });
   }
+
+  /** Probes the providers after an error that may come from one of them, so that an outage is reported quickly. */
+  readonly #probeAndRethrow = (error: unknown): never => {
+    if (!(error instanceof RailkvError) || error.reason === 'SERVER_BUSY') this.monitor.probeSoon();
+    throw error;
+  };
 
   /** Processes one order from the outbox. It throws if the task is unfinished, and the nodes then redeliver the order. */
   async #settle(owed: OwedOrder): Promise<void> {

@@ -21,7 +21,17 @@ import {
   triesOf,
   updatesFor,
 } from './differences.js';
-import type { PaymentProvider, ProviderPayment } from './provider.js';
+import {
+  type PaymentProvider,
+  type PaymentTerms,
+  type ProviderPayment,
+  type ProviderRefund,
+  providerOf,
+  type RecordedPayment,
+} from './provider.js';
+
+/** How long a caller should wait before it asks again about a pending refund. */
+const PENDING_RETRY_MS = 2_000;
 
 /** The part of the SDK that the payment service uses. */
 export interface PaymentStore {
@@ -41,37 +51,65 @@ export interface PaymentClusters {
 }
 
 export class Payments {
+  readonly providers: readonly PaymentProvider[];
+
+  /**
+   * @param provider The provider that takes new payments.
+   * @param others Providers that only close and refund the payments that they took earlier.
+   */
   constructor(
     private readonly store: PaymentStore,
-    readonly provider: PaymentProvider,
+    private readonly provider: PaymentProvider,
     private readonly clusters: PaymentClusters,
-  ) {}
+    others: readonly PaymentProvider[] = [],
+  ) {
+    this.providers = [provider, ...others];
+  }
+
+  /** @throws RailkvError NO_FARE if the provider that takes new payments cannot charge this price. */
+  checkPrice(currency: string, amount?: number): void {
+    const problem = this.provider.priceProblem(currency, amount);
+    if (problem !== undefined)
+      throw new RailkvError(
+        'NO_FARE',
+        `${problem}: the railway must change the fare or the payment provider`,
+      );
+  }
 
   /**
    * Creates the order's payment, or returns the existing one. The payment is recorded in the store before its link is returned,
    * so nobody can pay a payment that the store does not know.
-   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE or WRONG_CLUSTER
+   * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE, NO_FARE, DEPARTED or
+   *   WRONG_CLUSTER
    */
-  async begin(reference: string, buyer: string): Promise<ProviderPayment> {
+  async begin(reference: string, buyer: string, nowMs: number): Promise<ProviderPayment> {
     const order = await this.order(reference, buyer);
-    if (order.money?.payment !== undefined) return await this.get(order.money.payment);
-    if (order.money === undefined || order.state !== 'held') throw notPayable(order);
-    const { currency } = order.money;
-    const { own: cluster } = this.clusters;
-    const of = { cluster, reference: order.reference, buyer };
-    const made = await this.provider.create(of, priceOf(order), currency, keyOfOrder(of));
+    const known = order.money?.payment && (await this.get(order.money.payment, order, buyer));
+    // Money that has been paid is reported whatever has become of the order. A link is returned only while it can buy the tickets.
+    if (known && (known.state === 'paid' || known.state === 'pending')) return known;
+    checkPayable(order, nowMs);
+    if (known) return known;
+    const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0 };
+    this.checkPrice(terms.currency, terms.amount);
+    const made = await this.provider.create(terms, keyOfOrder(terms.order));
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
     // If the provider has forgotten the idempotency key, a concurrent call may have recorded a different payment first. That one
     // wins.
-    return money?.payment === undefined || money.payment === made.id ? made : await this.get(money.payment);
+    return money?.payment === undefined || money.payment === made.id
+      ? made
+      : await this.get(money.payment, order, buyer);
   }
 
-  /** Fetches the order's payment from the provider, and records any change in the store. */
-  async look(reference: string, buyer: string): Promise<Order> {
+  /**
+   * Fetches the order's payment from the provider, and records any change in the store.
+   * @param mayFetch If it returns false, the order is returned as it is stored.
+   */
+  async look(reference: string, buyer: string, mayFetch?: (payment: string) => boolean): Promise<Order> {
     const order = await this.order(reference, buyer);
     const payment = order.money?.payment;
-    return payment === undefined ? order : await this.updateOrder(order, buyer, await this.get(payment));
+    if (payment === undefined || mayFetch?.(payment) === false) return order;
+    return await this.updateOrder(order, buyer, await this.get(payment, order, buyer));
   }
 
   /**
@@ -83,28 +121,26 @@ export class Payments {
     let settled = order;
     const { payment, state } = order.money ?? {};
     if (payment !== undefined && (state === 'closing' || (state === 'open' && order.state !== 'held'))) {
-      await this.get(payment); // Throws if the payment belongs to another cluster.
-      const closed = await this.provider.close(payment);
+      await this.get(payment, order, buyer); // Throws if the payment belongs to another cluster.
+      const closed = await this.providerOf(payment).close(payment, this.#recorded(payment, order, buyer));
       if (closed.state === 'pending')
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
       settled = await this.updateOrder(order, buyer, closed);
     }
-    for (const debt of settled.money?.debts ?? [])
-      if (debt.state === 'owed') settled = await this.#payBack(settled, buyer, debt);
-    return settled;
+    const owed = (settled.money?.debts ?? []).filter((debt) => debt.state === 'owed');
+    return await this.#payBackAll(settled, buyer, owed);
   }
 
   /**
    * Retries the order's failed refunds.
-   * @throws RailkvError INVALID_REQUEST if no refund has failed.
+   * @throws RailkvError INVALID_REQUEST if no refund has failed, or SERVER_BUSY while the new attempt is pending.
    */
   async payBackAgain(reference: string, buyer: string): Promise<Order> {
-    let order = await this.order(reference, buyer);
+    const order = await this.order(reference, buyer);
     const failed = (order.money?.debts ?? []).filter(({ state }) => state === 'failed');
     if (failed.length === 0)
       throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to retry`);
-    for (const debt of failed) order = await this.#payBack(order, buyer, debt);
-    return order;
+    return await this.#payBackAll(order, buyer, failed);
   }
 
   /**
@@ -140,18 +176,41 @@ export class Payments {
   }
 
   /**
-   * Fetches a payment from the provider.
+   * Fetches a payment of an order from its provider.
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
-  async get(id: string): Promise<ProviderPayment> {
-    const payment = await this.provider.get(id);
-    if (payment === undefined)
-      throw new RailkvError(
-        'INVALID_REQUEST',
-        `provider ${this.provider.name} has no payment ${id}: check that the services use the right provider account`,
-      );
+  async get(id: string, order: Order, buyer: string): Promise<ProviderPayment> {
+    const payment = await this.providerOf(id).get(id, this.#recorded(id, order, buyer));
+    if (payment === undefined) throw noSuchPayment(id);
     this.#checkOurs(payment);
     return payment;
+  }
+
+  /** @throws RailkvError INVALID_REQUEST if the provider that has the payment is not configured. */
+  providerOf(payment: string): PaymentProvider {
+    const name = providerOf(payment);
+    const provider = this.providers.find((each) => each.name === name);
+    if (provider !== undefined) return provider;
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      `payment ${payment} was made at the provider ${name}, which is not configured: add its settings to the cluster file again`,
+    );
+  }
+
+  #termsOf(order: Order, buyer: string): Omit<PaymentTerms, 'payByMs'> {
+    const { reference, run, from, to, money } = order;
+    return {
+      order: { cluster: this.clusters.own, reference, buyer },
+      amount: priceOf(order),
+      currency: money?.currency ?? '',
+      title: `${run.train} ${from.name} - ${to.name} ${run.date}`,
+    };
+  }
+
+  #recorded(payment: string, order: Order, buyer: string): RecordedPayment {
+    const debts = (order.money?.debts ?? []).filter((debt) => debt.payment === payment);
+    const refundKeys = debts.map(({ number }) => keyOfTry(payment, number, 0));
+    return { ...this.#termsOf(order, buyer), formerly: this.clusters.formerly, refundKeys };
   }
 
   isOurs({ order: { cluster } }: ProviderPayment): boolean {
@@ -169,19 +228,40 @@ export class Payments {
   }
 
   /**
+   * Issues refunds and records their results. A refund that is pending at the provider is not recorded, because no money has left yet.
+   * @throws RailkvError SERVER_BUSY if a refund is pending, after the others have been issued.
+   */
+  async #payBackAll(order: Order, buyer: string, debts: readonly OrderDebt[]): Promise<Order> {
+    let updated = order;
+    let pending: OrderDebt | undefined;
+    for (const debt of debts) {
+      const refund = await this.#payBack(updated, buyer, debt);
+      if (refund.state === 'pending') pending = debt;
+      else
+        updated = await this.store.ledger.moneyBack(order.reference, resultOf(debt.number, refund), {
+          buyer,
+        });
+    }
+    if (pending === undefined) return updated;
+    throw new RailkvError(
+      'SERVER_BUSY',
+      `a refund of payment ${pending.payment} is still pending at the provider`,
+      {
+        retryAfterMs: PENDING_RETRY_MS,
+      },
+    );
+  }
+
+  /**
    * Issues one refund, unless the provider already has an attempt for it. A failed attempt is repeated only if the order already
    * records the failure, which is the case when an operator asks for the retry.
    */
-  async #payBack({ reference }: Order, buyer: string, debt: OrderDebt): Promise<Order> {
-    const tries = triesOf(await this.get(debt.payment), debt.number);
+  async #payBack(order: Order, buyer: string, debt: OrderDebt): Promise<ProviderRefund> {
+    const { payment, number, amount } = debt;
+    const tries = triesOf(await this.get(payment, order, buyer), number);
     const last = tries.at(-1);
-    const isNew = last === undefined || (last.state === 'failed' && debt.state === 'failed');
-    const key = keyOfTry(debt.payment, debt.number, tries.length);
-    const refund = isNew ? await this.provider.refund(debt.payment, debt.amount, key) : last;
-    return await this.#record(reference, buyer, {
-      kind: 'money back',
-      result: resultOf(debt.number, refund),
-    });
+    if (last !== undefined && (last.state !== 'failed' || debt.state !== 'failed')) return last;
+    return await this.providerOf(payment).refund(payment, amount, keyOfTry(payment, number, tries.length));
   }
 
   #record(reference: string, buyer: string, news: OrderUpdate): Promise<Order> {
@@ -197,23 +277,35 @@ export class Payments {
   }
 }
 
+export const noSuchPayment = (id: string): RailkvError =>
+  new RailkvError(
+    'INVALID_REQUEST',
+    `provider ${providerOf(id)} has no payment ${id}: check that the services use the right provider account`,
+  );
+
 const GONE: ReadonlySet<string> = new Set(['ORDER_NOT_FOUND', 'RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
 export const isOrderGone = (error: unknown): boolean =>
   error instanceof RailkvError && GONE.has(error.reason);
 
-function notPayable({ reference, state, money }: Order): RailkvError {
+function checkPayable({ reference, state, money, departureMs }: Order, nowMs: number): void {
   if (money === undefined)
-    return new RailkvError(
+    throw new RailkvError(
       'NO_PRICE',
       `order ${reference} has no price, so it needs no payment: confirm the hold instead`,
     );
+  if (state === 'held') {
+    if (nowMs >= departureMs)
+      throw new RailkvError('DEPARTED', `the train of ${reference} has departed: order another train`);
+    if (money.state === 'closing')
+      throw new RailkvError('HOLD_EXPIRED', `the time to pay for ${reference} is over: order again`);
+    return;
+  }
   const reason = {
-    held: 'NOT_A_HOLD',
     sold: 'NOT_A_HOLD',
     expired: 'HOLD_EXPIRED',
     cancelled: 'ALREADY_CANCELLED',
     refunded: 'ALREADY_REFUNDED',
   } as const;
-  return new RailkvError(reason[state], `${reference} is ${state}: there is nothing to pay`);
+  throw new RailkvError(reason[state], `${reference} is ${state}: there is nothing to pay`);
 }

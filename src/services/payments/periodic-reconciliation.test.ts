@@ -9,6 +9,7 @@ import { SandboxProvider } from './sandbox/sandbox-provider.js';
 import { BankInMemory, SECRET } from './testing/bank-in-memory.js';
 import { keysInMemory } from './testing/keys-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
+import { termsOf } from './testing/terms.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -59,12 +60,7 @@ function start(given: { send?: HttpSend; clock?: Clock; formerly?: readonly stri
 async function payUnnoticed(cluster = 'main'): Promise<void> {
   for (let n = 0; n < PAYMENTS; n += 1) {
     const { reference } = orders.place(`o${orders.all().length}`);
-    const { id } = await bank.provider.create(
-      { cluster, reference, buyer: 'alice' },
-      55_300,
-      'CNY',
-      reference,
-    );
+    const { id } = await bank.provider.create(termsOf({ cluster, reference, buyer: 'alice' }), reference);
     await bank.bank.pay(id, 'lost');
   }
 }

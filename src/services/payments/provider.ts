@@ -5,24 +5,30 @@
  */
 
 export interface PaymentProvider {
-  /** A single word that identifies the provider. Its webhooks are posted to `/webhooks/NAME`. */
+  /** A single word that identifies the provider. Its webhooks are posted to `/webhooks/NAME`, and its payment ids begin with `NAME:`. */
   readonly name: string;
+  /** The response body with which the provider wants an accepted webhook to be acknowledged. */
+  readonly webhookReply: string;
+  /** The number of calls per second that this process may make. Absent if the provider has no rate limit. */
+  readonly callsPerSecond?: number;
+
+  /** Returns why the provider cannot charge in this currency, or this amount if one is given. It makes no request. */
+  priceProblem(currency: string, amount?: number): string | undefined;
 
   /**
-   * Creates a payment without charging anyone. Repeating the idempotency key returns the same payment for as long as the provider
-   * remembers the key, even if another cluster asks.
-   * @param amount In the currency's smallest unit.
+   * Creates a payment without charging anyone. Repeating the terms and the idempotency key returns the same payment for as long as
+   * the provider remembers the key.
    */
-  create(order: PaidOrder, amount: number, currency: string, key: string): Promise<ProviderPayment>;
+  create(terms: PaymentTerms, key: string): Promise<ProviderPayment>;
 
-  /** Fetches a payment, or returns undefined if the provider does not have it. */
-  get(payment: string): Promise<ProviderPayment | undefined>;
+  /** Fetches a payment, or returns undefined if neither the provider nor `recorded` knows it. */
+  get(payment: string, recorded?: RecordedPayment): Promise<ProviderPayment | undefined>;
 
   /**
-   * Closes a payment so that it can no longer be paid. Returns its actual state, which is `paid` or `pending` if the buyer paid
-   * first.
+   * Closes a payment so that it can no longer be paid. Returns its actual state, which is `paid` if the buyer paid first, and
+   * `pending` for as long as money may still arrive.
    */
-  close(payment: string): Promise<ProviderPayment>;
+  close(payment: string, recorded?: RecordedPayment): Promise<ProviderPayment>;
 
   /**
    * Refunds an amount to the payer. Repeating the idempotency key returns the same refund for as long as the provider remembers
@@ -31,17 +37,58 @@ export interface PaymentProvider {
   refund(payment: string, amount: number, key: string): Promise<ProviderRefund>;
 
   /**
-   * Lists the payments created or changed since `sinceMs`, in any order. A payment that changes during the listing may appear
+   * Lists the payments created or changed since `sinceMs`, in any order, as far as the provider can list them. A payment may appear
    * twice.
+   * @param isWanted Lets the provider save the calls for payments that the caller would ignore.
    */
-  list(sinceMs: number): AsyncIterable<ProviderPayment>;
+  list(sinceMs: number, isWanted?: (payment: string) => boolean): AsyncIterable<ProviderPayment>;
 
   /**
-   * Verifies a webhook and returns the id of its payment. Nothing else in a webhook is trusted.
+   * Verifies a webhook and returns the id of its payment, or undefined if it is genuine but concerns no payment of railkv. Nothing
+   * else in a webhook is trusted.
    * @throws RailkvError UNAUTHENTICATED if the signature or timestamp is invalid, or INVALID_REQUEST if the body is malformed.
    */
-  verify(webhook: ProviderWebhook): string;
+  verify(webhook: ProviderWebhook): string | undefined;
+
+  /**
+   * Makes one cheap call to check the connection and the credentials.
+   * @throws RailkvError SERVER_BUSY if the provider is unavailable. Any other error means that it rejects the call.
+   */
+  probe(): Promise<void>;
 }
+
+/**
+ * Returns the name of the provider that has a payment. The order records its provider in this way, as the prefix of its payment id.
+ * The ids of the sandbox bank have no prefix.
+ */
+export const providerOf = (payment: string): string => /^([a-z]+):/.exec(payment)?.[1] ?? 'sandbox';
+
+/** The facts about an order that a provider needs to charge for it. */
+export interface PaymentTerms {
+  readonly order: PaidOrder;
+  /** In the currency's smallest unit according to ISO 4217, as are all amounts of this interface. */
+  readonly amount: number;
+  readonly currency: string;
+  /** A description of the purchase for the payment page. */
+  readonly title: string;
+  /** The payment deadline, in milliseconds since the epoch. It is the same each time that a payment is created for the order. */
+  readonly payByMs: number;
+}
+
+/**
+ * The store's record of a payment. Alipay needs it, because it learns of a payment only when the buyer opens the link, and finds a
+ * refund only by its key.
+ */
+export interface RecordedPayment extends Omit<PaymentTerms, 'payByMs'> {
+  /** The ids of the replaced clusters, which may have created the payment instead of `order.cluster`. */
+  readonly formerly: readonly string[];
+  /** The idempotency key of the first attempt of each refund. */
+  readonly refundKeys: readonly string[];
+}
+
+/** Fills in a configured return URL, such as `https://shop.example/orders/{reference}`, to which the provider sends the buyer back. */
+export const returnUrlOf = (template: string, { reference }: PaidOrder): string =>
+  template.replaceAll('{reference}', encodeURIComponent(reference));
 
 export interface ProviderWebhook {
   /** Header names are in lower case. */
@@ -70,17 +117,21 @@ export interface ProviderPayment {
   readonly state: 'open' | 'pending' | 'paid' | 'closed';
   /** The money that was actually received, which may differ from the amount requested. */
   readonly paid?: { readonly amount: number; readonly currency: string; readonly atMs: number };
-  /** The payment page for the buyer. */
+  /** The payment page for the buyer. It may be empty unless the payment is open. */
   readonly url: string;
   /** Oldest first. */
   readonly refunds: readonly ProviderRefund[];
+  /** The total that has been refunded, from a provider that cannot list the refunds themselves. */
+  readonly refunded?: number;
+  /** True if the payer has disputed the payment with their bank (a chargeback). */
+  readonly isDisputed?: boolean;
 }
 
 export interface ProviderRefund {
   readonly id: string;
   readonly key: string;
   readonly amount: number;
-  /** A refund in the state `made` can still fail days later. */
-  readonly state: 'made' | 'failed';
+  /** `pending` means that the money has not left yet. A refund in the state `made` can still fail days later. */
+  readonly state: 'pending' | 'made' | 'failed';
   readonly failure?: string;
 }

@@ -5,9 +5,9 @@
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
-import { discrepancies, type OrderUpdate, updatesFor } from './differences.js';
+import { discrepancies, type OrderUpdate, updatesFor, withdrawals } from './differences.js';
 import { isOrderGone, type Payments } from './payments.js';
-import type { ProviderPayment } from './provider.js';
+import type { PaymentProvider, ProviderPayment } from './provider.js';
 
 export interface Difference {
   /** The reference of the payment's order, which may not exist in the store. */
@@ -48,13 +48,14 @@ const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUE
 export class Reconciliation {
   constructor(
     private readonly payments: Payments,
+    private readonly provider: PaymentProvider,
     private readonly clock: Clock,
   ) {}
 
   /** Compares the selected payments, and yields the results batch by batch. */
   async *run({ sinceMs, repairScope, only }: ReconcileOptions): AsyncGenerator<Compared> {
     let batch: ProviderPayment[] = [];
-    for await (const payment of this.payments.provider.list(sinceMs)) {
+    for await (const payment of this.provider.list(sinceMs, only)) {
       if (!this.payments.isOurs(payment) || only?.(payment.id) === false) continue;
       batch.push(payment);
       if (batch.length < CONCURRENCY) continue;
@@ -103,7 +104,7 @@ export class Reconciliation {
     const odd = discrepancies(order, payment).length === 0 ? [] : await this.#confirmedDiscrepancies(payment);
     return [
       ...news.map((each) => difference(describeUpdate(each), repairs, repairs ? '' : 'the order is updated')),
-      ...odd.map((what) => difference(what, false)),
+      ...[...odd, ...withdrawals(order, payment)].map((what) => difference(what, false)),
     ];
   }
 
@@ -122,7 +123,7 @@ export class Reconciliation {
    */
   async #confirmedDiscrepancies(payment: ProviderPayment): Promise<readonly string[]> {
     const before = await this.payments.order(payment.order.reference, payment.order.buyer);
-    const now = await this.payments.get(payment.id);
+    const now = await this.payments.get(payment.id, before, payment.order.buyer);
     const after = await this.payments.order(payment.order.reference, payment.order.buyer);
     const later = new Set(discrepancies(after, now));
     return discrepancies(before, now).filter((what) => later.has(what));
@@ -138,16 +139,17 @@ export class Reconciliation {
     repays: boolean,
     difference: (what: string, mended: boolean, remedy?: string) => Difference,
   ): Promise<readonly Difference[]> {
-    const { id, paid, refunds } = payment;
-    if (paid === undefined || paid.amount === 0 || refunds.some(({ state }) => state === 'made')) return [];
+    const { id, paid, refunds, refunded = 0 } = payment;
+    const isRefunded = refunded > 0 || refunds.some(({ state }) => state !== 'failed');
+    if (paid === undefined || paid.amount === 0 || isRefunded) return [];
     const what = `${paid.amount} ${paid.currency} was received, but there is no such order`;
     if (this.clock.wallMs() - paid.atMs >= ENDED_KEPT_MS)
       return [
         difference(`${what} (any more): if the order was lost, refund the payment at the provider`, false),
       ];
     if (!repays) return [difference(what, false, 'the payment is refunded')];
-    const refund = await this.payments.provider.refund(id, paid.amount, `${id}#lost/${refunds.length}`);
-    if (refund.state === 'made') return [difference(`${what}: the payment was refunded`, true)];
+    const refund = await this.provider.refund(id, paid.amount, `${id}#lost/${refunds.length}`);
+    if (refund.state !== 'failed') return [difference(`${what}: the payment was refunded`, true)];
     return [difference(`${what}, and the refund failed: ${refund.failure}`, false)];
   }
 }

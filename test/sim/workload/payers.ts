@@ -3,6 +3,7 @@
  * The bank is busy or slow, loses responses and webhooks, and crashes, as do the services. PaidIsKept: in the end the bank agrees
  * with the orders to the cent, no refund is pending, and every ticket is paid for.
  */
+import type { Clock } from '../../../src/env/env.js';
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Order } from '../../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../../src/proto/errors.js';
@@ -33,6 +34,7 @@ const RUN = { line: LINES[0] ?? '', train: 'B1', date: '2026-12-20' };
 
 export class Payers {
   readonly #bank: BankInMemory;
+  readonly #clock: Clock;
   readonly #services: ServiceProcesses<ProviderPayments>;
   /** References. */
   readonly #held: string[] = [];
@@ -53,6 +55,7 @@ export class Payers {
       webhook: () => now().webhook(),
     };
     const clock = world.clock();
+    this.#clock = clock;
     this.#bank = new BankInMemory(clock, (request) => this.#takeWebhook(request), mood);
     this.#services = new ServiceProcesses(world, random.fork(), 'payments', (process) => {
       const options = { address: 'http://bank', secret: SECRET, notify: ['http://shop/webhooks/sandbox'] };
@@ -136,7 +139,7 @@ export class Payers {
 
   async #live({ tickets, ledger }: RailkvClient, { reference }: Order): Promise<void> {
     const { world, random } = this;
-    const payment = await this.#ask(({ payments }) => payments.begin(reference, PAYER));
+    const payment = await this.#ask(({ payments }) => payments.begin(reference, PAYER, this.#clock.wallMs()));
     if (random.chance(0.3)) await pause(world, random.between(0, 8_000));
     if (random.chance(0.2)) await tickets.cancel(reference, OPTIONS).catch(() => undefined);
     if (payment !== undefined && random.chance(0.8))

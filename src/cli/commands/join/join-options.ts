@@ -7,8 +7,9 @@ import type { RailkvClient, SecurityOptions } from '../../../client/index.js';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
 import type { JoinedNode } from '../../../local-cluster/joined-node.js';
 import { principalOfNames } from '../../../proto/principal.js';
+import { addressProblem } from '../../../server/config/field-schemas.js';
 import { LOG_LEVELS } from '../../../server/config/schema.js';
-import { addressProblem } from '../../../server/config/services-section.js';
+
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';

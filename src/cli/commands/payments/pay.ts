@@ -10,6 +10,7 @@ import {
   RailkvError,
 } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { providerOf } from '../../../services/payments/provider.js';
 import { CARDS } from '../../../services/payments/sandbox/cards.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -41,7 +42,7 @@ export function addPay(parent: Command, cli: Cli): void {
   const command = parent
     .command('pay')
     .helpGroup('Tickets:')
-    .description('Pay for an order that is awaiting payment.')
+    .description("Pay for an order at the sandbox bank, or print the link to the provider's payment page.")
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID');
   clusterOptions(timezoneOption(buyerOption(cardOption(command))))
     .addHelpText(
@@ -81,15 +82,16 @@ export async function payOrder(
   const { buyer, card } = values;
   const call = { ...invocation.call, ...buyerOf(values) };
   const which = `${shellWord(reference)}${buyer === undefined ? '' : ` --buyer ${shellWord(buyer)}`}`;
-  const { url, state, amount, currency } = await client.orders.pay(reference, call);
+  const { payment, url, state, amount, currency } = await client.orders.pay(reference, call);
   if (state === 'paid') invocation.note('the order is already paid: nothing was charged\n');
   if (state === 'open') {
-    const paid = await payOnPage(url, card ?? 'good');
-    if (paid.outcome === 'declined')
+    // Only the sandbox bank's page is fetched. A real provider's page is meant for the buyer's browser.
+    const paid = providerOf(payment) === 'sandbox' ? await payOnPage(url, card ?? 'good') : undefined;
+    if (paid?.outcome === 'declined')
       throw new CommandFailed('DECLINED', `${paid.why}: nothing was paid`, {
         next: `pay with another card: railkv pay ${which}`,
       });
-    if (paid.outcome === 'elsewhere') {
+    if (paid?.outcome !== 'taken') {
       if (card !== undefined) throw new UsageError('--card is for the sandbox bank', `pay at ${url}`);
       return {
         human: `to pay  ${formatAmount(amount, currency)} at ${url}\n`,

@@ -133,3 +133,27 @@ describe('railkv payments reconcile', () => {
     });
   });
 });
+
+describe('railkv pay with a real provider', () => {
+  // The scheme cannot be fetched, so any attempt to open the link would fail the command.
+  const link = {
+    payment: 'stripe:cs_1',
+    url: 'wallet://pay/cs_1',
+    amount: 55_300,
+    currency: 'CNY',
+    state: 'open',
+  };
+  const orders = { pay: async () => link };
+
+  it('prints the link without fetching it', async () => {
+    expect(await runWith(['pay', REF], { orders })).toMatchObject({
+      code: EXIT.ok,
+      stdout: 'to pay  CNY 553.00 at wallet://pay/cs_1\n',
+    });
+  });
+
+  it('rejects a test card, and shows the link', async () => {
+    const { code, stderr } = await runWith(['pay', REF, '--card', 'good'], { orders });
+    expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining('pay at wallet://pay/cs_1')]);
+  });
+});

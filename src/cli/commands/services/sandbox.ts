@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { Env } from '../../../env/env.js';
 import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { LedgerInUse, type RunningBank, runBank } from '../../../services/payments/sandbox/main/run-bank.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { BANK_DIRECTORY, bankSecret } from '../payments/sandbox.js';
 import type { ServicesValues } from './settings.js';
 
@@ -32,6 +33,12 @@ export async function openSandbox(
   env: Env,
 ): Promise<Sandbox> {
   const section = file?.config.services;
+  const provider = section?.payments?.provider ?? 'sandbox';
+  if (provider !== 'sandbox')
+    throw new UsageError(
+      `--sandbox is for trials without real money, but the cluster file sends payments to ${provider}`,
+      'leave --sandbox out, or set services.payments.provider to sandbox',
+    );
   const completed = {
     ...(section?.fares === undefined && { fares: join(samples, 'sample-fares') }),
     ...(section?.rules === undefined && { rules: join(samples, 'sample-rules.yaml') }),

@@ -15,6 +15,7 @@ import { realEnv } from '../../../server/main/real-env.js';
 import { exitOnSignalDuring, SERVICES, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { listenForStop } from '../../../server/main/stop-signals.js';
 import { ServicesStartError } from '../../../services/main/connect-cluster.js';
+import { makeProviders } from '../../../services/main/make-providers.js';
 import { factoriesOf } from '../../../services/main/make-services.js';
 import { runServices } from '../../../services/main/run-services.js';
 import { TariffFiles } from '../../../services/main/tariff-files.js';
@@ -140,6 +141,7 @@ async function serveWith(
     );
   const seeds = findSeeds({ cluster, config, env: terminal.env });
   const tariff = set.tariff && (await TariffFiles.open(set.tariff, env));
+  const providers = await makeProviders(set.providers, env.clock);
   const signals = listenForStop();
   const started = runServices(
     {
@@ -151,6 +153,7 @@ async function serveWith(
     },
     factoriesOf({
       ...set,
+      providers,
       tariff: tariff && (() => tariff.current),
       notifications: {
         ...set.notifications,

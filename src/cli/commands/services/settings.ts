@@ -1,14 +1,18 @@
 /** Resolves the settings of a services process. Command-line options override the `services` section of the cluster file. */
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../../edge/address.js';
+import { addressProblem } from '../../../server/config/field-schemas.js';
 import type { ConfiguredServices } from '../../../server/config/services-section.js';
-import { addressProblem, servicesSchema } from '../../../server/config/services-section.js';
+import { servicesSchema } from '../../../server/config/services-section.js';
+import type { WebhookListenerOptions } from '../../../services/http/webhook-listener.js';
 import type { NotificationsOptions } from '../../../services/main/make-notifications.js';
+import type { ProviderSettings } from '../../../services/main/make-providers.js';
 import type { BankSettings } from '../../../services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../services/main/run-services.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type NotificationValues, notificationsOf } from './notification-settings.js';
+import { providersOf, webhookListenerOf } from './payment-settings.js';
 import type { SecretSources } from './secrets.js';
 
 export interface ServicesValues extends NotificationValues {
@@ -35,7 +39,11 @@ export interface ServicesSettings {
   readonly cert: string | undefined;
   readonly key: string | undefined;
   readonly tariff: { readonly fares: string; readonly rules: string | undefined } | undefined;
+  /** The name of the provider that takes new payments. */
+  readonly provider: string;
   readonly bank: BankSettings | undefined;
+  readonly providers: ProviderSettings;
+  readonly webhookListener: WebhookListenerOptions | undefined;
   readonly formerly: readonly string[];
   readonly notifications: Omit<NotificationsOptions, 'show'>;
   /** True if notifications are also printed on standard error. */
@@ -68,6 +76,9 @@ export function settingsOf(
       'pass a CSV file or a folder with --fares (see examples/sample-fares), or run only other services: --only notifications',
     );
   const client = listens('--client', values.client) ?? section.client;
+  const charges = only.has('orders') || only.has('payments');
+  const provider = section.payments?.provider ?? 'sandbox';
+  const hasBank = provider === 'sandbox' || (values.bank ?? section.bank) !== undefined;
   return {
     only,
     clusterId: values.clusterId ?? section.clusterId,
@@ -77,7 +88,10 @@ export function settingsOf(
     cert: place(section.cert),
     key: place(section.key),
     tariff: fares === undefined ? undefined : { fares, rules: values.rules ?? place(section.rules) },
-    bank: only.has('orders') || only.has('payments') ? bankOf(values, section, place) : undefined,
+    provider,
+    bank: charges && hasBank ? bankOf(values, section, place) : undefined,
+    providers: charges ? providersOf(section.payments, { env, place }) : {},
+    webhookListener: webhookListenerOf(section.payments, place),
     formerly: section.formerly,
     notifications: notificationsOf(values, section, {
       env,
@@ -117,17 +131,26 @@ function listens(option: string, address: string | undefined): string | undefine
   throw new UsageError(`${option} ${problem}`, 'port 0 lets the system pick one');
 }
 
-function bankOf(values: ServicesValues, { bank }: ConfiguredServices, place: PathResolver): BankSettings {
+function bankOf(
+  values: ServicesValues,
+  { bank, payments }: ConfiguredServices,
+  place: PathResolver,
+): BankSettings {
   const address = values.bank ?? bank?.address;
   const secret = values.bankSecret ?? place(bank?.secret);
   if (address === undefined || secret === undefined)
     throw new UsageError(
       `payments need a bank${address === undefined ? '' : ', and its secret'}`,
-      'run a test bank with railkv payments sandbox, and pass it: --bank http://127.0.0.1:PORT --bank-secret FILE',
+      'run a test bank with railkv payments sandbox, and pass it: --bank http://127.0.0.1:PORT --bank-secret FILE; or configure a real provider in services.payments (docs/payment-providers.md)',
     );
   if (!/^https?:\/\//.test(address) || !URL.canParse(address))
     throw new UsageError(`--bank ${address} is not a valid URL`, 'write it as http://127.0.0.1:7500');
-  return { address: address.replace(/\/+$/, ''), secret: secretIn(secret), webhooks: bank?.webhooks };
+  return {
+    address: address.replace(/\/+$/, ''),
+    secret: secretIn(secret),
+    webhooks: bank?.webhooks,
+    returnUrl: payments?.returnUrl,
+  };
 }
 
 type PathResolver = (path: string | undefined) => string | undefined;

@@ -22,6 +22,7 @@ const OPEN = z.object({
   currency: z.string().regex(/^[A-Z]{3}$/),
   key: KEY,
   notify: z.array(z.url({ protocol: /^https?$/ })).max(8),
+  returnUrl: z.url({ protocol: /^https?$/ }).optional(),
 });
 const REFUND = z.object({ amount: AMOUNT.min(1), key: KEY });
 const FORWARD = z.object({ forwardMs: AMOUNT });
@@ -115,9 +116,10 @@ export class BankApi {
       const account = await this.bank.pay(payment, card);
       if (cardOf(card).silent === true) return CUT;
       const problem = cardOf(card).declined;
-      return wantsJson
-        ? json(200, { ...this.#seen(account), declined: problem })
-        : html(200, payPage(account, problem));
+      if (wantsJson) return json(200, { ...this.#seen(account), declined: problem });
+      if (account.state === 'paid' && account.returnUrl !== undefined)
+        return { status: 303, headers: { location: new URL(account.returnUrl).href }, body: '' };
+      return html(200, payPage(account, problem));
     } catch (error) {
       if (wantsJson || !(error instanceof BankRefusal) || error.code !== 'CANNOT_PAY') throw error;
       return html(409, payPage(await this.bank.get(payment), error.message));
@@ -128,7 +130,7 @@ export class BankApi {
     return json(200, this.#seen(account));
   }
 
-  #seen({ notify, madeMs, changedMs, card, ...payment }: Account): object {
+  #seen({ notify, returnUrl, madeMs, changedMs, card, ...payment }: Account): object {
     return { ...payment, url: `${this.address()}/pay/${payment.id}` };
   }
 }

@@ -4,6 +4,7 @@ import { seededRandom } from '../../../env/seeded-random.js';
 import type { HttpRequest } from '../../http-exchange.js';
 import type { PaidOrder, ProviderPayment } from '../provider.js';
 import { BankInMemory, SECRET } from '../testing/bank-in-memory.js';
+import { termsOf } from '../testing/terms.js';
 import { KEY_LIFE_MS } from './bank.js';
 import { balanceOf } from './book.js';
 import { seededFaults } from './fault-profile.js';
@@ -23,8 +24,7 @@ beforeEach(() => {
   });
 });
 
-const open = (key = order.reference): Promise<ProviderPayment> =>
-  bank.provider.create(order, 55_300, 'CNY', key);
+const open = (key = order.reference): Promise<ProviderPayment> => bank.provider.create(termsOf(order), key);
 const now = async (id: string): Promise<ProviderPayment> => (await bank.provider.get(id))!;
 
 async function paidWith(card: string): Promise<ProviderPayment> {
@@ -37,7 +37,7 @@ describe('the sandbox bank', () => {
   it('makes one payment for a key, until it forgets the key', async () => {
     const { id } = await open();
     expect((await open()).id).toBe(id);
-    await expect(bank.provider.create(order, 1, 'CNY', order.reference)).rejects.toThrow('409');
+    await expect(bank.provider.create(termsOf(order, 1), order.reference)).rejects.toThrow('409');
     await clock.advance(KEY_LIFE_MS);
     expect((await open()).id).not.toBe(id);
   });

@@ -22,6 +22,7 @@ export interface NewPayment {
   readonly currency: string;
   readonly key: string;
   readonly notify: readonly string[];
+  readonly returnUrl?: string | undefined;
 }
 
 /** The bank rejected a request. */

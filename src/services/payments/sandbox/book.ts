@@ -14,6 +14,8 @@ export type Entry =
       readonly key?: string;
       /** The webhook URLs. Each webhook needs to be accepted by only one of them. */
       readonly notify: readonly string[];
+      /** The merchant's page to which the payer is sent after paying. */
+      readonly returnUrl?: string | undefined;
     }
   | { readonly kind: 'declined'; readonly payment: string; readonly card: string }
   | { readonly kind: 'pending'; readonly payment: string; readonly card: string }
@@ -58,6 +60,7 @@ export interface Account extends Omit<ProviderPayment, 'url'> {
   readonly madeMs: number;
   readonly changedMs: number;
   readonly notify: readonly string[];
+  readonly returnUrl?: string;
   /** The name of the test card that paid. */
   readonly card?: string;
 }
@@ -107,7 +110,7 @@ export class Book {
 
   #changed(entry: Exclude<Entry, { kind: 'clock' | 'told' | 'later' }>, atMs: number): Account {
     if (entry.kind === 'opened') {
-      const { payment: id, order, amount, currency, notify, key } = entry;
+      const { payment: id, order, amount, currency, notify, returnUrl, key } = entry;
       if (key !== undefined) this.keys.set(key, { id, atMs });
       return {
         id,
@@ -115,6 +118,7 @@ export class Book {
         amount,
         currency,
         notify,
+        ...(returnUrl !== undefined && { returnUrl }),
         state: 'open',
         refunds: [],
         madeMs: atMs,

@@ -11,7 +11,10 @@ const STATES = {
 } as const;
 
 /** @param problem Why the last payment attempt failed. */
-export function payPage({ amount, currency, order, state, id }: Account, problem?: string): string {
+export function payPage(
+  { amount, currency, order, state, id, returnUrl }: Account,
+  problem?: string,
+): string {
   const cards = Object.entries(CARDS).map(
     ([name, { does }]) => `<p><button name="card" value="${name}">${name}</button> ${does}</p>`,
   );
@@ -30,7 +33,7 @@ ${problem === undefined ? '' : `<p role="alert">${text(problem)}</p>\n`}${
   state === 'open'
     ? `<form method="post" action="/pay/${encodeURIComponent(id)}">\n<p>No real money moves here. Pay with a card that</p>\n${cards.join('\n')}\n</form>\n`
     : ''
-}</body>
+}${returnUrl === undefined ? '' : `<p><a href="${text(returnUrl)}">Back to the shop</a></p>\n`}</body>
 </html>
 `;
 }

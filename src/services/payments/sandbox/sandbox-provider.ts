@@ -3,18 +3,16 @@ import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { HttpResponse, HttpSend } from '../../http-exchange.js';
-import type {
-  PaidOrder,
-  PaymentProvider,
-  ProviderPayment,
-  ProviderRefund,
-  ProviderWebhook,
+import {
+  type PaymentProvider,
+  type PaymentTerms,
+  type ProviderPayment,
+  type ProviderRefund,
+  type ProviderWebhook,
+  returnUrlOf,
 } from '../provider.js';
+import { withRetries } from '../provider-calls.js';
 import { checkWebhook } from './signature.js';
-
-/** The number of attempts to fetch one page of payments, with PAUSE_MS between them. */
-const TRIES = 5;
-const PAUSE_MS = 500;
 
 export interface SandboxOptions {
   /** The bank's base URL, such as `http://127.0.0.1:7300`. */
@@ -23,10 +21,13 @@ export interface SandboxOptions {
   readonly secret: string;
   /** The webhook URLs of this cluster's services. Each webhook needs to reach only one of them. */
   readonly notify: readonly string[];
+  /** The page to which the buyer returns, with `{reference}` in place of the order's reference. */
+  readonly returnUrl?: string | undefined;
 }
 
 export class SandboxProvider implements PaymentProvider {
   readonly name = 'sandbox';
+  readonly webhookReply = 'ok\n';
 
   constructor(
     private readonly options: SandboxOptions,
@@ -34,9 +35,18 @@ export class SandboxProvider implements PaymentProvider {
     private readonly clock: Clock,
   ) {}
 
-  async create(order: PaidOrder, amount: number, currency: string, key: string): Promise<ProviderPayment> {
+  priceProblem(): undefined {
+    return undefined;
+  }
+
+  async probe(): Promise<void> {
+    await this.get('probe');
+  }
+
+  async create({ order, amount, currency }: PaymentTerms, key: string): Promise<ProviderPayment> {
     const { notify } = this.options;
-    return await this.#payment('POST', 'payments', { order, amount, currency, key, notify });
+    const returnUrl = this.options.returnUrl && returnUrlOf(this.options.returnUrl, order);
+    return await this.#payment('POST', 'payments', { order, amount, currency, key, notify, returnUrl });
   }
 
   async get(payment: string): Promise<ProviderPayment | undefined> {
@@ -62,7 +72,7 @@ export class SandboxProvider implements PaymentProvider {
 
   async *list(sinceMs: number): AsyncGenerator<ProviderPayment> {
     for (let after = ''; ; ) {
-      const answer = await this.#withRetries(() =>
+      const answer = await withRetries(this.clock, () =>
         this.#call('GET', `payments?since=${sinceMs}&after=${after}`),
       );
       const { payments } = this.#value(answer) as { payments: readonly ProviderPayment[] };
@@ -79,17 +89,6 @@ export class SandboxProvider implements PaymentProvider {
 
   async #payment(method: string, path: string, body: object): Promise<ProviderPayment> {
     return this.#value(await this.#call(method, path, body)) as ProviderPayment;
-  }
-
-  /** Retries a call, so that one failed page does not restart a long listing. */
-  async #withRetries<T>(ask: () => Promise<T>): Promise<T> {
-    for (let left = TRIES; ; left -= 1)
-      try {
-        return await ask();
-      } catch (error) {
-        if (left === 1) throw error;
-        await new Promise<void>((resolve) => this.clock.after(PAUSE_MS, resolve));
-      }
   }
 
   /** @throws RailkvError SERVER_BUSY if the bank does not respond, or responds with a 5xx status. */

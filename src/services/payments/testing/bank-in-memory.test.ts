@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { BankInMemory } from './bank-in-memory.js';
+import { termsOf } from './terms.js';
 
 it('a crashed bank writes nothing to the ledger of its successor', async () => {
   const clock = new VirtualClock();
@@ -10,7 +11,7 @@ it('a crashed bank writes nothing to the ledger of its successor', async () => {
     () => new Promise((resolve) => taken.push(() => resolve({ status: 200, headers: {}, body: '' }))),
   );
   const open = (reference: string) =>
-    bank.provider.create({ cluster: 'main', reference, buyer: 'alice' }, 100, 'CNY', reference);
+    bank.provider.create(termsOf({ cluster: 'main', reference, buyer: 'alice' }, 100), reference);
   await bank.pay((await open('o1')).id);
   await clock.advance(1);
   expect(taken).toHaveLength(1);

@@ -6,7 +6,7 @@ import { balanceOf } from '../sandbox/book.js';
 /** Returns a description of each mismatch. */
 export function disagreements(
   orders: readonly Order[],
-  payments: readonly ProviderPayment[],
+  payments: readonly Omit<ProviderPayment, 'url'>[],
 ): readonly string[] {
   const found: string[] = [];
   const known = new Map(orders.map((order) => [order.reference, order]));

@@ -25,14 +25,14 @@ export class CrashInjector {
   }
 
   /**
-   * Wraps an API so that each call has crash points. `verify` is exempt because it is local, and `list` because it is a long
+   * Wraps an API so that each call has crash points. `verify` and `priceProblem` are exempt because they are local, and `list` because it is a long
    * stream.
    */
   of<T extends object>(api: T): T {
     return new Proxy(api, {
       get: (target, name) => {
         const member: unknown = Reflect.get(target, name);
-        if (typeof member !== 'function' || name === 'verify' || name === 'list')
+        if (typeof member !== 'function' || name === 'verify' || name === 'priceProblem' || name === 'list')
           return typeof member === 'function' ? member.bind(target) : member;
         return async (...given: unknown[]) => {
           this.#pass(`before ${String(name)}`);

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nodeEnv } from '../../../../client/grpc/node-env.js';
 import { httpSend } from '../../../http/http-client.js';
 import { SECRET } from '../../testing/bank-in-memory.js';
+import { termsOf } from '../../testing/terms.js';
 import { SandboxProvider } from '../sandbox-provider.js';
 import { readLedgerFile } from './ledger-file.js';
 import { type RunningBank, runBank } from './run-bank.js';
@@ -38,7 +39,7 @@ const order = { cluster: 'main', reference: 'jinghu/G1/2026-12-01/o1', buyer: 'a
 describe('a sandbox bank that runs', () => {
   it('accepts payments over HTTP, and stores them in its directory', async () => {
     const provider = await start();
-    const { id, url } = await provider.create(order, 55_300, 'CNY', 'k1');
+    const { id, url } = await provider.create(termsOf(order), 'k1');
     const paid = await httpSend({
       method: 'POST',
       url,
@@ -52,11 +53,11 @@ describe('a sandbox bank that runs', () => {
   });
 
   it('discards a torn last line after a crash, and continues', async () => {
-    const { id } = await (await start()).create(order, 55_300, 'CNY', 'k1');
+    const { id } = await (await start()).create(termsOf(order), 'k1');
     await appendFile(join(directory, 'ledger'), '0badc0de {"n":2,"atMs"');
     const again = await start();
-    expect((await again.create(order, 55_300, 'CNY', 'k1')).id).toBe(id);
-    expect((await again.create(order, 55_300, 'CNY', 'k2')).id).not.toBe(id);
+    expect((await again.create(termsOf(order), 'k1')).id).toBe(id);
+    expect((await again.create(termsOf(order), 'k2')).id).not.toBe(id);
     expect((await readLedgerFile(directory)).accounts.size).toBe(2);
   });
 
@@ -67,7 +68,7 @@ describe('a sandbox bank that runs', () => {
   });
 
   it('rejects a corrupt ledger, and names the line', async () => {
-    await (await start()).create(order, 55_300, 'CNY', 'k1');
+    await (await start()).create(termsOf(order), 'k1');
     await bank?.stop();
     bank = undefined;
     const path = join(directory, 'ledger');

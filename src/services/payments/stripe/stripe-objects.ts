@@ -1,0 +1,100 @@
+/** Converts between Stripe's Checkout Sessions, refunds and metadata and the types of the provider interface. */
+import type Stripe from 'stripe';
+import type { PaidOrder, ProviderPayment, ProviderRefund } from '../provider.js';
+import { fromStripe } from './stripe-amounts.js';
+
+type Metadata = Readonly<Record<string, string>> | null | undefined;
+
+export const PREFIX = 'stripe:';
+
+/** Stripe limits a metadata value to 500 characters, and a reference can be longer. This pattern cuts between code points. */
+const VALUE = /.{1,250}/gsu;
+const referenceKey = (part: number): string =>
+  part === 0 ? 'railkv_reference' : `railkv_reference_${part + 1}`;
+
+export function metadataOf({ cluster, reference, buyer }: PaidOrder): Record<string, string> {
+  const parts = (reference.match(VALUE) ?? []).map((part, at) => [referenceKey(at), part]);
+  return { railkv_cluster: cluster, railkv_buyer: buyer, ...Object.fromEntries(parts) };
+}
+
+/** Returns undefined for the metadata of a session that another program has created on the same Stripe account. */
+export function orderIn(metadata: Metadata): PaidOrder | undefined {
+  const { railkv_cluster: cluster, railkv_buyer: buyer } = metadata ?? {};
+  if (!metadata || cluster === undefined || buyer === undefined) return undefined;
+  let reference = '';
+  for (let part = 0; referenceKey(part) in metadata; part += 1) reference += metadata[referenceKey(part)];
+  return { cluster, reference, buyer };
+}
+
+/** Returns the id of the payment that an event's session or refund belongs to, if its metadata shows that railkv created it. */
+export function paymentNamedBy(event: Stripe.Event): string | undefined {
+  const { object, id, metadata } = (event.data?.object ?? {}) as {
+    object?: string;
+    id?: string;
+    metadata?: Metadata;
+  };
+  if (object === 'checkout.session') return orderIn(metadata) && `${PREFIX}${id}`;
+  return object === 'refund' ? metadata?.['railkv_payment'] : undefined;
+}
+
+/**
+ * @param session With `payment_intent.latest_charge` expanded, unless it is open.
+ * @param refunds Oldest first.
+ */
+export function paymentOf(
+  session: Stripe.Checkout.Session,
+  order: PaidOrder,
+  refunds: readonly Stripe.Refund[],
+): ProviderPayment {
+  const currency = (session.currency ?? '').toUpperCase();
+  const amount = fromStripe(session.amount_total ?? 0, currency);
+  const intent = session.payment_intent as Stripe.PaymentIntent | null;
+  const charge = intent?.latest_charge as Stripe.Charge | null | undefined;
+  const state = stateOf(session, intent);
+  return {
+    id: `${PREFIX}${session.id}`,
+    order,
+    amount,
+    currency,
+    state,
+    ...(state === 'paid' && {
+      paid: { amount, currency, atMs: 1_000 * (charge?.created ?? session.created) },
+    }),
+    url: session.url ?? '',
+    refunds: refunds.map(refundOf),
+    ...(charge?.disputed === true && { isDisputed: true }),
+  };
+}
+
+/** A session with a delayed payment method is complete but unpaid both while the bank decides and after the payment has failed. */
+function stateOf(
+  session: Stripe.Checkout.Session,
+  intent: Stripe.PaymentIntent | null,
+): ProviderPayment['state'] {
+  if (session.payment_status === 'paid') return 'paid';
+  if (session.status === 'open') return 'open';
+  const hasFailed = intent?.status === 'requires_payment_method' || intent?.status === 'canceled';
+  return session.status === 'expired' || hasFailed ? 'closed' : 'pending';
+}
+
+export function refundOf({
+  id,
+  amount,
+  currency,
+  status,
+  metadata,
+  failure_reason,
+}: Stripe.Refund): ProviderRefund {
+  const refund = {
+    id,
+    key: metadata?.['railkv_key'] ?? '',
+    amount: fromStripe(amount, currency.toUpperCase()),
+  };
+  if (status === 'failed' || status === 'canceled')
+    return {
+      ...refund,
+      state: 'failed',
+      failure: `Stripe reports the refund as ${status} (${failure_reason ?? 'no reason given'})`,
+    };
+  return { ...refund, state: status === 'succeeded' ? 'made' : 'pending' };
+}

@@ -1,0 +1,330 @@
+/** Implements `PaymentProvider` with Stripe Checkout, through Stripe's own SDK. A payment is a Checkout Session. */
+import { createHash } from 'node:crypto';
+import type Stripe from 'stripe';
+import { describe } from '../../../env/describe.js';
+import type { Clock } from '../../../env/env.js';
+import { RailkvError } from '../../../proto/errors.js';
+import {
+  type PaymentProvider,
+  type PaymentTerms,
+  type ProviderPayment,
+  type ProviderRefund,
+  type ProviderWebhook,
+  returnUrlOf,
+} from '../provider.js';
+import { CALL_TIMEOUT_MS, fetchEach, RateLimiter, withRetries } from '../provider-calls.js';
+import { chargeProblem, precisionProblem, toStripe } from './stripe-amounts.js';
+import { metadataOf, orderIn, PREFIX, paymentNamedBy, paymentOf, refundOf } from './stripe-objects.js';
+
+export interface StripeOptions {
+  /** The base URL of the API. It has no default, so that no test can reach Stripe by accident. */
+  readonly address: string;
+  readonly secretKey: string;
+  /** The signing secret of the webhook endpoint. */
+  readonly webhookSecret: string;
+  /** The page to which the buyer returns, with `{reference}` in place of the order's reference. */
+  readonly returnUrl: string;
+  /** The payment methods to offer, such as `card`. */
+  readonly methods: readonly string[];
+  readonly callsPerSecond: number;
+}
+
+/** The events that report a change of a payment. */
+const EVENT_TYPES = [
+  'checkout.session.completed',
+  'checkout.session.expired',
+  'checkout.session.async_payment_succeeded',
+  'checkout.session.async_payment_failed',
+  'refund.created',
+  'refund.updated',
+  'refund.failed',
+  'charge.dispute.created',
+];
+const PAGE_SIZE = 100;
+const WEBHOOK_TOLERANCE_S = 300;
+/** How many idempotency keys one request may use, when Stripe replays a stored error for each. */
+const KEYS_MAX = 10;
+
+/** An error response of Stripe. It replaces the SDK's error, which carries the request's details and must not reach a log. */
+class StripeRejection extends Error {
+  constructor(
+    message: string,
+    readonly status: number,
+    readonly code: string | undefined,
+    /** True if Stripe did not run the request, but repeated its stored response to the idempotency key. */
+    readonly isReplay: boolean,
+  ) {
+    super(message);
+  }
+}
+
+export class StripeProvider implements PaymentProvider {
+  readonly name = 'stripe';
+  readonly webhookReply = 'ok\n';
+  readonly callsPerSecond: number;
+  readonly #stripe: Stripe;
+  readonly #limiter: RateLimiter;
+
+  /** @param Sdk The default export of the package `stripe`, which is an optional dependency. */
+  constructor(
+    private readonly Sdk: typeof Stripe,
+    private readonly options: StripeOptions,
+    private readonly clock: Clock,
+  ) {
+    const { protocol, hostname, port } = new URL(options.address);
+    const isSecure = protocol === 'https:';
+    this.#stripe = new Sdk(options.secretKey, {
+      protocol: isSecure ? 'https' : 'http',
+      host: hostname.replace(/^\[|\]$/g, ''),
+      port: port || (isSecure ? 443 : 80),
+      timeout: CALL_TIMEOUT_MS,
+      maxNetworkRetries: 0, // The SDK's own retries would bypass the rate limiter.
+      telemetry: false,
+    });
+    this.callsPerSecond = options.callsPerSecond;
+    this.#limiter = new RateLimiter('Stripe', options.callsPerSecond, clock);
+  }
+
+  priceProblem(currency: string, amount?: number): string | undefined {
+    return amount === undefined ? undefined : chargeProblem(currency, amount);
+  }
+
+  async probe(): Promise<void> {
+    await this.#call(() => this.#stripe.checkout.sessions.list({ limit: 1 }));
+  }
+
+  /**
+   * The session gets no `expires_at`, because Stripe requires at least 30 minutes, which is more than most orders have. `close` ends
+   * it at the deadline instead.
+   */
+  async create(
+    { order, amount, currency, title, payByMs }: PaymentTerms,
+    key: string,
+  ): Promise<ProviderPayment> {
+    const returnUrl = returnUrlOf(this.options.returnUrl, order);
+    const price = {
+      currency: currency.toLowerCase(),
+      unit_amount: toStripe(amount, currency),
+      product_data: { name: title },
+    };
+    const request: Stripe.Checkout.SessionCreateParams = {
+      mode: 'payment',
+      line_items: [{ quantity: 1, price_data: price }],
+      allowed_payment_method_types: [
+        ...this.options.methods,
+      ] as Stripe.Checkout.SessionCreateParams.AllowedPaymentMethodType[],
+      adaptive_pricing: { enabled: false },
+      success_url: returnUrl,
+      cancel_url: returnUrl,
+      metadata: metadataOf(order),
+    };
+    // The key covers the request, because Stripe rejects a key that returns with other parameters, such as a changed return URL.
+    // Any stored error may be skipped, because a session that it left behind has a link that no buyer knows.
+    const session = await this.#post(
+      JSON.stringify([key, payByMs, request]),
+      (idempotencyKey) => this.#stripe.checkout.sessions.create(request, { idempotencyKey }),
+      () => true,
+    );
+    // A replayed response shows the session as it was when it was created.
+    if (isReplay(session.lastResponse.headers)) return await this.#existing(`${PREFIX}${session.id}`);
+    return paymentOf(session, order, []);
+  }
+
+  async get(payment: string): Promise<ProviderPayment | undefined> {
+    const session = await this.#session(payment);
+    const order = orderIn(session?.metadata);
+    if (session === undefined || order === undefined) return undefined;
+    return paymentOf(session, order, session.payment_status === 'paid' ? await this.#refundsOf(session) : []);
+  }
+
+  async close(payment: string): Promise<ProviderPayment> {
+    // Stripe rejects the call unless the session is open. The session's state then shows why.
+    const rejection = await this.#call(() => this.#stripe.checkout.sessions.expire(sessionId(payment))).then(
+      () => undefined,
+      (error: unknown) => {
+        if (isRefusal(error)) return error;
+        throw error;
+      },
+    );
+    const closed = await this.#existing(payment);
+    if (closed.state === 'open')
+      throw rejection ?? new Error(`Stripe has not expired the payment ${payment}`);
+    return closed;
+  }
+
+  async refund(payment: string, amount: number, key: string): Promise<ProviderRefund> {
+    const failed = (failure: string): ProviderRefund => ({ id: '', key, amount, state: 'failed', failure });
+    const session = await this.#session(payment);
+    if (session?.payment_status !== 'paid') return failed(`Stripe has received no money for ${payment}`);
+    const currency = (session.currency ?? '').toUpperCase();
+    const problem = precisionProblem(currency, amount);
+    if (problem !== undefined) return failed(problem);
+    const request = {
+      payment_intent: intentOf(session),
+      amount: toStripe(amount, currency),
+      metadata: { railkv_key: key, railkv_payment: payment },
+    };
+    try {
+      // Only a stored refusal may be skipped. After a stored server error the refund may exist, and a new key could pay it twice.
+      const made = await this.#post(
+        key,
+        (idempotencyKey) => this.#stripe.refunds.create(request, { idempotencyKey }),
+        isRefusal,
+      );
+      const isStale = isReplay(made.lastResponse.headers);
+      return refundOf(isStale ? await this.#call(() => this.#stripe.refunds.retrieve(made.id)) : made);
+    } catch (error) {
+      if (isRefusal(error)) return failed(error.message);
+      throw error;
+    }
+  }
+
+  /** Reads Stripe's events, which reach back 30 days, because sessions and refunds can be listed only by their time of creation. */
+  async *list(
+    sinceMs: number,
+    isWanted: (payment: string) => boolean = () => true,
+  ): AsyncGenerator<ProviderPayment> {
+    const seen = new Set<string>();
+    const query = {
+      types: EVENT_TYPES,
+      created: { gte: Math.max(0, Math.floor(sinceMs / 1_000)) },
+      limit: PAGE_SIZE,
+    };
+    for (let after = {}; ; ) {
+      const { data, has_more } = await withRetries(this.clock, () =>
+        this.#call(() => this.#stripe.events.list({ ...query, ...after })),
+      );
+      const payments: string[] = [];
+      for await (const payment of fetchEach(this.clock, data, (event) => this.#paymentOfEvent(event))) {
+        if (!seen.has(payment) && isWanted(payment)) payments.push(payment);
+        seen.add(payment);
+      }
+      yield* fetchEach(this.clock, payments, (payment) => this.get(payment));
+      if (!has_more) return;
+      after = { starting_after: data.at(-1)?.id };
+    }
+  }
+
+  verify({ headers, body }: ProviderWebhook): string | undefined {
+    const { webhookSecret } = this.options;
+    const signature = headers['stripe-signature'] ?? '';
+    try {
+      const nowMs = this.clock.wallMs();
+      return paymentNamedBy(
+        this.#stripe.webhooks.constructEvent(
+          body,
+          signature,
+          webhookSecret,
+          WEBHOOK_TOLERANCE_S,
+          undefined,
+          nowMs,
+        ),
+      );
+    } catch (error) {
+      if (!(error instanceof this.Sdk.errors.StripeSignatureVerificationError))
+        throw new RailkvError('INVALID_REQUEST', 'this webhook is not a Stripe event');
+      throw new RailkvError(
+        'UNAUTHENTICATED',
+        "the webhook signature is invalid or more than five minutes old: check the endpoint's signing secret and the clock",
+      );
+    }
+  }
+
+  /** A dispute, or a refund that was made in Stripe's dashboard, names only its PaymentIntent, so its session has to be looked up. */
+  async #paymentOfEvent(event: Stripe.Event): Promise<string | undefined> {
+    const named = paymentNamedBy(event);
+    const { object, payment_intent } = event.data.object as {
+      object: string;
+      payment_intent?: string | null;
+    };
+    if (named !== undefined || object === 'checkout.session' || !payment_intent) return named;
+    const [session] = (await this.#call(() => this.#stripe.checkout.sessions.list({ payment_intent }))).data;
+    return session && orderIn(session.metadata) && `${PREFIX}${session.id}`;
+  }
+
+  async #existing(payment: string): Promise<ProviderPayment> {
+    const found = await this.get(payment);
+    if (found === undefined) throw new Error(`Stripe has no payment ${payment}`);
+    return found;
+  }
+
+  async #session(payment: string): Promise<Stripe.Checkout.Session | undefined> {
+    const expand = ['payment_intent.latest_charge'];
+    try {
+      return await this.#call(() => this.#stripe.checkout.sessions.retrieve(sessionId(payment), { expand }));
+    } catch (error) {
+      if (error instanceof StripeRejection && error.code === 'resource_missing') return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns the session's refunds oldest first. Stripe lists them newest first. */
+  async #refundsOf(session: Stripe.Checkout.Session): Promise<Stripe.Refund[]> {
+    const refunds: Stripe.Refund[] = [];
+    const query = { payment_intent: intentOf(session), limit: PAGE_SIZE };
+    for (let after = {}; ; after = { starting_after: refunds.at(-1)?.id }) {
+      const { data, has_more } = await this.#call(() => this.#stripe.refunds.list({ ...query, ...after }));
+      refunds.push(...data);
+      if (!has_more) return refunds.reverse();
+    }
+  }
+
+  /**
+   * Sends an idempotent request. Stripe replays an error for a day, even after its cause has gone, so a replayed error that `maySkip`
+   * accepts moves the request to the next key of a sequence that is the same in every process. The keys are hashes, because a
+   * header takes only 255 ASCII characters.
+   */
+  async #post<T>(
+    key: string,
+    send: (idempotencyKey: string) => Promise<T>,
+    maySkip: (error: StripeRejection) => boolean,
+  ): Promise<T> {
+    const hash = createHash('sha256').update(key).digest('hex');
+    for (let attempt = 1; ; attempt += 1)
+      try {
+        return await this.#call(() => send(`railkv-${hash}-${attempt}`));
+      } catch (error) {
+        const cause = error instanceof RailkvError ? error.cause : error;
+        if (attempt === KEYS_MAX || !(cause instanceof StripeRejection && cause.isReplay && maySkip(cause)))
+          throw error;
+      }
+  }
+
+  /** @throws RailkvError SERVER_BUSY if the call may succeed later, and otherwise StripeRejection. */
+  async #call<T>(send: () => Promise<T>): Promise<T> {
+    await this.#limiter.turn();
+    try {
+      return await send();
+    } catch (error) {
+      if (error instanceof this.Sdk.errors.StripeRateLimitError) throw this.#limiter.backOff();
+      const { statusCode: status, code, headers } = error as Stripe.errors.StripeError;
+      // Stripe's messages about a key quote a part of it.
+      const message = describe(error)
+        .replaceAll(this.options.secretKey, '[key]')
+        .replace(/\b[rs]k_[\w*]+/g, '[key]');
+      if (status === undefined) throw new RailkvError('SERVER_BUSY', `Stripe did not respond: ${message}`);
+      const rejection = new StripeRejection(
+        `Stripe responded with ${status}: ${message}`,
+        status,
+        code,
+        isReplay(headers),
+      );
+      // Status 409 means that another request with the same idempotency key is in progress.
+      if (status >= 500 || status === 409)
+        throw new RailkvError('SERVER_BUSY', rejection.message, { cause: rejection });
+      throw rejection;
+    }
+  }
+}
+
+const sessionId = (payment: string): string => payment.slice(PREFIX.length);
+
+const intentOf = ({ payment_intent }: Stripe.Checkout.Session): string =>
+  (payment_intent as Stripe.PaymentIntent).id;
+
+const isReplay = (headers: Readonly<Record<string, string>> | undefined): boolean =>
+  headers?.['idempotent-replayed'] === 'true';
+
+/** Whether Stripe has examined the request and refused it, as opposed to rejecting the credentials or failing. */
+const isRefusal = (error: unknown): error is StripeRejection =>
+  error instanceof StripeRejection && (error.status === 400 || error.status === 402);
