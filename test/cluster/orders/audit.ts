@@ -4,6 +4,7 @@
  */
 import { connect, formatOrderReference } from '../../../src/client/index.js';
 import { readLedgerFile } from '../../../src/services/payments/sandbox/main/ledger-file.js';
+import { accountsIn } from '../../../src/services/payments/testing/fakes/fake-provider.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
 import { groupsOf, readAtOneIndex } from '../sale/replicas.js';
 import { auditSeats } from '../sale/seat-audit.js';
@@ -15,6 +16,8 @@ export interface AuditOrders {
   readonly lines: readonly string[];
   /** Directory of the bank. */
   readonly bank: string;
+  /** True if that directory belongs to the fake of a real provider, and not to the sandbox bank. */
+  readonly isFake: boolean;
   readonly received: string;
   /** What passengers saw. */
   readonly seen: string;
@@ -22,7 +25,7 @@ export interface AuditOrders {
 
 const yuan = (fen: number): string => `CNY ${(fen / 100).toFixed(2)}`;
 
-async function audit({ seeds, lines, bank, received, seen }: AuditOrders): Promise<string[]> {
+async function audit({ seeds, lines, bank, isFake, received, seen }: AuditOrders): Promise<string[]> {
   const railkv = await connect({ seeds, caller: 'auditor' });
   const wrong: string[] = [];
   const orders = new Map<string, FoundOrder>();
@@ -50,7 +53,7 @@ async function audit({ seeds, lines, bank, received, seen }: AuditOrders): Promi
 
   const sums: MoneySums = { orders: 0, tickets: 0, kept: 0, atBank: 0, fees: 0, wentBack: 0 };
   const counts: MessageCounts = { messages: 0, again: 0 };
-  const { accounts } = await readLedgerFile(bank);
+  const accounts = isFake ? accountsIn(bank).rows : (await readLedgerFile(bank)).accounts;
   wrong.push(...auditMoney(orders, [...accounts.values()], sums));
   wrong.push(...auditMessages(orders, readReceived(received), counts));
   const ends = new Map<string, number>();

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Option } from 'commander';
+import { PROVIDER_NAMES } from '../../../src/server/config/payments-section.js';
 import { count, developmentCommand, positive, whole } from '../../command-line.js';
 import { cacheOption, describeCaches } from '../cache-option.js';
 import { measure } from './measure.js';
@@ -17,6 +18,7 @@ const SCENES = ['walk', 'sale', 'measure'] as const;
 
 interface Flags {
   readonly scene?: (typeof SCENES)[number];
+  readonly provider: (typeof PROVIDER_NAMES)[number];
   readonly orders: number;
   readonly atOnce?: number;
   readonly trouble: number;
@@ -34,6 +36,14 @@ const flags = developmentCommand('demo orders')
       'Each is killed in turn with kill -9. Exit code 1 when a cent, a seat or a message is wrong in the end.',
   )
   .addOption(new Option('--scene <name>', 'only this one; measure runs by itself alone').choices(SCENES))
+  .addOption(
+    new Option(
+      '--provider <name>',
+      'the payment provider; Stripe and Alipay are fakes on this machine, called through their SDKs',
+    )
+      .choices(PROVIDER_NAMES)
+      .default('sandbox'),
+  )
   .option('--orders <n>', 'passengers of the sale', count, 300)
   .option('--at-once <n>', 'of them on their way (default: 32, and of many a hundredth)', count)
   .option('--trouble <percent>', 'how many calls, cards and webhooks go wrong at the bank', whole, 30)
@@ -80,6 +90,7 @@ async function on(
       directory,
       queue: values.nats === true,
       days,
+      provider: values.provider,
       cache: values.cache,
       ...options,
     });

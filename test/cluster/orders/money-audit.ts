@@ -2,7 +2,7 @@
  *  accounts and messages in, differences out. */
 import type { pb } from '../../../src/proto/index.js';
 import { messageId } from '../../../src/services/notifications/message.js';
-import type { Account } from '../../../src/services/payments/sandbox/book.js';
+import type { ProviderPayment } from '../../../src/services/payments/provider.js';
 import { BACK, CLOSING, OPEN, OWED } from '../../../src/store/tickets/orders/money.js';
 import { changeKind } from '../../../src/store/tickets/orders/order-history.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
@@ -19,6 +19,7 @@ export interface MoneySums {
   wentBack: number;
 }
 
+type Account = Omit<ProviderPayment, 'url'>;
 type Debt = NonNullable<pb.MoneyRow.$Properties['debts']>[number];
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);

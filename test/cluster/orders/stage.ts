@@ -11,6 +11,7 @@ import { freePorts, mainOf, NodeProcesses } from '../node-processes.js';
 import { projectRoot } from '../project-root.js';
 import type { AuditOrders } from './audit.js';
 import { Beside } from './beside.js';
+import { type FakeSetup, preparePayments } from './provider-setup.js';
 import { QueueServer } from './queue-server.js';
 import type { ReceiverOrders } from './receivers.js';
 import type { SoldJourney } from './wishes.js';
@@ -22,6 +23,8 @@ export interface StageOptions {
   /** How much goes wrong at the bank and at receivers, percent. */
   readonly trouble: number;
   readonly rules?: string;
+  /** The payment provider, by default the sandbox bank. A fake takes the place of a real provider. */
+  readonly provider?: 'sandbox' | FakeSetup['provider'];
   /** Messages go through a NATS server. */
   readonly queue: boolean;
   /** The build of the nodes, the services, the bank and the passengers' SDK. Absent: the project's own. */
@@ -72,7 +75,7 @@ export class Stage {
 
   /** Configures the other processes for nodes that are running, and starts none of them. */
   static async around(nodes: NodeProcesses, options: StageOptions): Promise<Stage> {
-    const { directory, trouble } = options;
+    const { directory, trouble, provider = 'sandbox' } = options;
     const main = mainOf(options.dist);
     const railkv = await connect({ seeds: nodes.seeds, caller: 'railway' });
     const [bankPort = 0, mailPort = 0, webhookPort = 0, ...ports] = await freePorts(
@@ -86,12 +89,22 @@ export class Stage {
     mkdirSync(join(directory, 'bank'));
     writeFileSync(secretFile, secret, { mode: 0o600 });
     const bankAddress = `http://127.0.0.1:${bankPort}`;
+    const https = options.services.map((_, at) => `127.0.0.1:${ports[2 * at + 1]}`);
+    const webhooks = https
+      .filter((_, at) => options.services[at]?.includes('payments'))
+      .map((http) => `http://${http}/webhooks/${provider}`);
+    const fake: FakeSetup | undefined =
+      provider === 'sandbox'
+        ? undefined
+        : { provider, directory: join(directory, 'bank'), port: bankPort, webhooks, trouble };
     const bank = new Beside(
       'bank',
-      [
-        ...[main, 'payments', 'sandbox', '--directory', join(directory, 'bank')],
-        ...['--listen', `127.0.0.1:${bankPort}`, '--trouble', String(trouble)],
-      ],
+      fake
+        ? [join(projectRoot, 'dist/test/cluster/orders/provider-process.js'), JSON.stringify(fake)]
+        : [
+            ...[main, 'payments', 'sandbox', '--directory', join(directory, 'bank')],
+            ...['--listen', `127.0.0.1:${bankPort}`, '--trouble', String(trouble)],
+          ],
       log('bank'),
       answers(`${bankAddress}/pay/none`),
     );
@@ -111,7 +124,6 @@ export class Stage {
 
     const queue = options.queue ? await QueueServer.make(directory, log('queue')) : undefined;
     const { clusterId } = await railkv.cluster.describe();
-    const https = options.services.map((_, at) => `127.0.0.1:${ports[2 * at + 1]}`);
     const config = join(directory, 'services.yaml');
     writeFileSync(
       config,
@@ -121,10 +133,9 @@ export class Stage {
         `  clusterId: ${clusterId}`,
         `  fares: ${join(projectRoot, 'examples/sample-fares')}`,
         ...(options.rules === undefined ? [] : [`  rules: ${options.rules}`]),
-        '  bank:',
-        `    address: ${bankAddress}`,
-        `    secret: ${secretFile}`,
-        `    webhooks: [${https.map((http) => `'http://${http}/webhooks/sandbox'`).join(', ')}]`,
+        fake
+          ? `  payments: ${JSON.stringify(preparePayments(fake))}`
+          : `  bank: ${JSON.stringify({ address: bankAddress, secret: secretFile, webhooks })}`,
         `  mail: { server: 'smtp://127.0.0.1:${mailPort}', from: 'Tickets <tickets@railway.example>' }`,
         '  webhookNetworks: [127.0.0.0/8]',
         '  retryPauseMax: 2s', // or whoever is told while the receivers are dead waits for five minutes
@@ -192,6 +203,7 @@ export class Stage {
       seeds: this.nodes.seeds,
       lines: (await this.railkv.tickets.lines()).map(({ line }) => line),
       bank: join(this.options.directory, 'bank'),
+      isFake: (this.options.provider ?? 'sandbox') !== 'sandbox',
       received: this.receiving.ledger,
       seen: join(this.options.directory, 'passengers.jsonl'),
     };

@@ -32,7 +32,11 @@ async function go(
   await type('query', ...TRIP, '--train', 'G101');
   const held = await type('hold', '--train', 'G101', ...TRIP, '--class', 'second', '--passenger', who);
   const reference = /^order (\S+)$/m.exec(held)?.[1] ?? '';
-  await type('pay', reference);
+  const link = /^to pay .* at (http:\/\/127\.0\.0\.1:\S+)$/m.exec(await type('pay', reference))?.[1];
+  if (link !== undefined) {
+    say("the passenger opens the link, and pays on the provider's page");
+    await fetch(link, { method: 'POST', body: 'card=good', redirect: 'manual' });
+  }
   if (!(await told(stage, reference, 1, say))) return false;
   await type('refund', reference, '--yes');
   if (!(await told(stage, reference, 3, say))) return false;

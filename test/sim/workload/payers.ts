@@ -3,9 +3,10 @@
  * The bank is busy or slow, loses responses and webhooks, and crashes, as do the services. PaidIsKept: in the end the bank agrees
  * with the orders to the cent, no refund is pending, and every ticket is paid for.
  */
-import type { Clock } from '../../../src/env/env.js';
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Order } from '../../../src/client/types/ticket-types.js';
+import type { Clock } from '../../../src/env/env.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
 import type { HttpSend } from '../../../src/services/http-exchange.js';
