@@ -4,7 +4,7 @@ import { planHash, type RunDetail } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
-import { OrderServices } from '../sim/order-services.js';
+import { ALICE, OrderServices } from '../sim/order-services.js';
 import { notAfter } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
@@ -124,6 +124,33 @@ describe('an amendment', () => {
       publishedHash: planHash(plan),
     });
     expect(await reasonOf(tickets.amend({ ...STORM, baseVersion: 1, stops }))).toBe('PLAN_CHANGED');
+  });
+});
+
+describe('the order service', () => {
+  it('does not count a withdrawn hold against its buyer', async () => {
+    await start();
+    shop.rules = { ...shop.rules, droppedADay: 1 };
+    await cluster.finish(shop.place('withdrawn'));
+    const stops = (await read()).stops.slice(0, -1);
+    await cluster.finish(shop.railkv.tickets.amend({ ...STORM, baseVersion: 1, stops }));
+    await adjusted();
+    expect(await reasonOf(shop.place('shorter', { toStop: 2 }))).toBe('done');
+  });
+
+  it('prices an offer of an amended run by the amended plan', async () => {
+    await start();
+    const classes = async (planVersion: number) => {
+      const journeys = [{ run: RUN, toStop: 3, planVersion }];
+      return (await cluster.finish(shop.orders.fares(ALICE, { journeys }, shop.byMs))).journeys?.[0]?.classes;
+    };
+    expect(await classes(0)).toMatchObject([{ class: 'second' }]);
+    const addCoaches = [{ number: 1, class: 'unpriced', rows: 1, letters: 'A' }];
+    await cluster.finish(
+      shop.railkv.tickets.amend({ ...STORM, baseVersion: 1, removeCoaches: [1], addCoaches }),
+    );
+    await wait(1_000);
+    expect(await classes(2)).toEqual([]);
   });
 });
 

@@ -49,10 +49,11 @@ export class Orders implements OrdersApi {
   async fares(trips: readonly Trip[], options: CallOptions = {}): Promise<readonly TripFares[]> {
     const found: TripFares[] = [];
     for (let at = 0; at < trips.length; at += TRIPS_MAX) {
-      const journeys = trips.slice(at, at + TRIPS_MAX).map(({ run, from, to }) => ({
+      const journeys = trips.slice(at, at + TRIPS_MAX).map(({ run, from, to, planVersion }) => ({
         run: { line: run.line, train: run.train, date: run.date },
         fromStop: from.stop,
         toStop: to.stop,
+        ...(planVersion && { planVersion }),
       }));
       const { currency, journeys: priced } = await this.services.ask(ORDERS.fares, { journeys }, options);
       for (const { classes } of priced)

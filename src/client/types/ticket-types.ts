@@ -123,6 +123,8 @@ export interface Trip {
   readonly from: { readonly station: string; readonly stop: number };
   /** The stop at which the passenger alights. */
   readonly to: { readonly station: string; readonly stop: number };
+  /** The version of the run's plan, if it is known. `orders.fares` uses it to notice an amendment. */
+  readonly planVersion?: number;
 }
 
 /**
