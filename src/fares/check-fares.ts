@@ -7,7 +7,6 @@ import { RailkvError } from '../proto/errors.js';
 import { classKey } from './class-names.js';
 import type { PairFare, Position } from './fare-table.js';
 import type { Fares, Journey } from './fares.js';
-import { coveredLines } from './resolve-fares.js';
 
 export type Runs = Pick<RailkvClient['tickets'], 'run' | 'runs'>;
 
@@ -51,7 +50,7 @@ const UNPRICED_MAX = 10_000;
 
 /** @throws RailkvError if the cluster does not respond */
 export async function checkFares(fares: Fares, runs: Runs, options: CheckOptions): Promise<FareReport> {
-  const covered = coveredLines(fares.table, fares.names);
+  const covered = fares.lines;
   const ids = fares.names.lines.map(({ line }) => line);
   const linesWithFares = ids.filter((id) => covered.has(id));
   const classes = new Map<string, Set<string>>();

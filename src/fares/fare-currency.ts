@@ -27,8 +27,10 @@ const USUAL: readonly string[] = ['GBP', 'KRW'];
  * @throws FileError if the tables name no currency, an unknown one or several
  */
 export function currencyOf(sheets: readonly [FareSheet, ...FareSheet[]]): Currency {
+  for (const sheet of sheets) refuseOtherUnit(sheet);
   const stated = sheets.flatMap(mentionsIn);
-  const mentions = stated.length > 0 ? stated : sheets.flatMap(titleMentionsIn);
+  const isDecided = stated.some(({ sign }) => currenciesCalled(sign).length === 1);
+  const mentions = isDecided ? stated : [...stated, ...sheets.flatMap(titleMentionsIn)];
   let candidates: readonly string[] | undefined;
   let narrowest = mentions[0];
   for (const mention of mentions) {
@@ -64,6 +66,19 @@ export function currencyOf(sheets: readonly [FareSheet, ...FareSheet[]]): Curren
     narrowest.row,
     `${narrowest.sign} may be ${candidates?.slice(0, 6).join(' or ')}: ${advice}`,
   );
+}
+
+/** Rejects a table whose title gives the amounts in a fraction or a multiple of the currency. */
+function refuseOtherUnit(sheet: FareSheet): void {
+  for (const row of sheet.titles) {
+    const [unit] =
+      /\bin (cents|pence|thousands)\b|单位: ?[分角千万]/i.exec(row.cells.join(' ').normalize('NFKC')) ?? [];
+    if (unit !== undefined)
+      throw sheet.error(
+        row,
+        `the title says '${unit}': write the fares in whole units of the currency, like 12.50`,
+      );
+  }
 }
 
 function mentionsIn(sheet: FareSheet): readonly Mention[] {

@@ -2,7 +2,7 @@
  * One table of a fare file. It finds the header, the kind of table and the data rows, and rejects rows whose cells may have moved
  * to another column.
  */
-import { ambiguousSeparator, decimalNumber } from '../text/decimal.js';
+import { decimalNumber } from '../text/decimal.js';
 import { FileError } from '../text/file-error.js';
 import type { Sheet, SheetRow } from '../text/sheets.js';
 import { splitAmount } from './currency-signs.js';
@@ -89,6 +89,10 @@ export class FareSheet {
     );
     for (const { text } of ignored) this.notes.push(`${this.at(header)}: column '${text}' is ignored`);
     this.#checkRows(used);
+    // The workbook reader returns a formula that has failed as an empty cell.
+    const gap = this.separator === '' && this.rows.find(({ cells }) => fares.some((index) => !cells[index]));
+    if (gap)
+      this.notes.push(`${this.at(gap)}: cells that are empty or show an error, as in this row, give no fare`);
   }
 
   at({ line }: SheetRow): string {
@@ -156,7 +160,8 @@ export class FareSheet {
     if (fare >= 0) return [{ at: fare }];
     const classes = this.headings.flatMap((heading, at) => {
       const name = classOfHeading(heading);
-      const hasFares = this.rows.some(({ cells }) => isAmount(cells[at] ?? '') || isNotSold(cells[at] ?? ''));
+      const filled = this.rows.map(({ cells }) => cells[at] ?? '').filter((cell) => cell !== '');
+      const hasFares = filled.some(isAmount) || (filled.length > 0 && filled.every(isNotSold));
       return name !== undefined && hasFares ? [{ at, class: name }] : [];
     });
     if (classes.length === 0 || this.index('class') >= 0) throw this.#lacks(['fare']);
@@ -165,23 +170,15 @@ export class FareSheet {
 
   #checkRows(used: ReadonlySet<number>): void {
     const width = this.header.cells.length;
-    const shortest = this.rows.reduce(
-      (least, { cells }) => Math.min(least, cells.length),
-      Number.POSITIVE_INFINITY,
-    );
-    const isFull = this.headings.map((_, at) => this.rows.every(({ cells }) => isAmount(cells[at] ?? '')));
     for (const row of this.rows) {
-      const { cells } = row;
-      if (this.separator !== '' && cells.slice(width).some((cell) => cell !== ''))
+      if (this.separator !== '' && row.cells.slice(width).some((cell) => cell !== ''))
         throw this.error(
           row,
-          `the row has ${cells.length} fields, but the header has ${width}: quote any value that contains "${this.separator}"`,
+          `the row has ${row.cells.length} fields, but the header has ${width}: quote any value that contains "${this.separator}"`,
         );
       for (const at of used) this.#checkTwin(row, at);
-      if (this.separator !== ',') continue;
-      const isLonger = cells.length > shortest || (this.rows.length === 1 && cells.length > width);
-      for (const at of this.numberColumns) this.#checkSpill(row, at, isLonger, isFull[at + 1] === true);
     }
+    if (this.separator === ',') for (const at of this.numberColumns) this.#checkSpills(at, used.has(at + 1));
   }
 
   #checkTwin(row: SheetRow, at: number): void {
@@ -196,28 +193,41 @@ export class FareSheet {
 
   /**
    * Rejects a number whose comma was not quoted, as in 1,748.00 or 12,50, and whose second half therefore fills the next column.
-   * @param isLonger Whether the row has more fields than others.
-   * @param isNextNumeric Whether the next column has a number in every row.
+   * Two adjacent numbers are common too, so the number in the next column must also look out of place there.
    */
-  #checkSpill(row: SheetRow, at: number, isLonger: boolean, isNextNumeric: boolean): void {
-    const [cell = '', next = ''] = row.cells.slice(at);
-    const [left, right] = [splitAmount(cell).number, splitAmount(next).number];
-    const joined = `${left},${right}`;
-    if (!/^\d+(\.\d{3})*$/.test(left) || !/^\d{1,3}(\.\d+)?$/.test(right) || !isAmount(joined)) return;
+  #checkSpills(at: number, isNextRead: boolean): void {
+    const width = this.header.cells.length;
     const heading = this.headings[at + 1];
-    const isFraction = /^0\d/.test(right);
-    let isSuspect: boolean;
-    if (heading === undefined || heading.text === '' || isRemarks(heading)) isSuspect = true;
-    else if (this.numberColumns.includes(at + 1))
-      isSuspect = isFraction || (isLonger && row.cells.length > this.header.cells.length);
-    else if (heading.column === 'line') isSuspect = isLonger || right.includes('.');
-    else isSuspect = heading.column === undefined && (isLonger || isFraction || !isNextNumeric);
-    if (!isSuspect) return;
-    const plain = decimalNumber(joined, ambiguousSeparator(joined) && '.');
-    throw this.error(
-      row,
-      `'${cell},${next}' may be one number whose comma splits it into two columns: write ${plain} if it is, or ${left}.00 if it is not`,
-    );
+    const nextCells = this.rows.map(({ cells }) => cells[at + 1] ?? '');
+    const isText =
+      !heading?.text ||
+      isRemarks(heading) ||
+      nextCells.some((cell) => cell !== '' && !isNotSold(cell) && !isAmount(cell));
+    const hasGaps = nextCells.includes('');
+    const shortest =
+      this.rows.length === 1
+        ? width
+        : this.rows.reduce((least, { cells }) => Math.min(least, cells.length), Number.POSITIVE_INFINITY);
+    const isOutOfPlace = (right: string, fields: number): boolean => {
+      const [isLonger, hasLeadingZero, hasDecimals] = [
+        fields > shortest,
+        /^0\d/.test(right),
+        right.includes('.'),
+      ];
+      if (!isNextRead) return isText || isLonger || hasLeadingZero || (hasDecimals && hasGaps);
+      if (heading?.column === 'line') return isLonger || hasDecimals;
+      return this.numberColumns.includes(at + 1) && (hasLeadingZero || (isLonger && fields > width));
+    };
+    for (const row of this.rows) {
+      const [cell = '', next = ''] = row.cells.slice(at);
+      const [left, right] = [splitAmount(cell).number, splitAmount(next).number];
+      const joined = /^\d{1,3}(\.\d+)?$/.test(right) ? decimalNumber(`${left},${right}`, '.') : undefined;
+      if (joined !== undefined && /^\d+$/.test(left) && isOutOfPlace(right, row.cells.length))
+        throw this.error(
+          row,
+          `'${cell},${next}' may be one number whose comma splits it into two columns: write ${joined} if it is, or ${left}.00 if it is not`,
+        );
+    }
   }
 }
 

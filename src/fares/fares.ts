@@ -1,6 +1,7 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
 import { classKey } from './class-names.js';
 import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
+import { coveredLines } from './resolve-fares.js';
 import { stationNamesOf, type TimetableNames } from './timetable-names.js';
 
 /** A journey on a train that has the given classes. */
@@ -19,6 +20,8 @@ export type Quote =
     };
 
 export class Fares {
+  /** The ids of the lines that the fares cover. */
+  readonly lines: ReadonlySet<string>;
   /** The names that the table uses for each station code. */
   readonly #namesOf = new Map<string, string[]>();
   /** Keyed by line id, station names and class. The next map is keyed by line id and station name. */
@@ -30,6 +33,7 @@ export class Fares {
     readonly table: FareTable,
     readonly names: TimetableNames,
   ) {
+    this.lines = coveredLines(table, names);
     for (const name of stationNamesOf(table))
       for (const { code } of names.station(name).stations) append(this.#namesOf, code, name);
     const idsOf = (line: string): readonly string[] => (line === '' ? [''] : names.lineIds(line));
@@ -39,6 +43,11 @@ export class Fares {
     for (const position of table.positions)
       for (const id of idsOf(position.line)) append(this.#positions, key(id, position.station), position);
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
+  }
+
+  /** True if the table names the station. */
+  hasStation(stop: FareStop): boolean {
+    return this.#namesOf.has(stop.station);
   }
 
   quote(journey: Journey, className: string): Quote {

@@ -64,6 +64,10 @@ export class TimetableNames {
     return new TimetableNames(lines, answers);
   }
 
+  hasLine(id: string): boolean {
+    return this.lineIds(id).includes(id);
+  }
+
   station(name: string): NamedStations {
     return this.#stations.get(name) ?? UNKNOWN;
   }

@@ -62,6 +62,19 @@ describe('a text', () => {
     expect(failure(iconv.encode(rows('Tver', 'Ярославль'), 'windows-1251'), 'gb18030').line).toBe(2);
   });
 
+  it('in GBK is not read as Big5 because of its punctuation or its placeholders', () => {
+    const text = '订单{order}已经取消,票款将在三天内退回。如有问题,请联系车站。\n'.replaceAll(',', '\uff0c');
+    expect(decodeText(iconv.encode(text, 'gbk'))).toBe(text);
+  });
+
+  it.each(['gbk', 'gb2312', 'cp936', undefined])(
+    'with words that are valid UTF-8 by chance is read as %s',
+    (named) => {
+      const text = rows('太原', '泰山', '上海虹桥', '济南西');
+      expect(decodeText(iconv.encode(text, 'gbk'), named)).toBe(text);
+    },
+  );
+
   it('in an undetectable encoding is rejected', () => {
     expect(failure(iconv.encode(GERMAN, 'cp850')).message).toContain('not valid in any supported encoding');
   });

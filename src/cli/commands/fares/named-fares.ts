@@ -1,0 +1,39 @@
+/** Loads the fares that a command line or the cluster file names. */
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { loadFares } from '../../../fares/fare-folder.js';
+import type { FareTable } from '../../../fares/fare-table.js';
+import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
+import { escapeControls } from '../../../text/escape.js';
+import { FileError } from '../../../text/file-error.js';
+import { UsageError } from '../../../text/usage-error.js';
+
+export const PATH_HELP = 'a fare file or a folder of them (default: services.fares of the cluster file)';
+
+/** @throws UsageError if no fares are named, or if they are invalid */
+export async function namedFares(path: string | undefined, config: string | undefined): Promise<FareTable> {
+  const named = path ?? configuredFares(config);
+  if (named === undefined)
+    throw new UsageError(
+      'no fares are named',
+      'pass a fare file or a folder, or set services.fares in the cluster file',
+    );
+  try {
+    return await loadFares(named);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    throw new UsageError(error.message, 'correct the file; docs/fares.md describes the formats');
+  }
+}
+
+function configuredFares(option: string | undefined): string | undefined {
+  if (option === undefined && !existsSync(DEFAULT_CONFIG)) return undefined;
+  const { path, config } = readClusterFile(option);
+  const fares = config.services?.fares;
+  return fares && resolve(dirname(path), fares);
+}
+
+export function renderNotes({ notes }: FareTable): string {
+  return notes.map((note) => `note: ${escapeControls(note)}\n`).join('');
+}

@@ -1,0 +1,74 @@
+/** `railkv fares show`: prints fare files as railkv reads them. It needs no cluster. */
+import type { Command } from 'commander';
+import { formatAmount } from '../../../client/currency.js';
+import type { FareTable } from '../../../fares/fare-table.js';
+import { escapeControls } from '../../../text/escape.js';
+import { type Cli, examples } from '../../cli.js';
+import { outputOption } from '../../options.js';
+import type { Colours } from '../../output/colour.js';
+import { renderTable, right } from '../../output/table.js';
+import { namedFares, PATH_HELP, renderNotes } from './named-fares.js';
+
+/** Laying out a table is slow, and nobody reads a longer one. JSON output has no limit. */
+const ROWS_SHOWN = 1_000;
+
+export function addShow(fares: Command, cli: Cli): void {
+  const command = fares
+    .command('show')
+    .description('Show how fare files are read, without a cluster.')
+    .argument('[path]', PATH_HELP)
+    .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
+  outputOption(command)
+    .addHelpText('after', examples(['railkv fares show fares.xlsx', 'railkv fares show fares/ -o json']))
+    .action((path: string | undefined, { config }: { readonly config?: string }) =>
+      cli.run(command, 'reads', async ({ colours }) => {
+        const table = await namedFares(path, config);
+        return {
+          human: render(table, colours),
+          aside: renderNotes(table),
+          json: {
+            currency: table.currency,
+            pairs: table.pairs.map((pair) => ({ ...pair, amount: pair.amount ?? null })),
+            rates: table.rates.map((rate) => ({ ...rate, bands: rate.bands.map((band) => ({ ...band })) })),
+            positions: table.positions.map((position) => ({ ...position })),
+            notes: [...table.notes],
+          },
+        };
+      }),
+    );
+}
+
+function render({ currency, pairs, rates, positions }: FareTable, colours: Colours): string {
+  const money = (amount: number | undefined): string =>
+    amount === undefined ? 'not sold' : formatAmount(amount, currency);
+  const table = (
+    columns: Parameters<typeof renderTable>[0],
+    rows: readonly (readonly string[])[],
+  ): string[] => {
+    if (rows.length === 0) return [];
+    const more = rows.length > ROWS_SHOWN ? `and ${rows.length - ROWS_SHOWN} more: -o json lists all\n` : '';
+    return [
+      renderTable(
+        columns,
+        rows.slice(0, ROWS_SHOWN).map((row) => row.map(escapeControls)),
+        colours,
+      ) + more,
+    ];
+  };
+  return [
+    ...table(
+      ['LINE', 'FROM', 'TO', 'CLASS', right('FARE')],
+      pairs.map((pair) => [pair.line || 'any', pair.from, pair.to, pair.class, money(pair.amount)]),
+    ),
+    ...table(
+      ['CLASS', right('FROM KM'), right('PER 100 KM'), right('ROUNDED TO')],
+      rates.flatMap(({ class: name, bands, step }) =>
+        bands.map(({ fromKm, perKm }) => [name, String(fromKm), money(Math.round(perKm * 100)), money(step)]),
+      ),
+    ),
+    ...table(
+      ['LINE', 'STATION', right('KM')],
+      positions.map(({ line, station, km }) => [line || 'any', station, String(km)]),
+    ),
+  ].join('\n');
+}
