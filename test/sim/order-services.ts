@@ -4,10 +4,10 @@
  */
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import type { FareTable } from '../../src/fares/fare-table.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { Contacts } from '../../src/services/contacts.js';
-import { Fares, pairKey } from '../../src/services/orders/fares.js';
 import { Orders } from '../../src/services/orders/orders.js';
 import { DEFAULT_RULES, type Rules } from '../../src/services/orders/rules.js';
 import { ProviderPayments } from '../../src/services/payments/payments-service.js';
@@ -21,12 +21,12 @@ export const ALICE: Caller = { id: 'alice', role: 'buyer' };
 const DEADLINE_MS = 30_000;
 
 /** All journeys of the train cost the same. */
-export function flatFares(amount: number, currency = 'CNY'): Fares {
+export function flatFares(amount: number, currency = 'CNY'): FareTable {
   const stations = ['vnp', 'jnk', 'nkh', 'aoh'];
   const pairs = stations.flatMap((from) =>
-    stations.map((to) => [pairKey('', from, to, 'second'), { amount, at: 'fares.csv:2' }] as const),
+    stations.map((to) => ({ at: 'fares.csv:2', line: '', from, to, class: 'second', amount })),
   );
-  return new Fares({ currency, pairs: new Map(pairs), rates: new Map(), kilometres: new Map() });
+  return { currency, pairs, rates: [], positions: [], notes: [] };
 }
 
 export class OrderServices {

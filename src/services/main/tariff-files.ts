@@ -1,49 +1,65 @@
 /**
- * Loads the fare and rule files at start-up, and polls them for changes every two seconds. If changed files are invalid, the
- * error is logged and the previous fares and rules stay in force.
+ * Loads the fare and rule files at start-up, and reloads each when it changes. If a change is invalid, the previous fares or rules
+ * stay in force, and the cause is logged and reported as a fault.
  */
-import { createReadStream, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { statSync } from 'node:fs';
 import { describe } from '../../env/describe.js';
-import type { Env, Timer } from '../../env/env.js';
-import { FileError } from '../../text/file-error.js';
+import type { Env, Logger, Timer } from '../../env/env.js';
+import { fareFilesIn, loadFares } from '../../fares/fare-folder.js';
+import type { FareTable } from '../../fares/fare-table.js';
 import { readTextFile } from '../../text/text-file.js';
-import { readFares } from '../orders/fare-files.js';
-import { DEFAULT_RULES, readRules } from '../orders/rules.js';
+import { DEFAULT_RULES, type Rules, readRules } from '../orders/rules.js';
 import type { Tariff } from '../orders/tariff.js';
+import type { Fault } from '../services.js';
 
-const POLL_MS = 2_000;
+const POLL_MS = 1_000;
 
 export interface TariffPaths {
-  /** A CSV file, or a folder of CSV files. */
+  /** A fare file, or a folder of them. */
   readonly fares: string;
   /** A YAML file. If undefined, the default rules apply. */
   readonly rules: string | undefined;
+  /** True if `fares` is the package's sample. */
+  readonly isSample?: boolean;
 }
 
 export class TariffFiles {
-  #current: Tariff;
-  #fingerprint: string;
   #timer: Timer | undefined;
 
   private constructor(
     private readonly paths: TariffPaths,
     private readonly env: Pick<Env, 'clock' | 'log'>,
-    tariff: Tariff,
-    fingerprint: string,
-  ) {
-    this.#current = tariff;
-    this.#fingerprint = fingerprint;
-  }
+    private readonly fares: Reloaded<FareTable>,
+    private readonly rules: Reloaded<Rules>,
+  ) {}
 
   /** @throws FileError, TextFileError */
   static async open(paths: TariffPaths, env: Pick<Env, 'clock' | 'log'>): Promise<TariffFiles> {
-    const fingerprint = fingerprintOf(paths);
-    return new TariffFiles(paths, env, await readTariff(paths), fingerprint);
+    const { fares, rules } = paths;
+    return new TariffFiles(
+      paths,
+      env,
+      await Reloaded.open({
+        name: 'fares',
+        files: () => fareFilesIn(fares).files,
+        read: () => readFares(fares, env.log),
+      }),
+      await Reloaded.open({
+        name: 'rules',
+        files: () => (rules === undefined ? [] : [rules]),
+        read: async () => (rules === undefined ? DEFAULT_RULES : readRules(readTextFile(rules), rules)),
+      }),
+    );
   }
 
   get current(): Tariff {
-    return this.#current;
+    const { fares, rules, paths } = this;
+    return {
+      fares: fares.value,
+      rules: rules.value,
+      isSample: paths.isSample === true,
+      rejected: [...fares.faults, ...rules.faults],
+    };
   }
 
   /** Starts polling the files. */
@@ -58,56 +74,84 @@ export class TariffFiles {
     this.#timer = undefined;
   }
 
-  /** Reloads the files if they have changed. The timer calls this method. */
+  /** Reloads the files that have changed, and have stayed the same since the previous call. The timer calls this method. */
   async reloadIfChanged(): Promise<void> {
-    const fingerprint = fingerprintOf(this.paths);
-    if (fingerprint === this.#fingerprint) return;
-    this.#fingerprint = fingerprint;
+    const { log } = this.env;
+    const changed = [await this.fares.reload(log), await this.rules.reload(log)];
+    if (changed.includes(true))
+      log.info({ fares: this.paths.fares, rules: this.paths.rules }, 'fares and rules reloaded');
+  }
+}
+
+async function readFares(path: string, log: Logger): Promise<FareTable> {
+  const table = await loadFares(path);
+  if (table.notes.length > 0)
+    log.warn({ notes: table.notes }, 'part of the fare files was ignored or inferred');
+  return table;
+}
+
+interface Source<T> {
+  readonly name: 'fares' | 'rules';
+  files(): readonly string[];
+  read(): Promise<T>;
+}
+
+/** The last valid content of some files. */
+class Reloaded<T> {
+  /** Has one entry while the files on disk are invalid. */
+  faults: readonly Fault[] = [];
+  #polled: string;
+
+  private constructor(
+    private readonly source: Source<T>,
+    private loaded: string,
+    public value: T,
+  ) {
+    this.#polled = loaded;
+  }
+
+  static async open<T>(source: Source<T>): Promise<Reloaded<T>> {
+    return new Reloaded(source, fingerprintOf(source), await source.read());
+  }
+
+  /**
+   * Waits until two polls see the same files, because a file that is still being written can be valid with half of its rows.
+   * @returns whether a new value is in force
+   */
+  async reload(log: Logger): Promise<boolean> {
+    const { name } = this.source;
+    const before = this.#polled;
+    this.#polled = fingerprintOf(this.source);
+    if (this.#polled !== before || before === this.loaded) return false;
     try {
-      this.#current = await readTariff(this.paths);
-      this.env.log.info({ ...this.paths }, 'fares and rules reloaded');
+      const value = await this.source.read();
+      if (fingerprintOf(this.source) !== before) return false;
+      this.value = value;
+      this.faults = [];
     } catch (error) {
-      this.env.log.error(
-        { why: describe(error) },
-        'new fares or rules are invalid: keeping the previous ones',
-      );
+      const why = describe(error);
+      log.error({ why }, 'new fares or rules are invalid: keeping the previous ones');
+      this.faults = [
+        {
+          kind: `${name}-rejected`,
+          cause: `the changed ${name} were rejected, so the previous ${name} still apply: ${why}`,
+          next: 'correct the file. It is reloaded within seconds, and the services cannot restart while it is invalid',
+        },
+      ];
     }
+    this.loaded = before;
+    return this.faults.length === 0;
   }
 }
 
-async function readTariff({ fares, rules }: TariffPaths): Promise<Tariff> {
-  const files = filesOf(fares).map((path) => ({
-    path,
-    encoding: undefined,
-    read: () => createReadStream(path),
-  }));
-  return {
-    fares: await readFares(files),
-    rules: rules === undefined ? DEFAULT_RULES : readRules(readTextFile(rules), rules),
-  };
-}
-
-/** @throws FileError */
-function filesOf(path: string): string[] {
+/** Returns a fingerprint that changes whenever a file is modified, added or removed, or gets other permissions. */
+function fingerprintOf(source: Source<unknown>): string {
   try {
-    if (!statSync(path).isDirectory()) return [path];
-    const files = readdirSync(path)
-      .filter((name) => /\.csv$/i.test(name))
-      .sort();
-    if (files.length > 0) return files.map((name) => join(path, name));
-  } catch (error) {
-    throw new FileError([`${path}: ${describe(error)}`]);
-  }
-  throw new FileError([`${path}: contains no .csv file with fares: see examples/sample-fares for examples`]);
-}
-
-/** Returns a fingerprint that changes whenever a file is modified, added or removed. */
-function fingerprintOf({ fares, rules }: TariffPaths): string {
-  try {
-    return [...filesOf(fares), ...(rules === undefined ? [] : [rules])]
+    return source
+      .files()
       .map((path) => {
-        const { mtimeMs, size, ino } = statSync(path);
-        return `${path}:${mtimeMs}:${size}:${ino}`;
+        const { mtimeMs, ctimeMs, size, ino } = statSync(path);
+        return `${path}:${mtimeMs}:${ctimeMs}:${size}:${ino}`;
       })
       .join(' ');
   } catch (error) {

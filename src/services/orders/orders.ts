@@ -6,14 +6,17 @@ import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
+import type { FareTable } from '../../fares/fare-table.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { placedOrder } from '../order-message.js';
-import type { OrdersService, PaymentsService } from '../services.js';
+import type { Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
 import { BuyerOrders } from './buyer-orders.js';
+import { FareWatch } from './fare-watch.js';
 import { Placing } from './placing.js';
+import { Pricing } from './pricing.js';
 import { Refunds, type TicketReturn } from './refunds.js';
 import { RunPlans, stopOf } from './run-plans.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
@@ -36,19 +39,45 @@ export interface OrdersOptions {
   readonly log: Logger;
 }
 
-export class Orders implements OrdersService {
+export class Orders implements OrdersService, HasFaults, Worker {
   readonly #plans: RunPlans;
   readonly #listed: BuyerOrders;
+  readonly #pricing: Pricing;
+  readonly #fareWatch: FareWatch;
   readonly #placing: Placing;
   readonly #refunds: Refunds;
 
   constructor(private readonly options: OrdersOptions) {
-    const { railkv, clock, log } = options;
+    const { railkv, tariff, clock, log } = options;
+    const pricing = new Pricing(railkv.tickets);
+    this.#pricing = pricing;
+    this.#fareWatch = new FareWatch({ tickets: railkv.tickets, pricing, tariff, clock, log });
     this.#plans = new RunPlans(railkv.tickets, clock);
     this.#listed = new BuyerOrders(railkv.kv);
     const soldOut = new SoldOutJourneys(railkv.tickets);
-    this.#placing = new Placing({ railkv, plans: this.#plans, listed: this.#listed, soldOut, clock, log });
+    this.#placing = new Placing({
+      railkv,
+      plans: this.#plans,
+      pricing,
+      listed: this.#listed,
+      soldOut,
+      clock,
+      log,
+    });
     this.#refunds = new Refunds(railkv, this.#listed, clock);
+  }
+
+  /** Starts checking the fares against the timetable. Requests are served without it too. */
+  start(): void {
+    this.#fareWatch.start();
+  }
+
+  stop(): Promise<void> {
+    return this.#fareWatch.stop();
+  }
+
+  faults(): readonly Fault[] {
+    return [...(this.options.tariff().rejected ?? []), ...this.#fareWatch.faults()];
   }
 
   async fares(
@@ -67,7 +96,7 @@ export class Orders implements OrdersService {
     return {
       currency: fares.currency,
       journeys: await Promise.all(
-        asked.map(async (journey) => ({ classes: await this.#classes(journey, call) })),
+        asked.map(async (journey) => ({ classes: await this.#classes(journey, fares, call) })),
       ),
     };
   }
@@ -218,6 +247,7 @@ export class Orders implements OrdersService {
   /** Returns the fare of each class that has one. The list is empty if the run or a stop does not exist. */
   async #classes(
     { run, fromStop, toStop, planVersion }: pb.Journey.$Properties,
+    table: FareTable,
     call: CallOptions,
   ): Promise<pb.ClassFare.$Properties[]> {
     try {
@@ -226,16 +256,20 @@ export class Orders implements OrdersService {
         call,
         ({ version }) => version >= (planVersion ?? 0),
       );
-      const trip = { line: plan.run.line, from: stopOf(plan, fromStop ?? 0), to: stopOf(plan, toStop ?? 0) };
-      const { fares } = this.options.tariff();
-      return plan.classes.flatMap((each) => {
-        const amount = fares.of(trip, each);
-        return amount === undefined ? [] : [{ class: each, amount }];
+      const { classes } = plan;
+      const journey = {
+        ...plan.run,
+        from: stopOf(plan, fromStop ?? 0),
+        to: stopOf(plan, toStop ?? 0),
+        classes,
+      };
+      const fares = await this.#pricing.faresFor(table, plan);
+      return classes.flatMap((each) => {
+        const quote = fares.quote(journey, each);
+        return quote.kind === 'fare' ? [{ class: each, amount: quote.amount }] : [];
       });
     } catch (error) {
       if (!(error instanceof RailkvError) || !WITHOUT_PRICE.has(error.reason)) throw error;
-      if (error.reason === 'NO_FARE')
-        this.options.log.warn({ run, err: error }, 'conflicting fares for a journey');
       return [];
     }
   }
@@ -246,12 +280,7 @@ export class Orders implements OrdersService {
   }
 }
 
-const WITHOUT_PRICE: ReadonlySet<string> = new Set([
-  'RUN_NOT_FOUND',
-  'LINE_NOT_FOUND',
-  'STATION_MISMATCH',
-  'NO_FARE',
-]);
+const WITHOUT_PRICE: ReadonlySet<string> = new Set(['RUN_NOT_FOUND', 'LINE_NOT_FOUND', 'STATION_MISMATCH']);
 
 /** @throws RailkvError PERMISSION_DENIED, INVALID_REQUEST */
 const buyerOf = (caller: Caller, { buyer }: { readonly buyer?: string | null }): string =>

@@ -37,12 +37,15 @@ function placing(order: () => Promise<unknown>): Promise<unknown> {
         free: [],
       }),
     } as unknown as BuyerOrders,
+    pricing: {
+      faresFor: async () => ({ table: { currency: 'CNY' }, quote: () => ({ kind: 'fare', amount: 100 }) }),
+    } as unknown as PlacingParts['pricing'],
     soldOut: {} as PlacingParts['soldOut'],
     clock: new VirtualClock(),
     log: silentLogger,
   };
   const purchase = { run: RUN, toStop: 1, class: 'second', passengers: [{ passengerId: 'alice' }] };
-  const tariff = { fares: { currency: 'CNY', of: () => 100 }, rules: DEFAULT_RULES };
+  const tariff = { rules: DEFAULT_RULES };
   return new Placing(parts).place('alice', { key: 'k1', purchase }, tariff as unknown as Tariff, {});
 }
 

@@ -8,6 +8,7 @@
 import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
+import type { Fares } from '../../fares/fares.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
@@ -16,6 +17,7 @@ import { CALLER_SHAPE } from '../../proto/principal.js';
 import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
+import type { Pricing } from './pricing.js';
 import { timeToPayMs } from './rules.js';
 import { allowsPurchase, type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
@@ -29,6 +31,7 @@ const { KEY_USE_NEW, KEY_USE_OPEN, KEY_USE_SETTLED } = pb.KeyUse;
 export interface PlacingParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
   readonly plans: RunPlans;
+  readonly pricing: Pricing;
   readonly listed: BuyerOrders;
   readonly soldOut: SoldOutJourneys;
   readonly clock: Clock;
@@ -82,7 +85,7 @@ export class Placing {
       const spoiled = spoiledPassenger(intent.passengers);
       if (spoiled !== undefined) throw spoiled;
       const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());
-      const fares = faresOf(intent, tariff);
+      const fares = faresOf(intent, await this.parts.pricing.faresFor(tariff.fares, intent.plan), tariff);
       const terms = { ...fares, holdMs: heldMs };
       if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
         throw soldOut(intent);
@@ -327,7 +330,8 @@ const reused = (reference: string): RailkvError =>
 /** @throws RailkvError INVALID_REQUEST, NO_FARE, PRICE_CHANGED */
 function faresOf(
   intent: OrderIntent,
-  { fares, rules }: Tariff,
+  fares: Fares,
+  { rules }: Tariff,
 ): { readonly fares: readonly number[]; readonly currency: string } {
   const { plan, from, to, passengers, price } = intent;
   const count = passengers.length;
@@ -336,20 +340,23 @@ function faresOf(
       'passengers',
       `an order has 1 to ${rules.passengersAnOrder} passengers, this one has ${count}`,
     );
-  const fare = fares.of({ line: plan.run.line, from, to }, intent.class);
-  if (fare === undefined) {
-    const isThere = plan.classes.includes(intent.class);
-    throw isThere
-      ? new RailkvError(
-          'NO_FARE',
-          `${plan.run.train} has no price from ${from.name} to ${to.name} in ${intent.class}`,
-        )
-      : new RailkvError(
-          'CLASS_NOT_FOUND',
-          `${plan.run.train} has no class ${intent.class}: it has ${plan.classes.join(', ')}`,
-        );
+  const { run, classes } = plan;
+  if (!classes.includes(intent.class))
+    throw new RailkvError(
+      'CLASS_NOT_FOUND',
+      `${run.train} has no class ${intent.class}: it has ${classes.join(', ')}`,
+    );
+  const quote = fares.quote({ ...run, from, to, classes }, intent.class);
+  if (quote.kind !== 'fare') {
+    const fault = quote.kind === 'conflict' ? 'conflicting fares' : 'no price';
+    throw new RailkvError(
+      'NO_FARE',
+      `${run.train} has ${fault} from ${from.name} to ${to.name} in ${intent.class}${quote.why && `: ${quote.why}`}`,
+      { metadata: { cause: quote.kind, lineHasFares: String(fares.lines.has(run.line)) } },
+    );
   }
-  const { currency } = fares;
+  const fare = quote.amount;
+  const { currency } = fares.table;
   const total = fare * count;
   if (price !== 0 && price !== total)
     throw new RailkvError(

@@ -4,9 +4,9 @@
  */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
+import type { FareStop } from '../../fares/fare-table.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import type { FareStop } from './fares.js';
 
 const KEPT_MAX = 10_000;
 const KEPT_MS = 10 * 60_000;

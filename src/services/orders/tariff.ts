@@ -2,10 +2,15 @@
  * The fares and rules currently in force. Reloading them does not affect existing orders, whose rows store their price and
  * deadline.
  */
-import type { Fares } from './fares.js';
+import type { FareTable } from '../../fares/fare-table.js';
+import type { Fault } from '../services.js';
 import type { Rules } from './rules.js';
 
 export interface Tariff {
-  readonly fares: Fares;
+  readonly fares: FareTable;
   readonly rules: Rules;
+  /** True for the package's sample fares, which are in force whether or not the sample timetable is imported. */
+  readonly isSample?: boolean;
+  /** The changes to the files that are invalid, and therefore not in force. */
+  readonly rejected?: readonly Fault[];
 }
