@@ -31,8 +31,8 @@ const fold = (sign: string): string => sign.normalize('NFKC').toLowerCase().repl
 /** Returns the codes of the currencies that a code, sign or word can mean. The result is empty if it is none of these. */
 export function currenciesCalled(text: string): readonly string[] {
   const sign = fold(text);
- // 5k is more likely five thousand than five kyats.
- if (sign === 'k') return [];
+  // 5k is more likely five thousand than five kyats.
+  if (sign === 'k') return [];
   if (currencyDigits(sign.toUpperCase()) !== undefined) return [sign.toUpperCase()];
   bySign ??= signs();
   return [...(bySign.get(sign) ?? bySign.get(sign.replace(/(?<=[a-z]{3})s$/, '')) ?? [])];

@@ -41,7 +41,7 @@ describe('a fare', () => {
     ['"14,000"', 'JPY', 'JPY 14000'],
     ['500.000', 'VND', 'VND 500000'],
     ['12.500', 'KWD', 'KWD 12.500'],
-    
+
     ['"1,012.500"', 'KWD', 'KWD 1012.500'],
     ['-', 'EUR', 'not sold'],
   ])('written as %s in the currency %j is %s', async (fare, currency, expected) => {
@@ -76,7 +76,7 @@ describe('a fare', () => {
   });
 
   it('with an ambiguous separator is read like the other numbers of its table', async () => {
- expect(await read('from;to;class;fare (TND)\nA;B;first;12,500\n')).toContain('TND 12.500');
+    expect(await read('from;to;class;fare (TND)\nA;B;first;12,500\n')).toContain('TND 12.500');
     expect(await read('from;to;class;fare (€)\nA;B;second;9,50\nA;B;first;1.250\n')).toContain(
       'first EUR 1250.00',
     );

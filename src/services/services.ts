@@ -69,6 +69,7 @@ export interface Fault {
   readonly kind:
     | 'fares-rejected'
     | 'fares-missing'
+    | 'fares-unmatched'
     | 'rules-rejected'
     | 'templates-rejected'
     | 'provider-unreachable'

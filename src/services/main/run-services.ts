@@ -44,7 +44,7 @@ export type Payments = PaymentsService &
   Partial<HasMetrics & HasFaults> &
   Worker &
   ChecksPrices & { readonly monitor?: Worker };
-export type Orders = OrdersService & Partial<HasMetrics & HasFaults>;
+export type Orders = OrdersService & Partial<HasMetrics & HasFaults & Worker>;
 export type Notifications = NotificationsService & Partial<HasMetrics & HasFaults> & Worker;
 
 export interface ServiceFactories {
@@ -123,7 +123,7 @@ class ServicesRun {
   /** The services that report faults, including a payment service that only the local order service uses. */
   #reporting: readonly (Partial<HasFaults> | undefined)[] = [];
   #listener: ServicesServer | undefined;
-  #working: readonly Worker[] = [];
+  #working: readonly Partial<Worker>[] = [];
   /** A subscription that registers this process with the nodes, which direct buyers to it for as long as it is open. */
   #registration: Following | undefined;
   #notReady: string | undefined = 'the cluster has not answered yet';
@@ -186,8 +186,10 @@ class ServicesRun {
     const client = await this.#listener.start(options.client);
     const webhooks = await this.#webhooks?.listen();
     this.#monitor?.start();
-    this.#working = [this.#made.payments, this.#made.notifications].filter((each) => each !== undefined);
-    for (const worker of this.#working) worker.start();
+    this.#working = [this.#made.orders, this.#made.payments, this.#made.notifications].filter(
+      (each) => each !== undefined,
+    );
+    for (const worker of this.#working) worker.start?.();
     const address = options.advertise ?? client;
     if (isHere(address) && !nodes.some(({ clientAddress }) => isHere(clientAddress)))
       env.log.warn(
@@ -229,7 +231,7 @@ class ServicesRun {
   async #close(): Promise<void> {
     this.#notReady = 'the services are shutting down';
     await this.#registration?.stop();
-    await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop())]);
+    await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop?.())]);
     await this.#railkv?.close();
     await Promise.all([this.#http.close(), this.#webhooks?.close(), this.#monitor?.stop()]);
   }

@@ -1,6 +1,6 @@
 /** `railkv services`: runs the order, payment and notification services until the process is stopped. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { connect } from '../../../client/index.js';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
@@ -51,7 +51,7 @@ export function addServices(parent: Command, cli: Cli): void {
       '--http <host:port>',
       'listen address for /webhooks/PROVIDER, /metrics and /healthz (default: 127.0.0.1:7402)',
     )
-    .option('--fares <path>', 'ticket prices: a CSV file, or a folder of CSV files')
+    .option('--fares <path>', 'ticket prices: a CSV or .xlsx file, or a folder of them')
     .option(
       '--rules <file>',
       "payment deadline, purchase limits and refund fees (default: those of China's 12306)",
@@ -140,7 +140,9 @@ async function serveWith(
       'use 127.0.0.1, [::1] or localhost, or give them certificates: docs/security.md',
     );
   const seeds = findSeeds({ cluster, config, env: terminal.env });
-  const tariff = set.tariff && (await TariffFiles.open(set.tariff, env));
+  const isSample =
+    resolve(set.tariff?.fares ?? '') === join(packageRoot(host.main), 'examples', 'sample-fares');
+  const tariff = set.tariff && (await TariffFiles.open({ ...set.tariff, isSample }, env));
   const providers = await makeProviders(set.providers, env.clock);
   const signals = listenForStop();
   const started = runServices(
