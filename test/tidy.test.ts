@@ -95,6 +95,11 @@ describe('the source tree', () => {
     expect(marked).toEqual([]);
   });
 
+  it("names a payment provider's host in no test, so that tests can reach only the fakes", () => {
+    const tests = sources.filter((path) => /^(test|bench)\/|\.test\.ts$|\/testing\//.test(path));
+    expect(tests.filter((path) => /(stripe|alipay(dev)?)\.com/.test(read(path)))).toEqual([]);
+  });
+
   it('has no file with a vague name', () => {
     const vague = sources.filter((path) => /\/(utils?|helpers?|common|manager|misc)\.ts$/.test(path));
     expect(vague).toEqual([]);

@@ -121,9 +121,7 @@ export class Sidecars implements SidecarRunner {
     }
     const lines = [
       `orders, payments and notifications: served on ${served}, by process ${services.running()[0]?.pid ?? '-'}`,
-      bank === undefined
-        ? 'payments go through the bank that the cluster file names'
-        : `the bank at http://${bank} takes no real money`,
+      describePayments(file.config.services?.payments?.provider, bank),
       'notifications to buyers are shown here',
     ];
     return { lines };
@@ -215,4 +213,13 @@ export class Sidecars implements SidecarRunner {
   async stop(): Promise<void> {
     for (const supervisor of this.#running.toReversed()) await supervisor.stop(STOP_TIMEOUT_MS);
   }
+}
+
+/** @param bank The address of the sandbox bank that runs beside the nodes, if one does. */
+function describePayments(provider: string | undefined, bank: string | undefined): string {
+  if (provider !== undefined && provider !== 'sandbox')
+    return `payments go through ${provider}, as the cluster file says`;
+  return bank === undefined
+    ? 'payments go through the bank that the cluster file names'
+    : `the bank at http://${bank} takes no real money`;
 }
