@@ -205,6 +205,10 @@ const WAYS: Readonly<Record<Row, Way>> = {
       const payment = await passage.begin();
       await store.tickets.cancel(passage.reference, { buyer: BUYER });
       await bank.pay(payment);
+      if (bank.provider.name !== 'alipay') return;
+      // Alipay cannot withdraw the link, so the money may arrive after the order has stopped waiting for it.
+      await passage.until(isSettled);
+      await passage.compare();
     },
   },
   'the store records a refund but the provider does not receive it': {

@@ -123,9 +123,11 @@ export class Payments {
     if (payment !== undefined && (state === 'closing' || (state === 'open' && order.state !== 'held'))) {
       await this.get(payment, order, buyer); // Throws if the payment belongs to another cluster.
       const closed = await this.providerOf(payment).close(payment, this.#recorded(payment, order, buyer));
-      if (closed.state === 'pending')
+      if (closed.state === 'pending' || (closed.state === 'open' && order.state === 'held'))
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
-      settled = await this.updateOrder(order, buyer, closed);
+      // An order that has ended does not wait for a link that cannot be withdrawn. If money still arrives, a webhook or
+      // reconciliation reports it, and it is refunded.
+      settled = await this.updateOrder(order, buyer, closed.state === 'open' ? { ...closed, state: 'closed' } : closed);
     }
     const owed = (settled.money?.debts ?? []).filter((debt) => debt.state === 'owed');
     return await this.#payBackAll(settled, buyer, owed);

@@ -25,8 +25,8 @@ export interface PaymentProvider {
   get(payment: string, recorded?: RecordedPayment): Promise<ProviderPayment | undefined>;
 
   /**
-   * Closes a payment so that it can no longer be paid. Returns its actual state, which is `paid` if the buyer paid first, and
-   * `pending` for as long as money may still arrive.
+   * Closes a payment so that it can no longer be paid. Returns its actual state, which is `paid` or `pending` if the buyer paid
+   * first, and `open` if the provider cannot withdraw the link before it expires.
    */
   close(payment: string, recorded?: RecordedPayment): Promise<ProviderPayment>;
 

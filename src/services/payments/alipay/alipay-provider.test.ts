@@ -27,11 +27,34 @@ describe('an Alipay link', () => {
     expect((await scene.look(payment)).state).toBe('sold');
   });
 
-  it('of a cancelled order stays pending while it is payable, and money that arrives is refunded', async () => {
+  it('that was not opened keeps the seats until it has expired', async () => {
+    const payment = await scene.order();
+    await clock.advance(PAY_MS);
+    await expect(scene.settle()).rejects.toThrow('still pending');
+    await clock.advance(90_000);
+    await scene.settle();
+    expect((await scene.stored(payment)).state).toBe('expired');
+  });
+
+  it('is listed for as long as it can be paid, although its trade was created earlier', async () => {
+    const payment = await scene.order();
+    await rig.pay(payment, 'declined');
+    const listedAfter = async (ms: number): Promise<string[]> => {
+      await clock.advance(ms);
+      const ids: string[] = [];
+      for await (const { id } of rig.provider.list(clock.wallMs())) ids.push(id);
+      return ids;
+    };
+    expect([await listedAfter(PAY_MS), await listedAfter(PAY_MS)]).toEqual([[payment.id], []]);
+  });
+
+  it('of a cancelled order leaves no pending task, and money that still arrives is refunded', async () => {
     const payment = await scene.order();
     scene.orders.cancel(payment.order.reference);
-    await expect(scene.settle()).rejects.toThrow('still pending');
+    await scene.settle();
+    expect(scene.orders.owed()).toEqual([]);
     await rig.pay(payment, 'lost');
+    await scene.reconcile();
     await scene.settle();
     expect(await scene.stored(payment)).toMatchObject({
       state: 'cancelled',

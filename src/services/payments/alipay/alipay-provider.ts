@@ -51,6 +51,8 @@ const PREFIX = 'alipay:';
 const AMOUNT_MAX = 10_000_000_000;
 /** A link expires this long after the payment deadline, because Alipay rejects a link that has less than a minute left. */
 const LINK_GRACE_MS = 60_000;
+/** The longest time for which a link can be payable, because the store holds seats for at most a day. */
+const LINK_LIFE_MS_MAX = DAY_MS + LINK_GRACE_MS;
 /** How far Alipay's clock may lag behind that of this process. */
 const CLOCK_SKEW_MS_MAX = 30_000;
 /** Alipay requires this interval between two refunds of one trade. */
@@ -184,8 +186,7 @@ export class AlipayProvider implements PaymentProvider {
     );
     const found = await this.get(payment, recorded);
     if (found === undefined) throw new Error(`Alipay has no payment ${payment}`);
-    // A link that the buyer has not opened stays payable until it expires.
-    return found.state === 'open' ? { ...found, state: 'pending' } : found;
+    return found;
   }
 
   /** A failed attempt leaves no trace at Alipay, so a retry has the same key, and Alipay pays out each key at most once. */
@@ -207,14 +208,17 @@ export class AlipayProvider implements PaymentProvider {
     return made ?? { id, key, amount, state: 'pending' };
   }
 
-  /** Alipay lists trades only by their time of creation. A trade that is paid later is found when its order's payment is closed. */
+  /**
+   * Alipay lists trades only by their time of creation. The listing therefore starts earlier, and selects the trades whose links were
+   * still payable at `sinceMs`.
+   */
   async *list(
     sinceMs: number,
     isWanted: (payment: string) => boolean = () => true,
   ): AsyncGenerator<ProviderPayment> {
     const nowMs = this.clock.wallMs();
     const period = {
-      start_time: toBeijingTime(Math.min(nowMs, Math.max(sinceMs, nowMs - LISTED_MS_MAX))),
+      start_time: toBeijingTime(Math.min(nowMs, Math.max(sinceMs - LINK_LIFE_MS_MAX, nowMs - LISTED_MS_MAX))),
       end_time: toBeijingTime(nowMs + CLOCK_SKEW_MS_MAX),
     };
     for (let page = 1; ; page += 1) {
@@ -222,7 +226,8 @@ export class AlipayProvider implements PaymentProvider {
       const { detail_list: rows = [] } = await withRetries(this.clock, () =>
         this.#call<{ detail_list?: readonly Fields[] }>('GET', 'data/bill/sell/query', query),
       );
-      yield* fetchEach(this.clock, rows, async ({ merchant_order_no: number, refund_amount: refunded }) => {
+      const recent = rows.filter((row) => (expiryOf(row['merchant_order_no'] ?? '') ?? 0) >= sinceMs);
+      yield* fetchEach(this.clock, recent, async ({ merchant_order_no: number, refund_amount: refunded }) => {
         const payment = isWanted(`${PREFIX}${number}`) ? await this.get(`${PREFIX}${number}`) : undefined;
         return payment && refunded ? { refunded: fromYuan(refunded), ...payment } : payment;
       });
