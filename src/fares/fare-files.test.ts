@@ -43,6 +43,7 @@ describe('a fare', () => {
     ['12.500', 'KWD', 'KWD 12.500'],
 
     ['"1,012.500"', 'KWD', 'KWD 1012.500'],
+    ['8.990E+01', 'EUR', 'EUR 89.90'],
     ['-', 'EUR', 'not sold'],
   ])('written as %s in the currency %j is %s', async (fare, currency, expected) => {
     expect(await read(`${HEADER}A,B,second,${fare},${currency}\n`)).toBe(`A-B second ${expected}`);
@@ -62,6 +63,7 @@ describe('a fare', () => {
     ['-5', 'EUR', 'is below 0'],
     ['-€5', 'EUR', 'is below 0'],
     ['(5.00)', 'EUR', 'is not a number'],
+    ['1.75E+03', 'EUR', 'is not a number'],
     ['5k', 'EUR', 'is not a number'],
     ['5-7', 'EUR', 'is not a number'],
     ['0.00', 'EUR', 'is 0'],

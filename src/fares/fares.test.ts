@@ -49,6 +49,10 @@ describe('a fare between two stations', () => {
     expect(price(await faresOf(pairs(',Ashby,MUNSTER,second,5')), 'ASH', 'MUE')).toBe('conflict');
   });
 
+  it('may have a no-break space in a name', async () => {
+    expect(price(await faresOf(pairs(',ASH,Elm\u00a0Quay,second,5')), 'ASH', 'ELM')).toBe(500);
+  });
+
   it('applies in both directions, unless the reverse has its own', async () => {
     expect(price(await faresOf(pairs(',ASH,MUE,second,5')), 'MUE', 'ASH')).toBe(500);
     expect(price(await faresOf(pairs(',ASH,MUE,second,5', ',MUE,ASH,second,4')), 'MUE', 'ASH')).toBe(400);

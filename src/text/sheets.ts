@@ -60,7 +60,7 @@ function rowsOf(text: string, separator: string): readonly SheetRow[] {
         line,
         'a quote opens a value that continues over the following rows: close or remove the quote',
       );
-    rows.push({ line, cells: fields.map((field) => cleanCell(field.normalize('NFC'))) });
+    rows.push({ line, cells: fields.map((field) => textOf(field)) });
     line += 1 + continued.length;
     return null;
   };
@@ -106,7 +106,12 @@ export async function workbookSheets(bytes: Buffer): Promise<readonly Sheet[]> {
 
 function textOf(value: unknown): string {
   if (value instanceof Date) return value.toISOString().slice(0, 10);
-  if (typeof value !== 'number') return cleanCell(String(value ?? '').normalize('NFC'));
+  if (typeof value !== 'number')
+    return cleanCell(
+      String(value ?? '')
+        .normalize('NFC')
+        .replace(/\p{Zs}+/gu, ' '),
+    );
   // Spreadsheets show 15 digits, which hides floating-point error. A fourth decimal keeps 1.748 from being read as thousands.
   return String(Number(value.toPrecision(15))).replace(/\.\d{3}$/, '$&0');
 }
