@@ -222,7 +222,7 @@ export function runSummaryFrom(run: pb.RunSummary.$Properties): RunSummary {
 }
 
 export function lineFrom(line: pb.Line.$Properties): Line {
-  const found = { line: line.line ?? '', name: line.name ?? '', group: line.group ?? 0 };
+  const found = { line: line.line ?? '', name: line.name ?? '', group: line.group ?? 0, ...(line.stations ? { stations: line.stations } : {}) };
   if (!line.fares) return found;
   return { ...found, fares: line.fares === pb.LineFares.LINE_FARES_RECORDED ? 'recorded' : 'assumed' };
 }
