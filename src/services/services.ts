@@ -39,8 +39,8 @@ export interface TakesWebhooks {
 }
 
 export interface ChecksPrices {
-  /** @throws RailkvError NO_FARE if the payment provider cannot charge in this currency, or this amount if one is given. */
-  checkPrice(currency: string, amount?: number): void;
+  /** Returns why the provider that takes new payments cannot charge in this currency, or this amount if one is given. */
+  priceProblem(currency: string, amount?: number): string | undefined;
 }
 
 /** The background work of a service, such as consuming the outbox. */

@@ -188,8 +188,10 @@ describe('a service process', () => {
     const send = (method: string, path: string): Promise<string> =>
       new Promise((resolve, reject) => {
         const headers = { 'webhook-signature': 'good' };
-        request(`https://${addresses.webhooks}${path}`, { method, headers, ca, agent: false }, (response) =>
-          text(response).then((body) => resolve(`${response.statusCode} ${body}`), reject),
+        request(
+          `https://${addresses.webhooks}${path}`,
+          { method, headers, ca, agent: false },
+          (response) => void text(response).then((body) => resolve(`${response.statusCode} ${body}`), reject),
         )
           .on('error', reject)
           .end();

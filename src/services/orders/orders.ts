@@ -12,7 +12,7 @@ import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { placedOrder } from '../order-message.js';
-import type { Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
+import type { ChecksPrices, Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
 import { BuyerOrders } from './buyer-orders.js';
 import { FareWatch } from './fare-watch.js';
 import { Placing } from './placing.js';
@@ -29,7 +29,7 @@ const LISTED_MAX = 100;
 export interface OrdersOptions {
   /** A client that is authenticated with the role `service`. */
   readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
-  readonly payments: Pick<PaymentsService, 'look'>;
+  readonly payments: Pick<PaymentsService, 'look'> & ChecksPrices;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
   /** Whether the services have a mail server. */
   readonly sendsMail: boolean;
@@ -57,6 +57,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const soldOut = new SoldOutJourneys(railkv.tickets);
     this.#placing = new Placing({
       railkv,
+      payments: options.payments,
       plans: this.#plans,
       pricing,
       listed: this.#listed,
@@ -77,7 +78,16 @@ export class Orders implements OrdersService, HasFaults, Worker {
   }
 
   faults(): readonly Fault[] {
-    return [...(this.options.tariff().rejected ?? []), ...this.#fareWatch.faults()];
+    const { fares, rejected = [] } = this.options.tariff();
+    const faults = [...rejected, ...this.#fareWatch.faults()];
+    const problem = fares.currency === '' ? undefined : this.options.payments.priceProblem(fares.currency);
+    if (problem !== undefined)
+      faults.push({
+        kind: 'provider-refuses',
+        cause: `${problem}, so no order can be placed`,
+        next: 'change the currency of the fares, or services.payments.provider in the cluster file',
+      });
+    return faults;
   }
 
   async fares(

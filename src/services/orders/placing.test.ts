@@ -22,7 +22,7 @@ const ORDER = {
 };
 
 /** The buyer's list has the order. @param order answers the look for it */
-function placing(order: () => Promise<unknown>): Promise<unknown> {
+function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<unknown> {
   const parts = {
     railkv: { tickets: { order } } as unknown as PlacingParts['railkv'],
     plans: {
@@ -40,6 +40,7 @@ function placing(order: () => Promise<unknown>): Promise<unknown> {
     pricing: {
       faresFor: async () => ({ table: { currency: 'CNY' }, quote: () => ({ kind: 'fare', amount: 100 }) }),
     } as unknown as PlacingParts['pricing'],
+    payments: { priceProblem: () => priceProblem },
     soldOut: {} as PlacingParts['soldOut'],
     clock: new VirtualClock(),
     log: silentLogger,
@@ -64,6 +65,16 @@ describe('a key that is already in the order list of its buyer', () => {
     await expect(placing(away)).rejects.toMatchObject({
       reason: 'UNKNOWN',
       metadata: { reference: REFERENCE },
+    });
+  });
+});
+
+describe('a price that the payment provider cannot charge', () => {
+  it('is refused before seats are held, in a way that keeps the CLI from selling without a price', async () => {
+    const none = () => Promise.reject(new RailkvError('ORDER_NOT_FOUND', 'there is none'));
+    await expect(placing(none, 'too small')).rejects.toMatchObject({
+      reason: 'NO_FARE',
+      metadata: { lineHasFares: 'true' },
     });
   });
 });

@@ -5,6 +5,7 @@
  * Nearly every key is unused, so an order is optimistically placed as a new one, and its key is looked up only if that attempt is
  * rejected.
  */
+
 import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
@@ -14,6 +15,7 @@ import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
 import { spoiledPassenger } from '../../proto/passenger-id.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
+import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
@@ -32,6 +34,7 @@ export interface PlacingParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
   readonly plans: RunPlans;
   readonly pricing: Pricing;
+  readonly payments: ChecksPrices;
   readonly listed: BuyerOrders;
   readonly soldOut: SoldOutJourneys;
   readonly clock: Clock;
@@ -86,6 +89,7 @@ export class Placing {
       if (spoiled !== undefined) throw spoiled;
       const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());
       const fares = faresOf(intent, await this.parts.pricing.faresFor(tariff.fares, intent.plan), tariff);
+      this.#checkChargeable(fares);
       const terms = { ...fares, holdMs: heldMs };
       if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
         throw soldOut(intent);
@@ -102,6 +106,24 @@ export class Placing {
     if (order === undefined) throw soldOut(intent);
     await this.#list(buyer, order, page, checked, call);
     return order;
+  }
+
+  /** Refuses a price that the payment provider cannot charge, because the order would hold its seats without being payable. */
+  #checkChargeable({
+    fares,
+    currency,
+  }: {
+    readonly fares: readonly number[];
+    readonly currency: string;
+  }): void {
+    const problem = this.parts.payments.priceProblem(
+      currency,
+      fares.reduce((sum, fare) => sum + fare, 0),
+    );
+    if (problem !== undefined)
+      throw new RailkvError('NO_FARE', `this order could not be paid: ${problem}`, {
+        metadata: { lineHasFares: 'true' },
+      });
   }
 
   /** Reads an order linearizably, or returns undefined if it does not exist. */

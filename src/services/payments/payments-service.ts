@@ -86,8 +86,8 @@ export class ProviderPayments
     }
   }
 
-  checkPrice(currency: string, amount?: number): void {
-    this.payments.checkPrice(currency, amount);
+  priceProblem(currency: string, amount?: number): string | undefined {
+    return this.parts.provider.priceProblem(currency, amount);
   }
 
   async begin(

@@ -66,16 +66,6 @@ export class Payments {
     this.providers = [provider, ...others];
   }
 
-  /** @throws RailkvError NO_FARE if the provider that takes new payments cannot charge this price. */
-  checkPrice(currency: string, amount?: number): void {
-    const problem = this.provider.priceProblem(currency, amount);
-    if (problem !== undefined)
-      throw new RailkvError(
-        'NO_FARE',
-        `${problem}: the railway must change the fare or the payment provider`,
-      );
-  }
-
   /**
    * Creates the order's payment, or returns the existing one. The payment is recorded in the store before its link is returned,
    * so nobody can pay a payment that the store does not know.
@@ -90,7 +80,8 @@ export class Payments {
     checkPayable(order, nowMs);
     if (known) return known;
     const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0 };
-    this.checkPrice(terms.currency, terms.amount);
+    const problem = this.provider.priceProblem(terms.currency, terms.amount);
+    if (problem !== undefined) throw new RailkvError('NO_FARE', `${reference} cannot be paid: ${problem}`);
     const made = await this.provider.create(terms, keyOfOrder(terms.order));
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
@@ -127,7 +118,11 @@ export class Payments {
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
       // An order that has ended does not wait for a link that cannot be withdrawn. If money still arrives, a webhook or
       // reconciliation reports it, and it is refunded.
-      settled = await this.updateOrder(order, buyer, closed.state === 'open' ? { ...closed, state: 'closed' } : closed);
+      settled = await this.updateOrder(
+        order,
+        buyer,
+        closed.state === 'open' ? { ...closed, state: 'closed' } : closed,
+      );
     }
     const owed = (settled.money?.debts ?? []).filter((debt) => debt.state === 'owed');
     return await this.#payBackAll(settled, buyer, owed);

@@ -63,7 +63,8 @@ describe('an Alipay link', () => {
   });
 
   it('is refused for another currency, and for names that Alipay cannot store', async () => {
-    expect(() => scene.service.checkPrice('EUR')).toThrow('only in CNY');
+    expect(scene.service.priceProblem('EUR')).toContain('only in CNY');
+    await expect(scene.order('o1', [10 ** 11])).rejects.toMatchObject({ reason: 'NO_FARE' });
     const order = { cluster: 'main', reference: '线'.repeat(128), buyer: 'alice' };
     await expect(rig.provider.create(termsOf(order), 'k')).rejects.toThrow('384 bytes');
   });

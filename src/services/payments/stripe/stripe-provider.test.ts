@@ -53,7 +53,7 @@ describe('a Checkout Session', () => {
     ['MGA', 150, 'multiples of MGA 1.00'],
     ['ISK', 1_000_000, '8 digits'],
   ])('is refused for %s %d without a call', (currency, amount, problem) => {
-    expect(() => scene.service.checkPrice(currency, amount)).toThrow(problem);
+    expect(scene.service.priceProblem(currency, amount)).toContain(problem);
     expect(rig.fake.calls).toBe(0);
   });
 
