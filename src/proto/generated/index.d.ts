@@ -21504,6 +21504,9 @@ export namespace railkv {
             /** ListOwedRequest limit. */
             limit: number;
 
+            /** ListOwedRequest fromMs. */
+            fromMs: number;
+
             /**
              * Creates a new ListOwedRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -21544,6 +21547,9 @@ export namespace railkv {
 
                 /** ListOwedRequest limit */
                 limit?: (number|null);
+
+                /** ListOwedRequest fromMs */
+                fromMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -54708,6 +54708,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.OwedKind|null} [kind] ListOwedRequest kind
              * @property {boolean|null} [givenUp] ListOwedRequest givenUp
              * @property {number|null} [limit] ListOwedRequest limit
+             * @property {number|null} [fromMs] ListOwedRequest fromMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -54764,6 +54765,14 @@ export const railkv = $root.railkv = (() => {
             ListOwedRequest.prototype.limit = 0;
 
             /**
+             * ListOwedRequest fromMs.
+             * @member {number} fromMs
+             * @memberof railkv.v1.ListOwedRequest
+             * @instance
+             */
+            ListOwedRequest.prototype.fromMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new ListOwedRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ListOwedRequest
@@ -54801,6 +54810,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.givenUp);
                 if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.limit);
+                if (message.fromMs != null && (typeof message.fromMs === "object" ? message.fromMs.low || message.fromMs.high : message.fromMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.fromMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -54870,6 +54881,15 @@ export const railkv = $root.railkv = (() => {
                                 message.limit = value;
                             else
                                 delete message.limit;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.fromMs = value;
+                            else
+                                delete message.fromMs;
                             continue;
                         }
                     }

@@ -15,12 +15,14 @@ export interface ConnectionPool {
   /** The time limit from the call to the end of the response, including the wait for a free connection. */
   readonly timeoutMs: number;
   readonly responseBytesMax: number;
+  /** If true, a response counts once its status has arrived, even if its body is cut off or never ends. */
+  readonly statusSuffices?: boolean;
 }
 
 export interface PooledResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Undefined if the body exceeds `responseBytesMax`. */
+  /** Undefined if the body exceeds `responseBytesMax`, or is incomplete although the status suffices. */
   readonly body: Buffer | undefined;
 }
 
@@ -34,9 +36,11 @@ export function exchange(
     const isSecure = url.protocol === 'https:';
     const agent = isSecure ? pool.secure : pool.plain;
     const request = (isSecure ? httpsRequest : httpRequest)(url, { method, headers, agent });
+    let withoutBody: PooledResponse | undefined;
     const fail = (error: Error): void => {
       clearTimeout(timer);
-      reject(error);
+      if (withoutBody !== undefined && pool.statusSuffices === true) resolve(withoutBody);
+      else reject(error);
       request.destroy();
     };
     const timer = setTimeout(
@@ -45,9 +49,11 @@ export function exchange(
     );
     request.on('error', fail);
     request.on('response', (response: IncomingMessage) => {
+      const head = { status: response.statusCode ?? 0, headers: headersOf(response) };
+      withoutBody = { ...head, body: undefined };
       readBody(response, pool.responseBytesMax).then((received) => {
         clearTimeout(timer);
-        resolve({ status: response.statusCode ?? 0, headers: headersOf(response), body: received });
+        resolve({ ...head, body: received });
         if (received === undefined) request.destroy();
       }, fail);
     });

@@ -1,8 +1,11 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { nodeEnv } from '../../client/grpc/node-env.js';
 import type { Contact } from '../contacts.js';
 import { messagesOf } from '../notifications/message.js';
@@ -57,13 +60,18 @@ async function nameServer(known: string, address: string): Promise<Resolver> {
 
 async function send(
   webhook: string,
-  { addresses = LOOPBACK, timeoutMs = 5_000, names = new Resolver() } = {},
+  { addresses = LOOPBACK, timeoutMs = 5_000, names = new Resolver(), hostsFile = '', more = {} } = {},
 ) {
   if (message === undefined) throw new Error('the order has no message');
   const gone: unknown[] = [];
   const contacts = { webhookGone: async (...args: unknown[]) => void gone.push(args) };
-  const way = new WebhookChannel(webhookSend(addresses, timeoutMs, names), contacts, nodeEnv().clock, 'main');
-  const contact: Contact = { webhook, secret: SECRET, language: 'en' };
+  const way = new WebhookChannel(
+    webhookSend(addresses, timeoutMs, names, hostsFile),
+    contacts,
+    nodeEnv().clock,
+    'main',
+  );
+  const contact: Contact = { webhook, secret: SECRET, language: 'en', ...more };
   return { failure: await way.send(message, contact), gone };
 }
 
@@ -112,6 +120,51 @@ describe('a webhook', () => {
     expect(await send(await answering(429, { 'retry-after': '120' }))).toMatchObject({
       failure: { why: 'it answered 429', pauseMs: 120_000 },
     });
+  });
+
+  it('gets the delay of a Retry-After date, and a short one if it is overloaded and names none', async () => {
+    const inAnHour = new Date(Date.now() + 3_600_000).toUTCString();
+    const { failure } = await send(await answering(503, { 'retry-after': inAnHour }));
+    expect(Math.round((failure?.pauseMs ?? 0) / 600_000)).toBe(6);
+    expect((await send(await answering(429, { 'retry-after': '-1' }))).failure?.pauseMs).toBe(5_000);
+    expect((await send(await answering(500))).failure).toEqual({ why: 'it answered 500' });
+  });
+
+  it('is signed with a replaced secret too', async () => {
+    const secret = `whsec_${Buffer.alloc(32, 8).toString('base64')}`;
+    const verified: unknown[] = [];
+    const address = await receiver(async (request, response) => {
+      let body = '';
+      for await (const part of request.setEncoding('utf8')) body += part;
+      for (const each of [SECRET, secret])
+        verified.push(new Webhook(each).verify(body, request.headers as Record<string, string>));
+      response.end();
+    });
+    await send(address, { more: { oldSecret: { secret, untilMs: Date.now() + 600_000 } } });
+    expect(verified).toMatchObject([{ id: message?.id }, { id: message?.id }]);
+  });
+
+  it('is delivered by a 2xx status whose body is cut off or never ends', async () => {
+    for (const isCut of [true, false]) {
+      const address = await receiver((request, response) =>
+        request.resume().on('end', () => {
+          response.writeHead(200, { 'content-length': 100 }).write('o', () => isCut && response.destroy());
+        }),
+      );
+      expect((await send(address, { timeoutMs: 500 })).failure).toBeUndefined();
+    }
+  });
+
+  it('is found in the hosts file, and checked by that address', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'railkv-hosts-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const hostsFile = join(folder, 'hosts');
+    writeFileSync(hostsFile, '# 127.0.0.2 shop.example\n127.0.0.1\tother Shop.example # the shop\n');
+    const named = (await answering(204)).replace('127.0.0.1', 'shop.example');
+    const names = await nameServer('hook.example', '127.0.0.1');
+    expect((await send(named, { names, hostsFile })).failure).toBeUndefined();
+    const { failure } = await send(named, { names, hostsFile, addresses: new WebhookAddresses() });
+    expect(failure?.why).toContain('no public address');
   });
 
   it('with an endless response is read only up to a limit', async () => {

@@ -13,6 +13,7 @@ import { isIP, type LookupFunction } from 'node:net';
 import type { HttpSend } from '../http-exchange.js';
 import { hostOf, type WebhookAddresses } from '../webhook-addresses.js';
 import { exchange, IDLE_MS_MAX } from './exchange.js';
+import { addressesInHostsFile, HOSTS_FILE } from './hosts-file.js';
 
 /** The time limit from the DNS lookup to the end of the response. Standard Webhooks recommends 15 to 30 seconds. */
 export const WEBHOOK_MS_MAX = 15_000;
@@ -20,18 +21,21 @@ export const WEBHOOK_MS_MAX = 15_000;
 const DNS_MS_MAX = 2_500;
 const ANSWER_BYTES_MAX = 64 * 1_024;
 
-/** Creates the client. Only tests override `timeoutMs` and `resolver`. */
+/** Creates the client. Only tests override the optional parameters. */
 export function webhookSend(
   addresses: WebhookAddresses,
   timeoutMs = WEBHOOK_MS_MAX,
   resolver = new Resolver({ timeout: DNS_MS_MAX, tries: 2 }),
+  hostsFile = HOSTS_FILE,
 ): HttpSend {
+  const resolve: Resolve = (host) => resolveHost(host, resolver, hostsFile);
   const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxFreeSockets: 64 };
   const pool = {
-    secure: new HttpsAgent({ ...options, lookup: checkedLookup(addresses, 'https:', resolver) }),
-    plain: new HttpAgent({ ...options, lookup: checkedLookup(addresses, 'http:', resolver) }),
+    secure: new HttpsAgent({ ...options, lookup: checkedLookup(addresses, 'https:', resolve) }),
+    plain: new HttpAgent({ ...options, lookup: checkedLookup(addresses, 'http:', resolve) }),
     timeoutMs,
     responseBytesMax: ANSWER_BYTES_MAX,
+    statusSuffices: true,
   };
   return async (request) => {
     const url = new URL(request.url);
@@ -52,10 +56,12 @@ export function webhookSend(
 const NOT_PUBLIC = "it has no public address: the services' configuration can allow its network";
 const NOT_ENCRYPTED = 'nothing is sent there without encryption: use https://';
 
+type Resolve = (host: string) => Promise<readonly LookupAddress[]>;
+
 /** Returns a DNS lookup function that yields only the addresses to which webhooks may be sent. */
-function checkedLookup(addresses: WebhookAddresses, protocol: string, resolver: Resolver): LookupFunction {
+function checkedLookup(addresses: WebhookAddresses, protocol: string, resolve: Resolve): LookupFunction {
   return (host, options, found) => {
-    resolveHost(host, resolver).then(
+    resolve(host).then(
       (all) => {
         const allowed = all.filter(({ address }) => addresses.refusal(address, protocol) === undefined);
         const [first] = allowed;
@@ -75,11 +81,17 @@ const THIS_MACHINE: readonly LookupAddress[] = [
 ];
 
 /**
- * Resolves a host name to at least one address, or throws. It queries DNS servers directly, because the system resolver runs on a
- * small thread pool that a few unresponsive names would exhaust.
+ * Resolves a host name to at least one address, or throws. It reads the hosts file and queries DNS servers itself, because the system
+ * resolver runs on a small thread pool that a few unresponsive names would exhaust.
  */
-async function resolveHost(host: string, resolver: Resolver): Promise<readonly LookupAddress[]> {
+async function resolveHost(
+  host: string,
+  resolver: Resolver,
+  hostsFile: string,
+): Promise<readonly LookupAddress[]> {
   if (/(^|\.)localhost$/.test(host)) return THIS_MACHINE;
+  const listed = await addressesInHostsFile(hostsFile, host);
+  if (listed.length > 0) return listed;
   const [four, six] = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
   const found = [
     ...(four.status === 'fulfilled' ? four.value.map((address) => ({ address, family: 4 })) : []),

@@ -35,20 +35,20 @@ interface NotificationsSurroundings {
   readonly env: Env;
 }
 
-/** @throws ServicesStartError if the NATS server rejects the connection or has an incompatible stream. */
+/** @throws ServicesStartError if the NATS server rejects the connection, or its permissions or limits do not allow the stream. */
 export async function makeNotifications(
   surroundings: NotificationsSurroundings,
-  { mail, webhookNetworks, pauseMsMax, templates, show, queue }: NotificationsOptions,
+  { mail, webhookNetworks, pauseMsMax, templates, show, queue, queuePassword }: NotificationsOptions,
 ): Promise<Notifications> {
   const { railkv, clusterId, env } = surroundings;
   const addresses = new WebhookAddresses(webhookNetworks);
   const contacts = new Contacts(railkv.kv, env, addresses);
   const ways = [
     new WebhookChannel(webhookSend(addresses), contacts, env.clock, clusterId),
-    new MailChannel(mail && new MailClient(mail), templates),
+    new MailChannel(mail && new MailClient(mail), templates, env.clock),
     ...(show ? [new ConsoleChannel(show, templates)] : []),
   ];
-  const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue);
+  const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue, queuePassword);
   return new Notifications({ ...surroundings, contacts, ways, queued, pauseMsMax });
 }
 
@@ -56,13 +56,17 @@ export async function makeNotifications(
  * Sets up the event queue. An unreachable queue does not prevent start-up, so buyers can still order. The NATS client is imported
  * lazily, because loading it would slow the start of every railkv command.
  */
-async function queuedOrders(surroundings: NotificationsSurroundings, address: string): Promise<QueuedOrders> {
+async function queuedOrders(
+  surroundings: NotificationsSurroundings,
+  address: string,
+  password: string | undefined,
+): Promise<QueuedOrders> {
   const { clusterId, env } = surroundings;
   const [{ NatsQueue }, { QueueRefused }] = await Promise.all([
     import('../nats/nats-queue.js'),
-    import('../nats/nats-link.js'),
+    import('../nats/nats-refusals.js'),
   ]);
-  const queue = new NatsQueue({ address, clusterId }, env);
+  const queue = new NatsQueue({ address, password, clusterId }, env);
   try {
     await queue.check();
   } catch (error) {

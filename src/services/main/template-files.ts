@@ -1,40 +1,76 @@
 /** Reads the message templates: the built-in ones, and a railway's own templates that override them. */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readTextFile, TextFileError } from '../../text/text-file.js';
+import { EncodingError } from '../../text/encoding.js';
+import { FileError } from '../../text/file-error.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
-import { type TemplateFile, Templates } from '../notifications/templates.js';
+import { TEMPLATE_NAMES, type TemplateFile, Templates } from '../notifications/templates.js';
+import { decodeTemplate } from './template-encoding.js';
+
+/** Files that operating systems, archivers and editors leave in a folder, and notes for its owner. */
+const STRAY = /^(\.|~\$|#|readme|thumbs\.db$|desktop\.ini$|__macosx$)|(~|\.(bak|orig|old|swp|tmp))$/i;
 
 /**
  * @param shipped The package's `examples/messages` folder.
  * @param own A folder with subfolders `en` and `zh`. A template that it lacks falls back to the built-in one.
- * @throws FileError or TextFileError
+ * @throws FileError
  */
 export function readTemplates(shipped: string, own?: string): Templates {
   return new Templates([...filesIn(shipped), ...(own === undefined ? [] : filesIn(own))]);
 }
 
 function filesIn(folder: string): readonly TemplateFile[] {
-  return namesIn(folder).flatMap((name) => {
+  const complaints: string[] = [];
+  const files = new Map<string, TemplateFile>();
+  for (const written of namesIn(folder)) {
+    const path = join(folder, written);
+    const name = standardName(written);
+    const twin = files.get(name);
+    if (!TEMPLATE_NAMES.includes(name))
+      complaints.push(`${path}: there is no such message: use one of the names ${TEMPLATE_NAMES.join(', ')}`);
+    else if (twin !== undefined)
+      complaints.push(`${path}: ${twin.path} is the same message: remove one of them`);
+    else files.set(name, { path, name, text: textOf(path, name) });
+  }
+  if (complaints.length > 0) throw new FileError(complaints);
+  return [...files.values()];
+}
+
+/** Accepts `EN/Money_Back.TXT` and `zh-CN/sold.txt`, and the second `.txt` that Windows adds where it hides extensions. */
+const standardName = (written: string): string =>
+  written
+    .toLowerCase()
+    .replace(/[ _]/g, '-')
+    .replace(/^(zh-(cn|hans)|en-[a-z]{2})\//, (language) => `${language.slice(0, 2)}/`)
+    .replace(/(\.txt)*$/, '.txt');
+
+/** Lists the files of a folder and of its subfolders, such as `en/sold.txt`. */
+function namesIn(folder: string): readonly string[] {
+  const list = (path: string): string[] =>
+    readable(path, () => readdirSync(path))
+      .filter((name) => !STRAY.test(name))
+      .sort();
+  return list(folder).flatMap((name) => {
     const path = join(folder, name);
-    if (!statSync(path).isDirectory()) return [{ path, name, text: '' }]; // `Templates` rejects a file outside a language folder.
-    return namesIn(path).map((file) => ({
-      path: join(path, file),
-      name: `${name}/${file}`,
-      text: readTextFile(join(path, file)),
-    }));
+    const isFolder = readable(path, () => statSync(path).isDirectory());
+    return isFolder ? list(path).map((file) => `${name}/${file}`) : [name];
   });
 }
 
-/** Lists a folder, without hidden files and editor backups. */
-function namesIn(folder: string): readonly string[] {
+function textOf(path: string, name: string): string {
+  const bytes = readable(path, () => readFileSync(path));
   try {
-    return readdirSync(folder)
-      .filter((name) => !/^\.|~$/.test(name))
-      .sort();
+    return decodeTemplate(bytes, name.startsWith('zh/') ? 'zh' : 'en');
   } catch (error) {
-    throw new TextFileError(`cannot read the messages in ${folder}: ${whyUnreadable(error)}`, {
-      cause: error,
-    });
+    if (!(error instanceof EncodingError)) throw error;
+    throw new FileError([`${path}:${error.line}: ${error.message}: save the file as plain text in UTF-8`]);
+  }
+}
+
+function readable<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new FileError([`cannot read the messages in ${path}: ${whyUnreadable(error)}`]);
   }
 }

@@ -1,11 +1,13 @@
 /**
  * Connects to a NATS server and opens the cluster's JetStream stream of order events and its notification consumer. Both are
  * created if they are missing, because a server may have lost them. An operator may change their limits, and those changes are
- * left alone.
+ * left alone. A new stream is fitted to the limits of the server and the account.
  */
+import { unescape as percentDecoded } from 'node:querystring';
 import {
   AckPolicy,
   type Consumer,
+  type ConsumerConfig,
   DeliverPolicy,
   DiscardPolicy,
   JetStreamApiCodes,
@@ -17,10 +19,17 @@ import {
   StorageType,
   type StreamConfig,
 } from '@nats-io/jetstream';
-import { type ConnectionOptions, connect, errors, type NatsConnection, nanos } from '@nats-io/transport-node';
-import { describe } from '../../env/describe.js';
+import {
+  type ConnectionOptions,
+  connect,
+  headers,
+  millis,
+  type NatsConnection,
+  nanos,
+} from '@nats-io/transport-node';
 import { DAY_MS } from '../../proto/dates.js';
 import { DELIVERIES_MAX, DUPLICATE_WINDOW_MS } from '../notifications/event-queue.js';
+import { QueueRefused, refusalOf, watchPermissions } from './nats-refusals.js';
 
 /** The name of the durable consumer that all service processes of the cluster share. */
 const CONSUMER = 'notifications';
@@ -31,26 +40,23 @@ const NO_LIMIT = -1;
 
 const KEPT_MS = 7 * DAY_MS;
 const KEPT_BYTES = 2 ** 30;
+/** A smaller stream would drop events before the buyers of a busy sale are notified. */
+const KEPT_BYTES_MIN = 2 ** 24;
+const FETCH_EVENTS_MAX = 500;
+const FETCH_MS = 30_000;
+
+/** JetStream's error codes for a stream that exceeds the resources of the account, the cluster, the server or a single stream. */
+const TOO_LARGE: readonly number[] = [10_002, 10_005, 10_023, 10_047, 10_122];
+const INVALID_CONFIG = 10_052;
 
 const ANSWER_MS = 5_000;
 const PING_MS = 10_000;
 
-/** A permanent error from the NATS server, which retrying will not fix. `next` is the step that the operator should take. */
-export class QueueRefused extends Error {
-  override readonly name = 'QueueRefused';
-
-  constructor(
-    message: string,
-    readonly next: string,
-    options?: ErrorOptions,
-  ) {
-    super(message, options);
-  }
-}
-
 export interface NatsAddress {
   /** `nats://NAME:PASSWORD@HOST:PORT`, or several such URLs separated by commas. */
   readonly address: string;
+  /** The password of the user that `address` names, or a token if it names none. */
+  readonly password?: string | undefined;
   /** Each cluster has its own stream, so that a cluster restored from a snapshot cannot publish events as the original. */
   readonly clusterId: string;
 }
@@ -59,6 +65,8 @@ export interface NatsLink {
   readonly connection: NatsConnection;
   readonly stream: JetStreamClient;
   readonly consumer: Consumer;
+  /** The largest and longest fetch that the consumer allows. */
+  readonly fetchLimits: { readonly events: number; readonly ms: number };
 }
 
 /**
@@ -71,37 +79,84 @@ const plainId = (clusterId: string): string => clusterId.replaceAll('.', '_');
 export const subjectOf = (clusterId: string): string => `railkv.${plainId(clusterId)}`;
 
 /** @throws QueueRefused for a permanent error. Any other error may be transient. */
-export async function openNatsLink({ address, clusterId }: NatsAddress): Promise<NatsLink> {
-  const name = `railkv-${plainId(clusterId)}`;
+export async function openNatsLink(address: NatsAddress): Promise<NatsLink> {
+  const name = `railkv-${plainId(address.clusterId)}`;
+  const subject = subjectOf(address.clusterId);
   let connection: NatsConnection | undefined;
+  let denied = (): Error | undefined => undefined;
   try {
     connection = await connect(optionsOf(address));
+    denied = watchPermissions(connection);
     const manager = await jetstreamManager(connection, { timeout: ANSWER_MS });
-    const config = streamConfig(name, subjectOf(clusterId));
-    const found = await orMissing(manager.streams.info(name));
-    checkStream((found ?? (await manager.streams.add(config))).config, config);
+    const config = streamConfig(name, subject);
+    checkStream(
+      (await orMissing(manager.streams.info(name)))?.config ?? (await addStream(manager, config)),
+      config,
+    );
+    const { max_batch: batch, max_expires: expires } = await consumerConfig(manager, name);
+    await probePermissions(connection, name, subject);
     const stream = manager.jetstream();
-    return { connection, stream, consumer: await consumerOf(manager, stream, name) };
+    const consumer = await stream.consumers.get(name, CONSUMER);
+    const violation = denied();
+    if (violation !== undefined) throw violation;
+    const fetchLimits = {
+      events: Math.min(FETCH_EVENTS_MAX, batch || FETCH_EVENTS_MAX),
+      ms: Math.min(FETCH_MS, expires ? millis(expires) : FETCH_MS),
+    };
+    return { connection, stream, consumer, fetchLimits };
   } catch (error) {
     await connection?.close();
-    throw refusalOf(error, name) ?? error;
+    throw refusalOf(denied() ?? error, name, subject) ?? error;
   }
 }
 
 /** Automatic reconnection is off, because the caller opens a new link after a disconnect, which also checks the stream again. */
-function optionsOf(address: string): ConnectionOptions {
+function optionsOf({ address, password }: NatsAddress): ConnectionOptions {
   const urls = address.split(',').map((each) => new URL(each));
-  const { username = '', password = '', protocol } = urls[0] ?? {};
-  const [name, secret] = [decodeURIComponent(username), decodeURIComponent(password)];
+  const [first] = urls;
+  // Unlike decodeURIComponent, this function keeps a percent sign that begins no escape, as in `50%off`.
+  const name = percentDecoded(first?.username ?? '');
+  const secret = password ?? percentDecoded(first?.password ?? '');
+  const token = name || secret;
   return {
     servers: urls.map(({ host }) => host),
     name: 'railkv services',
     reconnect: false,
     timeout: ANSWER_MS,
     pingInterval: PING_MS,
-    ...(secret === '' ? name !== '' && { token: name } : { user: name, pass: secret }),
-    ...(protocol === 'tls:' && { tls: {} }),
+    ...(name !== '' && secret !== '' ? { user: name, pass: secret } : token !== '' && { token }),
+    ...(first?.protocol === 'tls:' && { tls: {} }),
   };
+}
+
+/**
+ * Publishes once to each kind of subject that the services need, so that a missing permission shows before a buyer depends on it.
+ * None of the messages has an effect: the event expects another stream, the fetch has no reply subject, and the acknowledgement names
+ * no event. The server reports a violation before it responds to the flush.
+ */
+async function probePermissions(connection: NatsConnection, stream: string, subject: string): Promise<void> {
+  const expectsOtherStream = headers();
+  expectsOtherStream.set('Nats-Expected-Stream', 'none');
+  connection.publish(`${subject}.permissions.check`, '', { headers: expectsOtherStream });
+  connection.publish(`$JS.API.CONSUMER.MSG.NEXT.${stream}.${CONSUMER}`);
+  connection.publish(`$JS.ACK.${stream}.${CONSUMER}.check`);
+  await connection.flush();
+}
+
+/** Creates the stream. While the server's limits reject it, its size is halved, or its duplicate window left to the server. */
+async function addStream(
+  manager: JetStreamManager,
+  config: ReturnType<typeof streamConfig>,
+): Promise<StreamConfig> {
+  try {
+    return (await manager.streams.add(config)).config;
+  } catch (error) {
+    if (!(error instanceof JetStreamApiError)) throw error;
+    if (error.code === INVALID_CONFIG && config.duplicate_window > 0)
+      return await addStream(manager, { ...config, duplicate_window: 0 });
+    if (!TOO_LARGE.includes(error.code) || config.max_bytes <= KEPT_BYTES_MIN) throw error;
+    return await addStream(manager, { ...config, max_bytes: config.max_bytes / 2 });
+  }
 }
 
 const streamConfig = (name: string, subject: string) =>
@@ -137,21 +192,19 @@ function checkStream(
   );
 }
 
-async function consumerOf(
-  manager: JetStreamManager,
-  stream: JetStreamClient,
-  name: string,
-): Promise<Consumer> {
-  if ((await orMissing(manager.consumers.info(name, CONSUMER))) === undefined)
-    await manager.consumers.add(name, {
+/** Returns the consumer's configuration, into which the server copies its own limits on fetches. */
+async function consumerConfig(manager: JetStreamManager, name: string): Promise<ConsumerConfig> {
+  const { config } =
+    (await orMissing(manager.consumers.info(name, CONSUMER))) ??
+    (await manager.consumers.add(name, {
       durable_name: CONSUMER,
       deliver_policy: DeliverPolicy.All,
       ack_policy: AckPolicy.Explicit,
       ack_wait: nanos(ACK_WAIT_MS),
       max_deliver: DELIVERIES_MAX,
       max_ack_pending: NO_LIMIT,
-    });
-  return await stream.consumers.get(name, CONSUMER);
+    }));
+  return config;
 }
 
 async function orMissing<T>(asked: Promise<T>): Promise<T | undefined> {
@@ -165,30 +218,4 @@ async function orMissing<T>(asked: Promise<T>): Promise<T | undefined> {
     if (isMissing) return undefined;
     throw error;
   }
-}
-
-function refusalOf(error: unknown, stream: string): QueueRefused | undefined {
-  const why = describe(error);
-  if (error instanceof errors.AuthorizationError)
-    return new QueueRefused(
-      `authentication with the NATS server failed: ${why}`,
-      'put the user name and password in the address: nats://NAME:PASSWORD@HOST:PORT',
-      { cause: error },
-    );
-  const isWithout =
-    (error instanceof Error && error.name === 'JetStreamNotEnabled') ||
-    (error instanceof JetStreamApiError && error.code === JetStreamApiCodes.JetStreamNotEnabledForAccount);
-  if (isWithout)
-    return new QueueRefused(
-      'the NATS server does not have JetStream enabled, which is needed to store events',
-      'enable it: nats-server --jetstream --store_dir DIRECTORY',
-      { cause: error },
-    );
-  if (error instanceof JetStreamApiError && error.status < 500)
-    return new QueueRefused(
-      `the NATS server rejected the stream ${stream}: ${why}`,
-      'check its existing streams with nats stream ls',
-      { cause: error },
-    );
-  return undefined;
 }

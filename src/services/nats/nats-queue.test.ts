@@ -1,6 +1,6 @@
 /** The queue in a real NATS server. Where none is installed, these tests are reported as not run. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
@@ -12,8 +12,8 @@ import type { OwedOrder } from '../../client/ledger/ledger-api.js';
 import { testEnv } from '../../edge/grpc/testing.js';
 import { QueuedOrders } from '../notifications/queued-orders.js';
 import { FakeLedger, orderOf } from '../notifications/testing/fake-ledger.js';
-import { QueueRefused } from './nats-link.js';
 import { NatsQueue } from './nats-queue.js';
+import { QueueRefused } from './nats-refusals.js';
 
 const CLUSTER = 'main.eu-1';
 const STREAM = 'railkv-main_eu-1';
@@ -40,6 +40,13 @@ class Broker {
 
   startWithStore(): Promise<void> {
     return this.start('--jetstream', '--store_dir', this.#directory);
+  }
+
+  /** @param jetstream More settings for the `jetstream` block. @param rest More top-level settings. */
+  startConfigured(jetstream: string, rest = ''): Promise<void> {
+    const file = join(this.#directory, 'nats.conf');
+    writeFileSync(file, `jetstream { store_dir: "${this.#directory}"\n${jetstream} }\n${rest}\n`);
+    return this.start('--config', file);
   }
 
   /** kill -9, and its data are gone. */
@@ -145,5 +152,80 @@ describe('a queue in NATS JetStream', () => {
     await queueAt(broker).check();
     expect((await streams.info(STREAM)).config.subjects).toEqual(['railkv.main_eu-1.*.*']);
     await connection.close();
+  });
+});
+
+describe.skipIf(missing() !== undefined)('a NATS server with limits', () => {
+  const EVENT = { id: 'o1#1', line: 'jinghu', kind: 'sold', body: '{}' };
+  const user = (more: string) => `authorization { users: [{ user: shop, password: "50%off", ${more} }] }`;
+  const account = (limits: string) =>
+    `accounts { A { jetstream { ${limits} }, users: [{ user: shop, password: "50%off" }] } }`;
+  const denying = (subject: string) => user(`permissions { publish { deny: ["${subject}"] } }`);
+  const queueOf = (start = 'nats://shop:50%off@', password?: string) =>
+    new NatsQueue({ address: `${start}127.0.0.1:${broker.port}`, password, clusterId: CLUSTER }, testEnv);
+
+  it.each([
+    ['max_file_store: 512MB', user('')],
+    ['', account('max_file: 1G')],
+    ['', account('disk_max_stream_bytes: 100MB')],
+    ['limits { duplicate_window: "2m" }', user('')],
+    ['limits { max_request_batch: 100 }', user('')],
+  ])('delivers events with %j %j', async (jetstream, rest) => {
+    await broker.startConfigured(jetstream, rest);
+    const queue = queueOf();
+    await queue.check();
+    const taken: string[] = [];
+    const consuming = queue.consume(10_000, async ({ body }) => void taken.push(body));
+    await queue.publish(EVENT);
+    await until(
+      () => taken.length > 0,
+      () => queue.faults(),
+    );
+    expect([taken, queue.faults()]).toEqual([['{}'], []]);
+    await consuming.stop();
+    await queue.close();
+  });
+
+  it.each([
+    ['max_file_store: 1MB', user(''), 'insufficient storage'],
+    ['', denying('railkv.>'), 'lacks a permission'],
+    ['', denying('$JS.API.>'), 'lacks a permission'],
+    ['', denying('$JS.API.CONSUMER.MSG.>'), 'lacks a permission'],
+    ['', denying('$JS.ACK.>'), 'lacks a permission'],
+    ['', user('permissions { subscribe { deny: ["_INBOX.>"] } }'), 'lacks a permission'],
+  ])('refuses the start with %j %j', async (jetstream, rest, cause) => {
+    await broker.startConfigured(jetstream, rest);
+    await expect(queueOf().check()).rejects.toMatchObject({
+      name: 'QueueRefused',
+      message: expect.stringContaining(cause),
+    });
+  });
+
+  it('refuses the start with a wrong password, or if it has no TLS', async () => {
+    await broker.startConfigured('', user(''));
+    await expect(queueOf('nats://shop@', 'wrong').check()).rejects.toThrow('authentication');
+    await expect(queueOf('tls://shop@', '50%off').check()).rejects.toThrow('TLS with the NATS server failed');
+  });
+
+  it('stores only real events, as structured CloudEvents, and a failure is a fault until it ends', async () => {
+    const queue = queueOf('nats://');
+    await expect(queue.publish(EVENT)).rejects.toThrow();
+    expect(queue.faults()).toMatchObject([{ kind: 'queue-unreachable' }]);
+    await queue.close();
+
+    await broker.startWithStore();
+    const next = queueOf('nats://');
+    await next.check();
+    const connection = await connect({ servers: `127.0.0.1:${broker.port}` });
+    const { streams } = await jetstreamManager(connection);
+    await streams.update(STREAM, { max_msg_size: 8 });
+    await expect(next.publish(EVENT)).rejects.toThrow();
+    expect(next.faults()).toMatchObject([{ kind: 'queue-refuses', cause: expect.stringContaining('size') }]);
+    await streams.update(STREAM, { max_msg_size: -1 });
+    await next.publish(EVENT);
+    expect([next.faults(), (await streams.info(STREAM)).state.messages]).toEqual([[], 1]);
+    const stored = await streams.getMessage(STREAM, { seq: 1 });
+    expect(stored?.header.get('Content-Type')).toBe('application/cloudevents+json; charset=utf-8');
+    await Promise.all([connection.close(), next.close()]);
   });
 });

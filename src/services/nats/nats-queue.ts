@@ -1,10 +1,11 @@
 /** Implements `EventQueue`, the optional queue of order events, on NATS JetStream. */
 import type { ConsumerMessages, JsMsg } from '@nats-io/jetstream';
 import { JetStreamApiError } from '@nats-io/jetstream';
-import { errors } from '@nats-io/transport-node';
+import { errors, headers } from '@nats-io/transport-node';
 import type { Following } from '../../client/ledger/ledger-api.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
+import { EVENT_CONTENT_TYPE } from '../notifications/event.js';
 import {
   type EventQueue,
   type QueuedEvent,
@@ -12,32 +13,27 @@ import {
   type TakenEvent,
 } from '../notifications/event-queue.js';
 import { percentEncode } from '../notifications/message.js';
-import {
-  ACK_WAIT_MS,
-  type NatsAddress,
-  type NatsLink,
-  openNatsLink,
-  QueueRefused,
-  subjectOf,
-} from './nats-link.js';
+import type { Fault } from '../services.js';
+import { ACK_WAIT_MS, type NatsAddress, type NatsLink, openNatsLink, subjectOf } from './nats-link.js';
+import { QueueRefused } from './nats-refusals.js';
+import { QueueHealth } from './queue-health.js';
 
 /** The delay between attempts to reach the server. */
 const RETRY_MS = 1_000;
 /** How long shutdown waits for an unresponsive server. */
 const DRAIN_MS = 2_000;
-const FETCH_EVENTS_MAX = 500;
-const FETCH_MS = 30_000;
 
 export class NatsQueue implements EventQueue {
   #link: Promise<NatsLink> | undefined;
   #closed = false;
-  /** Why the last connection attempt failed. It is kept so that a repeated error is logged only once. */
-  #lastError: string | undefined;
+  readonly #health: QueueHealth;
 
   constructor(
     private readonly address: NatsAddress,
     private readonly env: Pick<Env, 'clock' | 'log'>,
-  ) {}
+  ) {
+    this.#health = new QueueHealth(env.log);
+  }
 
   /**
    * Checks the server at start-up, and creates the stream if it is missing. An unreachable server is tolerated, because it may
@@ -56,9 +52,15 @@ export class NatsQueue implements EventQueue {
   async publish({ id, line, kind, body }: QueuedEvent): Promise<boolean> {
     const { connection, stream } = await this.linked();
     const subject = `${subjectOf(this.address.clusterId)}.${percentEncode(line)}.${kind}`;
+    // Without this header, the NATS binding of CloudEvents expects the event's attributes in headers instead of in the body.
+    const structured = headers();
+    structured.set('Content-Type', EVENT_CONTENT_TYPE);
     try {
-      return !(await stream.publish(subject, body, { msgID: id })).duplicate;
+      const { duplicate } = await stream.publish(subject, body, { msgID: id, headers: structured });
+      this.#health.succeeded('publishing');
+      return !duplicate;
     } catch (error) {
+      if (!connection.isClosed()) this.#health.failed('publishing', error);
       const isOfEvent = error instanceof JetStreamApiError || error instanceof errors.InvalidArgumentError;
       if (!isOfEvent) await connection.close(); // The stream may have been deleted. Reconnecting recreates it.
       throw error;
@@ -66,7 +68,11 @@ export class NatsQueue implements EventQueue {
   }
 
   consume(atOnce: number, take: (event: TakenEvent) => Promise<void>): Following {
-    return new Consumption(this, atOnce, take, this.env);
+    return new Consumption(this, this.#health, atOnce, take, this.env);
+  }
+
+  faults(): readonly Fault[] {
+    return this.#health.faults();
   }
 
   async close(): Promise<void> {
@@ -95,7 +101,7 @@ export class NatsQueue implements EventQueue {
     };
     link.then(
       async ({ connection }) => {
-        this.#lastError = undefined;
+        this.#health.succeeded('connecting');
         log.info({ queue: connection.getServer() }, 'connected to the event queue');
         await connection.closed();
         forget();
@@ -103,10 +109,7 @@ export class NatsQueue implements EventQueue {
       },
       (error: unknown) => {
         clock.after(RETRY_MS, forget);
-        const why = describe(error);
-        if (why !== this.#lastError)
-          log.warn({ error: why }, 'event queue unavailable: notifications are delayed until it returns');
-        this.#lastError = why;
+        this.#health.failed('connecting', error);
       },
     );
     return link;
@@ -124,6 +127,7 @@ class Consumption implements Following {
 
   constructor(
     private readonly queue: NatsQueue,
+    private readonly health: QueueHealth,
     private readonly atOnce: number,
     private readonly take: (event: TakenEvent) => Promise<void>,
     private readonly env: Pick<Env, 'clock' | 'log'>,
@@ -143,8 +147,8 @@ class Consumption implements Following {
     while (!this.#stopping) {
       try {
         await this.#fetch();
-      } catch (error) {
-        this.env.log.debug({ error: describe(error) }, 'fetching events from the queue failed');
+      } catch {
+        // The failure has been recorded as one of connecting or of fetching.
         await new Promise<void>((resolve) => this.env.clock.after(RETRY_MS, resolve));
       }
     }
@@ -153,19 +157,24 @@ class Consumption implements Following {
   }
 
   async #fetch(): Promise<void> {
-    const { connection, consumer } = await this.queue.linked();
+    const { connection, consumer, fetchLimits } = await this.queue.linked();
     while (this.#inProgress.size >= this.atOnce) await this.#nextCompletion();
     if (this.#stopping) return;
     try {
       const credit = this.atOnce - this.#inProgress.size;
       const batch = await consumer.fetch({
-        max_messages: Math.min(credit, FETCH_EVENTS_MAX),
-        expires: FETCH_MS,
+        max_messages: Math.min(credit, fetchLimits.events),
+        expires: fetchLimits.ms,
       });
       this.#batch = batch;
       if (this.#stopping) await batch.close();
-      for await (const message of batch) void this.#work(message);
+      for await (const message of batch) {
+        this.health.succeeded('fetching');
+        void this.#work(message);
+      }
+      this.health.succeeded('fetching');
     } catch (error) {
+      if (!connection.isClosed()) this.health.failed('fetching', error);
       await connection.close(); // The consumer may have been deleted. Reconnecting recreates it.
       throw error;
     }

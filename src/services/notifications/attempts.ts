@@ -71,7 +71,8 @@ export class Attempts {
       pauseMs(nowMs - attempt.changedMs, this.random) ??
       (triedMs < TRIED_MS_MIN ? pauseMs(triedMs, this.random) : undefined);
     if (failure.final === true || pause === undefined) return { givenUp: failure.why };
-    attempt.dueMs = nowMs + Math.max(Math.min(pause, this.pauseMsMax), failure.pauseMs ?? 0);
+    const backoffMs = failure.deferred === true ? 0 : Math.min(pause, this.pauseMsMax);
+    attempt.dueMs = nowMs + Math.max(backoffMs, failure.pauseMs ?? 0);
     return undefined;
   }
 

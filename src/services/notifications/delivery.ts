@@ -1,4 +1,4 @@
-/** Sends a message over one channel, within the receiver's concurrency limit, and counts successes and failures. */
+/** Sends a message over one channel, within the receiver's concurrency limit and outside its pauses, and counts the results. */
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Contact } from '../contacts.js';
@@ -6,14 +6,27 @@ import type { HasMetrics, MetricSample } from '../services.js';
 import type { Channel, Failure } from './channel.js';
 import { Lanes } from './lanes.js';
 import type { Message } from './message.js';
+import { type Destination, Pauses } from './pauses.js';
 
 export interface AttemptResult {
   /** Absent if the message was delivered. */
   readonly failure?: Failure;
 }
 
+function destinationOf(way: Channel, contact: Contact | undefined): Destination {
+  const receiver = way.receiver(contact) ?? way.name;
+  return { receiver, address: way.address?.(contact) ?? receiver };
+}
+
+/** Identifies a message on its way to one address. A buyer's corrected address thus does not inherit the backoff of the old one. */
+export const attemptKey = (way: Channel, contact: Contact | undefined, { id }: Message): string =>
+  `${destinationOf(way, contact).address} ${id}`;
+
 export class Delivery implements HasMetrics {
   readonly #lanes: Lanes;
+  readonly #pauses: Pauses;
+  /** The attempts in progress, by `attemptKey`. */
+  readonly #inProgress = new Map<string, Promise<AttemptResult | undefined>>();
   readonly #arrived = new Map<string, number>();
   readonly #failed = new Map<string, number>();
 
@@ -23,6 +36,7 @@ export class Delivery implements HasMetrics {
     private readonly log: Logger,
   ) {
     this.#lanes = new Lanes(clock);
+    this.#pauses = new Pauses(clock);
     for (const { name } of ways) for (const counts of [this.#arrived, this.#failed]) counts.set(name, 0);
   }
 
@@ -36,19 +50,34 @@ export class Delivery implements HasMetrics {
     return this.channelsTo(contact).find(({ blocker }) => blocker !== undefined)?.blocker;
   }
 
-  /** Makes one attempt. Returns undefined, without sending, if too many messages are queued for the same receiver. */
-  async send(
+  /**
+   * Makes one attempt, or joins the same attempt if a slow receiver is still working on it. Returns undefined, without sending, if too
+   * many messages are queued for the same receiver.
+   */
+  send(way: Channel, message: Message, contact: Contact | undefined): Promise<AttemptResult | undefined> {
+    const key = attemptKey(way, contact, message);
+    const attempt =
+      this.#inProgress.get(key) ??
+      this.#sendInLane(way, message, contact).finally(() => this.#inProgress.delete(key));
+    this.#inProgress.set(key, attempt);
+    return attempt;
+  }
+
+  #sendInLane(
     way: Channel,
     message: Message,
     contact: Contact | undefined,
   ): Promise<AttemptResult | undefined> {
-    const tried = await this.#lanes.run(way.receiver(contact) ?? way.name, () =>
-      this.#try(way, message, contact),
-    );
-    if (tried === undefined) return undefined;
-    const counts = tried.failure === undefined ? this.#arrived : this.#failed;
-    counts.set(way.name, (counts.get(way.name) ?? 0) + 1);
-    return tried;
+    const destination = destinationOf(way, contact);
+    return this.#lanes.run(destination.receiver, way, async () => {
+      const deferral = this.#pauses.deferral(destination);
+      if (deferral !== undefined) return { failure: deferral };
+      const tried = await this.#try(way, message, contact);
+      if (tried.failure !== undefined) this.#pauses.note(destination, tried.failure);
+      const counts = tried.failure === undefined ? this.#arrived : this.#failed;
+      counts.set(way.name, (counts.get(way.name) ?? 0) + 1);
+      return tried;
+    });
   }
 
   close(): void {

@@ -3,6 +3,7 @@
  * are undelivered, and their events are published again.
  */
 import type { Following } from '../../client/ledger/ledger-api.js';
+import type { HasFaults } from '../services.js';
 
 /** The deduplication window: the queue ignores an event whose id was already published within this time. */
 export const DUPLICATE_WINDOW_MS = 10 * 60_000;
@@ -28,7 +29,7 @@ export interface TakenEvent {
   readonly again: boolean;
 }
 
-export interface EventQueue {
+export interface EventQueue extends Partial<HasFaults> {
   /** Resolves once the queue has stored the event. The result is false if the event was a duplicate. */
   publish(event: QueuedEvent): Promise<boolean>;
   /**

@@ -18,6 +18,13 @@ const SEATS: Readonly<Record<Language, (coach: number, seat: string) => string>>
 
 const BETWEEN: Readonly<Record<Language, string>> = { zh: '，', en: ', ' };
 
+/** A confirmation omits a ticket that has been returned since the sale, because its seat may belong to another passenger. */
+const isCurrent = ({ kind }: Message, { state }: { readonly state: string }): boolean =>
+  kind !== 'sold' || state === 'sold';
+
+const currentTickets = (message: Message) =>
+  ticketsOf(message).filter((ticket) => isCurrent(message, ticket));
+
 type Field = (message: Message, language: Language) => string;
 
 /** A field is empty if it does not apply. A template line whose fields are all empty is omitted. */
@@ -26,16 +33,22 @@ export const FIELDS = {
     message.change.amount === undefined ? '' : formatAmount(message.change.amount, currencyOf(message)),
   arrival: ({ order: { to, arrivalMs } }) => timeAt(to, arrivalMs),
   buyer: ({ buyer }) => buyer,
-  class: ({ order }, language) => CLASSES[language][order.class] ?? order.class,
+  class: ({ order }, language) =>
+    Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
   departure: ({ order: { from, departureMs } }) => timeAt(from, departureMs),
   from: ({ order }) => order.from.name,
   passengers: (message, language) =>
-    ticketsOf(message)
+    currentTickets(message)
       .map(({ passengerId }) => passengerId)
       .join(BETWEEN[language]),
   reference: ({ order }) => order.reference,
-  seats: (message, language) =>
+  returned: (message, language) =>
     ticketsOf(message)
+      .filter((ticket) => !isCurrent(message, ticket))
+      .map(({ passengerId }) => passengerId)
+      .join(BETWEEN[language]),
+  seats: (message, language) =>
+    currentTickets(message)
       .map(({ coach, seat }) => SEATS[language](coach, seat))
       .join(BETWEEN[language]),
   to: ({ order }) => order.to.name,

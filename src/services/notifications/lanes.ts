@@ -1,6 +1,6 @@
 /**
  * Limits concurrent deliveries per receiver, so that a slow or unreachable receiver does not delay the others. Each receiver has
- * a lane with a fixed concurrency and a queue. All queues share one capacity, and a queue may grow only while it is shorter than the
+ * a lane with a concurrency limit and a queue. All queues share one capacity, and a queue may grow only while it is shorter than the
  * capacity that is still free. One receiver therefore cannot use all of it. Deliveries that do not fit are skipped, and retried when
  * their order is redelivered.
  */
@@ -11,9 +11,15 @@ const LANE_CONCURRENCY = 32;
 const WAITING_MAX = 10_000;
 const WAIT_MS_MAX = 10_000;
 
+/** It is read whenever a slot may be given out, because a channel can lower or raise it. */
+interface LaneLimit {
+  readonly concurrency?: number | undefined;
+}
+
 type Waiter = (isItsTurn: boolean) => void;
 
 interface Lane {
+  readonly limit: LaneLimit;
   trying: number;
   /** In order of arrival. */
   readonly waiting: Set<Waiter>;
@@ -30,8 +36,8 @@ export class Lanes {
    * Runs `work` when the receiver's lane has a free slot. Returns undefined, without running it, if the queue is full or the wait
    * times out.
    */
-  async run<T>(receiver: string, work: () => Promise<T>): Promise<T | undefined> {
-    const lane = this.#lanes.get(receiver) ?? { trying: 0, waiting: new Set() };
+  async run<T>(receiver: string, limit: LaneLimit, work: () => Promise<T>): Promise<T | undefined> {
+    const lane = this.#lanes.get(receiver) ?? { limit, trying: 0, waiting: new Set() };
     this.#lanes.set(receiver, lane);
     if (!(await this.#turn(lane))) return undefined;
     try {
@@ -49,7 +55,7 @@ export class Lanes {
 
   async #turn(lane: Lane): Promise<boolean> {
     if (this.#closed) return false;
-    if (lane.trying < LANE_CONCURRENCY) {
+    if (hasSlot(lane)) {
       lane.trying += 1;
       return true;
     }
@@ -67,11 +73,16 @@ export class Lanes {
     });
   }
 
-  /** Passes the slot to the next waiter, or frees it. */
+  /** Frees a slot, and passes the free ones to the next waiters. */
   #leave(receiver: string, lane: Lane): void {
-    const [next] = lane.waiting;
-    if (next !== undefined) next(true);
-    else lane.trying -= 1;
+    lane.trying -= 1;
+    for (const next of lane.waiting) {
+      if (!hasSlot(lane)) break;
+      lane.trying += 1;
+      next(true);
+    }
     if (lane.trying === 0) this.#lanes.delete(receiver);
   }
 }
+
+const hasSlot = ({ trying, limit }: Lane): boolean => trying < (limit.concurrency ?? LANE_CONCURRENCY);

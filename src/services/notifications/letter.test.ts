@@ -54,6 +54,44 @@ describe('message templates', () => {
     expect(text).toContain('coach 4 seat 1B\nPassengers: P2\n');
   });
 
+  const withTickets = (...states: ('sold' | 'refunded')[]): Message => {
+    const message = messageOf({ amount: 110_600 });
+    const tickets = message.order.tickets.map((ticket, at) => ({ ...ticket, state: states[at] ?? 'sold' }));
+    return { ...message, order: { ...message.order, tickets } };
+  };
+
+  it('do not confirm a seat that has been returned since the sale', () => {
+    const { text } = templates.render(withTickets('refunded', 'sold'), 'en');
+    expect(text).toContain('\ncoach 4 seat 1B\nPassengers: P2\n');
+    expect(text).toContain('no longer valid: the tickets of P1\n');
+    expect(text).not.toContain('1A');
+    expect(templates.render(withTickets(), 'en').text).not.toContain('no longer valid');
+  });
+
+  it('report the return instead of the sale once no ticket is left', () => {
+    const { subject, text } = templates.render(withTickets('refunded', 'refunded'), 'en');
+    expect(subject).toContain('Your tickets have been returned');
+    expect(text).not.toMatch(/booked|Refund:/);
+  });
+
+  it('do not report a failed refund that has been sent since', () => {
+    const subjectIf = (state: 'failed' | 'back', ...kinds: string[]) => {
+      const debts = [{ number: 1, payment: 'p1', amount: 500, state }];
+      const changes = ['refund failed', ...kinds].map((kind) => ({ kind, atMs: 0, amount: 500 }));
+      const [message] = messagesOf(orderOf('o1', changes, { money: { ...money, debts } }), 'alice');
+      return templates.render(message!, 'en').subject;
+    };
+    expect(subjectIf('failed')).toContain('has failed');
+    expect(subjectIf('back', 'money back')).toContain('has been sent');
+  });
+
+  it('escape characters that would break or reverse a line', () => {
+    const message = messageOf({});
+    const tickets = [{ ...message.order.tickets[0]!, passengerId: 'A\u2028B\u202eC' }];
+    const { text } = templates.render({ ...message, order: { ...message.order, tickets } }, 'en');
+    expect(text).toContain('Passengers: A\\u2028B\\u202eC\n');
+  });
+
   it('are all there, and have a value for each field', () => {
     for (const kind of MESSAGE_KINDS)
       for (const language of ['zh', 'en'] as const) {
@@ -62,13 +100,9 @@ describe('message templates', () => {
       }
   });
 
-  it('are refused with file, line and the known fields where one is misspelt, misnamed or empty', () => {
+  it('are refused with file, line and the known fields where one is misspelt or empty', () => {
     const own = (name: string, text: string) => ({ path: `/etc/messages/${name}`, name, text });
-    const files = [
-      own('en/sold.txt', 'Tickets\r\n\r\n{pirce} for {train}'),
-      own('en/sould.txt', 'x'),
-      own('zh/sold.txt', ''),
-    ];
+    const files = [own('en/sold.txt', 'Tickets\r\n\r\n{pirce} for {train}'), own('zh/sold.txt', '')];
     const complaint = (): string => {
       try {
         return String(new Templates(files));
@@ -78,9 +112,6 @@ describe('message templates', () => {
     };
     expect(complaint()).toContain(
       '/etc/messages/en/sold.txt:3: there is no field {pirce}: use one of {amount} {arrival}',
-    );
-    expect(complaint()).toContain(
-      '/etc/messages/en/sould.txt: there is no such message: use one of the names zh/sold.txt',
     );
     expect(complaint()).toContain('/etc/messages/zh/sold.txt:1: the file is empty');
     expect(complaint()).toContain('missing message templates: zh/refunded.txt');

@@ -128,6 +128,34 @@ describe('a manually resent message', () => {
     expect(sent).toEqual([`${REFERENCE}#3/alice/1`]);
   });
 
+  it('with only_failed is sent once, and only on a channel that failed', async () => {
+    const again = { id: `${REFERENCE}#3/alice/1`, onlyFailed: true };
+    const { notifications, sent, deadlineMs } = service(HALF_TOLD);
+    for (const _ of [1, 2])
+      expect(await notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({ state: 'told' });
+    expect(sent).toHaveLength(1);
+
+    const byMail = service({ ...HALF_TOLD, untold: [{ revision: 3, failure: 'e-mail: 550 5.1.1 unknown' }] });
+    expect(await byMail.notifications.resend(OPERATOR, again, deadlineMs)).toMatchObject({
+      state: 'given up',
+    });
+    expect(byMail.sent).toEqual([]);
+  });
+
+  it('joins an attempt that a slow receiver has not finished', async () => {
+    const { notifications, clock, way, sent, deadlineMs } = service(HALF_TOLD);
+    way.send = ({ id }) => {
+      sent.push(id);
+      return new Promise((resolve) => clock.after(90_000, () => resolve(undefined)));
+    };
+    const resend = () => notifications.resend(OPERATOR, { id: `${REFERENCE}#3/alice/1` }, deadlineMs);
+    expect(await clock.run(Promise.all([resend(), resend()]))).toMatchObject([
+      { state: 'told' },
+      { state: 'told' },
+    ]);
+    expect(sent).toHaveLength(1);
+  });
+
   it('leaves no connection open when the service stops', async () => {
     const { notifications, sent } = service(HALF_TOLD);
     await notifications.stop();

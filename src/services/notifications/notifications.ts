@@ -8,16 +8,26 @@ import type { Env } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
-import type { Contacts } from '../contacts.js';
-import type { HasMetrics, MetricSample, NotificationsService, Worker } from '../services.js';
+import type { Contact, Contacts } from '../contacts.js';
+import type {
+  Fault,
+  HasFaults,
+  HasMetrics,
+  MetricSample,
+  NotificationsService,
+  Worker,
+} from '../services.js';
 import type { Channel } from './channel.js';
-import { Delivery } from './delivery.js';
+import { type AttemptResult, Delivery } from './delivery.js';
 import { type Message, messagesOf, parseMessageId } from './message.js';
 import { Notifier, type NotifierParts } from './notifier.js';
 import type { QueuedOrders } from './queued-orders.js';
+import { hasFailed } from './stored-failure.js';
 
 const LIST_DEFAULT = 100;
 const LIST_MAX = 1_000;
+/** How often a resent message is queued again while a mail server turns away connections beyond its limit. */
+const REQUEUES_MAX = 10;
 
 export interface NotificationsParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
@@ -29,7 +39,7 @@ export interface NotificationsParts {
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
-export class Notifications implements NotificationsService, Worker, HasMetrics {
+export class Notifications implements NotificationsService, Worker, HasMetrics, HasFaults {
   readonly #delivery: Delivery;
   readonly #teller: Notifier;
 
@@ -57,6 +67,11 @@ export class Notifications implements NotificationsService, Worker, HasMetrics {
   figures(): readonly MetricSample[] {
     const { queued } = this.parts;
     return [...this.#delivery.figures(), ...this.#teller.figures(), ...(queued?.figures() ?? [])];
+  }
+
+  faults(): readonly Fault[] {
+    const { ways, queued } = this.parts;
+    return [...ways, queued].flatMap((each) => each?.faults?.() ?? []);
   }
 
   async listMessages(
@@ -104,7 +119,7 @@ export class Notifications implements NotificationsService, Worker, HasMetrics {
 
   async resend(
     caller: Caller,
-    { id, buyer }: pb.ResendRequest.$Properties,
+    { id, buyer, onlyFailed }: pb.ResendRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.Message.$Properties> {
     const asked = parseMessageId(id ?? '');
@@ -121,33 +136,53 @@ export class Notifications implements NotificationsService, Worker, HasMetrics {
         'INVALID_REQUEST',
         `the order has no message #${asked.revision}: list its messages with railkv messages REFERENCE`,
       );
-    const failure = await this.#sendNow(message);
+    const before = shown(message);
+    if (onlyFailed === true && before.state !== 'given up') return before;
+    const failure = await this.#sendNow(message, onlyFailed === true ? (before.failure ?? '') : '');
     if (failure !== undefined)
       return { ...shown(message), state: failure === NO_CONTACT ? failure : 'given up', failure };
     // Do not record the delivery while earlier messages are pending, because that would mark them as delivered too.
     if (asked.revision > (order.told ?? 0) + 1) return { ...shown(message), state: 'told' };
+    // A slow receiver may have used up the caller's deadline. The delivery is recorded anyway, so that it is not repeated.
     const now = await this.parts.railkv.ledger.told(
       order.reference,
       { revision: asked.revision },
-      { buyer: whose, timeoutMs: this.#leftMs(deadlineMs) },
+      { buyer: whose },
     );
     return shown({ ...message, order: now });
   }
 
-  /** Sends a message on all its channels. Returns the reasons of any failures, or undefined if every channel delivered it. */
-  async #sendNow(message: Message): Promise<string | undefined> {
+  /**
+   * Returns the reasons of any failures, or undefined if every channel delivered the message.
+   * @param stored A stored failure, to send only on the channels that it names. If empty, all channels are used.
+   */
+  async #sendNow(message: Message, stored: string): Promise<string | undefined> {
     const contact = await this.parts.contacts.get(message.buyer);
-    const ways = this.#delivery.channelsTo(contact);
-    if (ways.length === 0) return NO_CONTACT;
+    const reaching = this.#delivery.channelsTo(contact);
+    if (reaching.length === 0) return NO_CONTACT;
+    const ways = reaching.filter(({ name }) => hasFailed(stored, name));
+    if (ways.length === 0) return stored;
     const failures = await Promise.all(
       ways.map(async (way) => {
-        const tried = await this.#delivery.send(way, message, contact);
+        const tried = await this.#attempt(way, message, contact);
         if (tried === undefined) return `${way.name}: too many messages are queued for this receiver`;
         return tried.failure && `${way.name}: ${tried.failure.why}`;
       }),
     );
     const found = failures.filter((failure) => failure !== undefined);
     return found.length === 0 ? undefined : found.join('; ');
+  }
+
+  async #attempt(
+    way: Channel,
+    message: Message,
+    contact: Contact | undefined,
+  ): Promise<AttemptResult | undefined> {
+    for (let requeues = 0; ; requeues += 1) {
+      const tried = await this.#delivery.send(way, message, contact);
+      const isDueNow = tried?.failure?.deferred === true && tried.failure.pauseMs === undefined;
+      if (!isDueNow || requeues === REQUEUES_MAX) return tried;
+    }
   }
 
   async #order(

@@ -24,7 +24,13 @@ class TestWay implements Channel {
   ) {}
 
   receiver(contact: Contact | undefined): string | undefined {
-    return this.name === 'e-mail' ? contact?.email && 'mail server' : contact?.webhook;
+    return this.name === 'e-mail'
+      ? contact?.email && 'mail server'
+      : contact?.webhook && new URL(contact.webhook).origin;
+  }
+
+  address(contact: Contact | undefined): string | undefined {
+    return this.name === 'e-mail' ? contact?.email : contact?.webhook;
   }
 
   async send(message: Message): Promise<Failure | undefined> {
@@ -296,6 +302,62 @@ describe('a message that does not arrive', () => {
     ledger.sell('alice', orderOf('o1', [sold()]));
     await clock.advance(0);
     expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
+  });
+});
+
+describe('a receiver that asks for a pause', () => {
+  it('gets no message of any order until it ends, and other addresses on its server wait only a minute', async () => {
+    const { clock, ledger, webhook, contacts, teller, sold } = world();
+    contacts.set('bob', { webhook: `${ALICE.webhook}bob`, language: 'en' });
+    const failures: Failure[] = [{ why: 'it answered 429', pauseMs: HOUR }];
+    webhook.answer = async () => failures.shift();
+    teller().start();
+    for (const [at, buyer] of ['alice', 'alice', 'alice', 'bob'].entries()) {
+      ledger.sell(buyer, orderOf(`o${at}`, [sold()]));
+      await clock.advance(SECOND);
+    }
+    expect(webhook.tries).toHaveLength(1);
+    await clock.advance(55 * MINUTE);
+    expect(ledger.said.map(([reference]) => reference.slice(-2))).toEqual(['o3']);
+    await clock.advance(7 * MINUTE);
+    expect([webhook.tries.length, ledger.said.length]).toEqual([5, 4]);
+  });
+
+  it('again and again has all its messages given up in the end', async () => {
+    const { clock, ledger, webhook, teller, sold } = world();
+    webhook.answer = async () => ({ why: 'it answered 429', pauseMs: 24 * HOUR });
+    teller().start();
+    for (let at = 0; at < 8; at += 1) {
+      ledger.sell('alice', orderOf(`o${at}`, [sold()]));
+      await clock.advance(SECOND);
+    }
+    await clock.advance(100 * HOUR);
+    expect(ledger.said).toHaveLength(8);
+  });
+});
+
+describe('an e-mail that failed', () => {
+  it('is sent to a corrected address without the backoff of the old one', async () => {
+    const { clock, ledger, mail, contacts, teller, sold } = world();
+    contacts.set('carol', { email: 'carl@a.example', language: 'en' });
+    mail.answer = async () => ({ why: '550 unknown user' });
+    teller().start();
+    ledger.sell('carol', orderOf('o1', [sold()]));
+    await clock.advance(HOUR);
+    contacts.set('carol', { email: 'carol@a.example', language: 'en' });
+    mail.answer = async () => undefined;
+    await clock.advance(MINUTE);
+    expect(ledger.said).toEqual([[REFERENCE, { revision: 1 }]]);
+  });
+
+  it('is named in the stored failure even if the reason of the webhook is long', async () => {
+    const { clock, ledger, mail, webhook, teller, sold } = world();
+    webhook.answer = async () => ({ why: 'x'.repeat(300), final: true });
+    mail.answer = async () => ({ why: '550 5.1.1', final: true });
+    teller().start();
+    ledger.sell('both', orderOf('o1', [sold()]));
+    await clock.advance(0);
+    expect(ledger.said[0]?.[1].failure).toBe(`webhook: ${'x'.repeat(90)}; e-mail: 550 5.1.1`);
   });
 });
 

@@ -13,8 +13,9 @@ import type { HasMetrics, MetricSample, Worker } from '../services.js';
 import { Attempts } from './attempts.js';
 import { BatchGate } from './batch-gate.js';
 import type { Channel } from './channel.js';
-import type { Delivery } from './delivery.js';
+import { attemptKey, type Delivery } from './delivery.js';
 import { type Message, messagesOf } from './message.js';
+import { type ChannelFailure, storedFailure } from './stored-failure.js';
 
 /** The number of orders in progress. It can be high because each takes about 2 KB, and nearly all are just waiting for a receiver. */
 const ORDER_CONCURRENCY = 10_000;
@@ -116,7 +117,7 @@ export class Notifier implements Worker, HasMetrics {
   ): Promise<void> {
     let sinceMs = 0;
     for (const message of messages) {
-      const key = keyOf(way, contact, message);
+      const key = attemptKey(way, contact, message);
       while (this.#attempts.outcome(key) === undefined) {
         if (!(await this.#pause(this.#attempts.waitMs(key), latestMs))) return;
         const tried = await this.parts.delivery.send(way, message, contact);
@@ -137,16 +138,16 @@ export class Notifier implements Worker, HasMetrics {
     contact: Contact | undefined,
   ): Promise<void> {
     for (const message of messages) {
-      const failures: string[] = [];
+      const failures: ChannelFailure[] = [];
       for (const way of ways) {
-        const outcome = this.#attempts.outcome(keyOf(way, contact, message));
+        const outcome = this.#attempts.outcome(attemptKey(way, contact, message));
         if (outcome === undefined) return;
-        if (outcome !== 'arrived') failures.push(`${way.name}: ${outcome.givenUp}`);
+        if (outcome !== 'arrived') failures.push({ channel: way.name, why: outcome.givenUp });
       }
       const { order, buyer, revision } = message;
-      if (failures.length > 0) await this.#giveUp(order.reference, buyer, revision, failures.join('; '));
+      if (failures.length > 0) await this.#giveUp(order.reference, buyer, revision, storedFailure(failures));
       else await this.#record(order.reference, buyer, { revision });
-      for (const way of ways) this.#attempts.forget(keyOf(way, contact, message));
+      for (const way of ways) this.#attempts.forget(attemptKey(way, contact, message));
     }
   }
 
@@ -198,10 +199,3 @@ export class Notifier implements Worker, HasMetrics {
     return !this.#stopping;
   }
 }
-
-/**
- * The key of the retry state. It includes the receiver, so that a buyer's new webhook does not inherit the backoff of the old
- * one.
- */
-const keyOf = (way: Channel, contact: Contact | undefined, { id }: Message): string =>
-  `${way.receiver(contact)} ${id}`;

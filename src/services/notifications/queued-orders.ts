@@ -16,7 +16,7 @@ import type {
   ToldResult,
 } from '../../client/ledger/ledger-api.js';
 import type { Env } from '../../env/env.js';
-import type { HasMetrics, MetricSample } from '../services.js';
+import type { Fault, HasFaults, HasMetrics, MetricSample } from '../services.js';
 import { eventKind, eventOf } from './event.js';
 import type { EventQueue, QueuedEvent, TakenEvent } from './event-queue.js';
 import { messagesOf } from './message.js';
@@ -48,7 +48,7 @@ export interface QueuedOrdersParts {
   readonly env: Pick<Env, 'clock' | 'log'>;
 }
 
-export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasMetrics {
+export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasMetrics, HasFaults {
   /** For each order, a promise that resolves when its last queued event is done. It serialises the events of one order. */
   readonly #turns = new Map<string, Promise<void>>();
   /** For each order in progress, the last revision that was recorded as delivered or given up. */
@@ -165,6 +165,10 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasMetr
 
   async #pause(): Promise<void> {
     await new Promise<void>((resolve) => this.parts.env.clock.after(PAUSE_MS, resolve));
+  }
+
+  faults(): readonly Fault[] {
+    return this.parts.queue.faults?.() ?? [];
   }
 
   figures(): readonly MetricSample[] {

@@ -2,13 +2,16 @@
 import { Webhook } from 'standardwebhooks';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
-import type { Contact, Contacts } from '../contacts.js';
+import { type Contact, type Contacts, signingSecrets } from '../contacts.js';
 import { type HttpResponse, type HttpSend, retryAfterMs } from '../http-exchange.js';
 import type { Channel, Failure } from './channel.js';
 import { EVENT_CONTENT_TYPE, eventOf } from './event.js';
 import type { Message } from './message.js';
 
 const GONE = 410;
+/** Standard Webhooks recommends slowing down after these statuses. Without Retry-After, the pause is the first step of the backoff. */
+const OVERLOADED: readonly number[] = [429, 502, 504];
+const OVERLOADED_PAUSE_MS = 5_000;
 
 export class WebhookChannel implements Channel {
   readonly name = 'webhook';
@@ -29,16 +32,23 @@ export class WebhookChannel implements Channel {
     return new URL(contact.webhook).origin;
   }
 
+  address(contact: Contact | undefined): string | undefined {
+    return contact?.webhook;
+  }
+
   async send(message: Message, contact: Contact | undefined): Promise<Failure | undefined> {
-    const { webhook = '', secret = '' } = contact ?? {};
+    const { webhook = '' } = contact ?? {};
     const body = JSON.stringify(eventOf(message, this.cluster));
     const atMs = this.clock.wallMs();
+    const secrets = contact === undefined ? [] : signingSecrets(contact, atMs);
     const headers = {
       'content-type': EVENT_CONTENT_TYPE,
       'user-agent': 'railkv',
       'webhook-id': message.id,
       'webhook-timestamp': String(Math.floor(atMs / 1_000)),
-      'webhook-signature': new Webhook(secret).sign(message.id, new Date(atMs), body),
+      'webhook-signature': secrets
+        .map((secret) => new Webhook(secret).sign(message.id, new Date(atMs), body))
+        .join(' '),
     };
     let answer: HttpResponse;
     try {
@@ -48,7 +58,9 @@ export class WebhookChannel implements Channel {
     }
     const { status } = answer;
     if (status >= 200 && status < 300) return undefined;
-    const pauseMs = retryAfterMs(answer, this.clock.wallMs());
+    const pauseMs =
+      retryAfterMs(answer, this.clock.wallMs()) ??
+      (OVERLOADED.includes(status) ? OVERLOADED_PAUSE_MS : undefined);
     if (status !== GONE) return { why: `it answered ${status}`, ...(pauseMs !== undefined && { pauseMs }) };
     await this.contacts.webhookGone(message.buyer, webhook, atMs);
     return { why: 'it answered 410, and is switched off until it is set again', final: true };
