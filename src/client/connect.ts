@@ -54,11 +54,12 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const search = new Search(context, placement, reads);
   const orderCommands = new OrderCommands(context, commands, search);
   const services = new ServiceCalls(context, placement);
+  const ledger = new Ledger(context, placement, orderCommands);
   return {
     tickets: new Tickets(context, placement, commands, reads, search, orderCommands),
     orders: new Orders(context, services, orderCommands),
-    ledger: new Ledger(context, placement, orderCommands),
-    messages: new Messages(services),
+    ledger,
+    messages: new Messages(services, ledger),
     payments: new Payments(services),
     kv: new Kv(context, commands, reads),
     cluster: new ClusterCalls(context, placement),

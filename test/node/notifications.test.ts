@@ -97,3 +97,26 @@ it('a message is resent with the same id if a service crashes before it records 
     expect.objectContaining({ name: 'railkv_messages_maybe_repeated_total', value: 1 }),
   );
 });
+
+it('given-up messages can be listed in pages', async () => {
+  const railkv = await connect(cluster, 'services');
+  const references: string[] = [];
+  for (const _ of [1, 2, 3]) {
+    const reference = await buy();
+    await cluster.finish(
+      railkv.ledger.told(reference, { revision: 1, failure: 'e-mail: 554' }, { buyer: 'alice' }),
+    );
+    await cluster.finish(buyer.tickets.refund(reference));
+    await cluster.run(1_000);
+    references.push(reference);
+  }
+  const page = async (fromMs = 0) =>
+    (await cluster.finish(railkv.ledger.listOutbox({ kinds: ['messages'], givenUp: true, limit: 2, fromMs })))
+      .orders;
+  const first = await page();
+  const pages = [first, await page(first.at(-1)?.sinceMs)];
+  expect(pages.map((tasks) => tasks.map(({ order }) => order.reference))).toEqual([
+    references.slice(0, 2),
+    references.slice(1),
+  ]);
+});

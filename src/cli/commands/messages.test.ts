@@ -58,6 +58,22 @@ describe('messages', () => {
       });
   });
 
+  it('that were given up are all resent, and those that fail again are listed', async () => {
+    const messages = {
+      async *resendGivenUp(): AsyncGenerator<OrderMessage> {
+        yield { ...GIVEN_UP, id: `${REF}#1`, state: 'told' };
+        yield GIVEN_UP;
+      },
+    };
+    const ledger = { listOutbox: async () => ({ orders: [], waiting: 0, givenUp: 1 }) };
+    expect(await runWith(['messages', 'resend', '--all'], { messages, ledger })).toMatchObject({
+      code: EXIT.refused,
+      stdout: `not notified  ${REF}#2  webhook: it answered 500\n1 message delivered, 1 not delivered\n`,
+    });
+    for (const args of [[], ['--all', `${REF}#2`], ['--all', '--buyer', 'alice']])
+      expect(await runWith(['messages', 'resend', ...args])).toMatchObject({ code: EXIT.usage });
+  });
+
   it('are sent again by hand, and that says whether they arrived', async () => {
     let state: OrderMessage['state'] = 'told';
     const asked: unknown[] = [];

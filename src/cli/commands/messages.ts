@@ -5,11 +5,13 @@ import { EXIT } from '../../proto/exit-codes.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
+import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../options.js';
 import type { Json } from '../output/json.js';
 import { DELIVERY_STATES } from '../output/order-history.js';
+import { startProgress } from '../output/progress.js';
 import { renderTable } from '../output/table.js';
 import { checkReference } from '../references.js';
 
@@ -24,7 +26,7 @@ export function addMessages(parent: Command, cli: Cli): void {
   const messages = parent
     .command('messages')
     .helpGroup('Tickets:')
-    .description('List the notifications sent to buyers (the default), or resend one.');
+    .description('List the notifications sent to buyers (the default), or resend them.');
   addList(messages, cli);
   addResend(messages, cli);
 }
@@ -66,23 +68,62 @@ function addResend(parent: Command, cli: Cli): void {
   const command = parent
     .command('resend')
     .description('Send a notification again now. The recipient can detect duplicates by the message id.')
-    .argument('<id>', 'the message id that railkv messages shows, or REFERENCE#REVISION');
+    .argument('[id]', 'the message id that railkv messages shows, or REFERENCE#REVISION')
+    .option('--all', 'resend every notification that was given up, on the channels that failed');
   clusterOptions(timezoneOption(buyerOption(command)))
-    .addHelpText('after', examples(["railkv messages resend 'jinghu/G1/2026-12-01/4711#2' --buyer alice"]))
-    .action((id: string, values: { readonly buyer?: string }) =>
+    .addHelpText(
+      'after',
+      examples([
+        "railkv messages resend 'jinghu/G1/2026-12-01/4711#2' --buyer alice",
+        'railkv messages resend --all',
+      ]),
+    )
+    .action((id: string | undefined, values: { readonly buyer?: string; readonly all?: true }) =>
       cli.run(command, 'changes', async (invocation) => {
+        if (values.all && (id ?? values.buyer) !== undefined)
+          throw new UsageError(
+            '--all cannot be combined with a message id or --buyer',
+            'use either --all or the id of one message',
+          );
+        if (values.all) return await resendAll(invocation);
+        if (id === undefined)
+          throw new UsageError('the message id is missing', 'copy an id from railkv messages, or pass --all');
         const client = await invocation.client();
         const message = await client.messages.resend(id, { ...invocation.call, ...buyerOf(values) });
-        const hasArrived = message.state === 'told';
         return {
-          human: hasArrived
-            ? `notified  ${message.id}\n`
-            : `not notified  ${message.id}  ${message.failure ?? DELIVERY_STATES[message.state]}\n`,
+          human: resultLine(message),
           json: messageJson(message, invocation),
-          ...(!hasArrived && { exitCode: EXIT.refused }),
+          ...(message.state !== 'told' && { exitCode: EXIT.refused }),
         };
       }),
     );
+}
+
+const resultLine = ({ id, state, failure }: OrderMessage): string =>
+  state === 'told' ? `notified  ${id}\n` : `not notified  ${id}  ${failure ?? DELIVERY_STATES[state]}\n`;
+
+async function resendAll(invocation: Invocation): Promise<Result> {
+  const { call, terminal } = invocation;
+  const client = await invocation.client();
+  const { givenUp: orders } = await client.ledger.listOutbox({ ...call, kinds: ['messages'], limit: 1 });
+  const progress = startProgress(terminal, 'orders', orders);
+  const done = new Set<string>();
+  const failed: OrderMessage[] = [];
+  let notified = 0;
+  try {
+    for await (const message of client.messages.resendGivenUp(call)) {
+      if (message.state === 'told') notified += 1;
+      else failed.push(message);
+      progress.update(Math.min(orders, done.add(`${message.buyer} ${message.reference}`).size));
+    }
+  } finally {
+    progress.stop();
+  }
+  return {
+    human: `${failed.map(resultLine).join('')}${plural(notified, 'message')} delivered, ${failed.length} not delivered\n`,
+    json: { notified, failed: failed.map((message) => messageJson(message, invocation)) },
+    ...(failed.length > 0 && { exitCode: EXIT.refused }),
+  };
 }
 
 function listed(
@@ -128,7 +169,10 @@ function listed(
       next: 'configure a mail server: services.mail in the cluster file (docs/configuration.md)',
     }),
     ...(first && {
-      next: `railkv messages resend ${shellWord(first.id)} --buyer ${shellWord(first.buyer)}`,
+      next:
+        reference === undefined && givenUp.length > 1
+          ? 'railkv messages resend --all'
+          : `railkv messages resend ${shellWord(first.id)} --buyer ${shellWord(first.buyer)}`,
     }),
     json: { messages: messages.map((message) => messageJson(message, invocation)) },
   };

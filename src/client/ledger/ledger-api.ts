@@ -165,6 +165,8 @@ export interface ListOutboxOptions extends CallOptions {
   readonly givenUp?: boolean;
   /** The maximum number of tasks to return, up to 1,000. Defaults to 100. */
   readonly limit?: number;
+  /** Omits the tasks whose `sinceMs` is earlier. To get the next page, pass the `sinceMs` of the last task. */
+  readonly fromMs?: number;
 }
 
 /** The result of `ledger.listOutbox`. */

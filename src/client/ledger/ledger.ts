@@ -121,6 +121,7 @@ export class Ledger implements LedgerApi {
     kinds,
     givenUp = false,
     limit = DEFAULT_LIST_LIMIT,
+    fromMs = 0,
     ...call
   }: ListOutboxOptions = {}): Promise<OutboxList> {
     if (kinds?.length === 0) return { orders: [], waiting: 0, givenUp: 0 };
@@ -134,7 +135,7 @@ export class Ledger implements LedgerApi {
         transport.unary(
           address,
           OWED.listOwed,
-          { kind, givenUp, limit },
+          { kind, givenUp, limit, ...(fromMs > 0 && { fromMs }) },
           deadline.attempt(this.context.metadata),
         ),
       ),

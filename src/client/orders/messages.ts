@@ -1,13 +1,23 @@
 /** Implements `MessagesApi` with calls to the notification service. */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { NO_CONTACT } from '../../proto/order-reports.js';
 import { NOTIFICATIONS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { LedgerApi, OutboxTask } from '../ledger/ledger-api.js';
 import type { ListMessagesOptions, MessagesApi, OrderMessage } from './messages-api.js';
 import type { ServiceCalls } from './service-calls.js';
 
+/** The largest page of `ledger.listOutbox`. */
+const PAGE_ORDERS = 1_000;
+/** The number of orders whose notifications are resent concurrently. */
+const RESEND_CONCURRENCY = 8;
+
 export class Messages implements MessagesApi {
-  constructor(private readonly services: ServiceCalls) {}
+  constructor(
+    private readonly services: Pick<ServiceCalls, 'ask'>,
+    private readonly ledger: Pick<LedgerApi, 'listOutbox'>,
+  ) {}
 
   async list(options: ListMessagesOptions = {}): Promise<readonly OrderMessage[]> {
     const { reference = '', buyer = '', limit = 0 } = options;
@@ -20,7 +30,50 @@ export class Messages implements MessagesApi {
     const { buyer = '' } = options;
     return messageFrom(await this.services.ask(NOTIFICATIONS.resend, { id, buyer }, options));
   }
+
+  async *resendGivenUp(options: CallOptions = {}): AsyncGenerator<OrderMessage, void, undefined> {
+    for await (const page of this.#givenUp(options))
+      for (let at = 0; at < page.length; at += RESEND_CONCURRENCY) {
+        const tasks = page.slice(at, at + RESEND_CONCURRENCY);
+        const results = await Promise.allSettled(tasks.map((task) => this.#resendOrder(task, options)));
+        for (const result of results) if (result.status === 'fulfilled') yield* result.value;
+        for (const result of results) if (result.status === 'rejected') throw result.reason;
+      }
+  }
+
+  /** Yields each order with a given-up notification once, in pages. Orders that fail again stay listed, so the pages overlap. */
+  async *#givenUp(options: CallOptions): AsyncGenerator<readonly OutboxTask[], void, undefined> {
+    const seen = new Set<string>();
+    const nameOf = ({ buyer, order }: OutboxTask): string => `${buyer} ${order.reference}`;
+    const asked = { ...options, kinds: ['messages'], givenUp: true, limit: PAGE_ORDERS } as const;
+    for (let fromMs = 0; ; ) {
+      const { orders, unanswered } = await this.ledger.listOutbox({ ...asked, fromMs });
+      const unseen = orders.filter((task) => !seen.has(nameOf(task)));
+      for (const task of unseen) seen.add(nameOf(task));
+      yield unseen;
+      if (unanswered !== undefined && unseen.length === 0) throw notListed(unanswered);
+      if (unseen.length === 0) return;
+      // A node that was unavailable may have older orders, so the cursor moves only after a complete page.
+      if (unanswered === undefined) fromMs = orders.at(-1)?.sinceMs ?? fromMs;
+    }
+  }
+
+  async #resendOrder({ buyer, order }: OutboxTask, options: CallOptions): Promise<readonly OrderMessage[]> {
+    const results: OrderMessage[] = [];
+    for (const { revision, failure } of order.untold ?? []) {
+      if (failure === NO_CONTACT) continue;
+      const request = { id: `${order.reference}#${revision}`, buyer, onlyFailed: true };
+      results.push(messageFrom(await this.services.ask(NOTIFICATIONS.resend, request, options)));
+    }
+    return results;
+  }
 }
+
+const notListed = (nodes: readonly string[]): RailkvError =>
+  new RailkvError(
+    'UNREACHABLE',
+    `some notifications may not have been resent, because ${nodes.join(', ')} did not respond: try again`,
+  );
 
 const STATES: readonly OrderMessage['state'][] = ['waiting', 'told', 'given up', 'nobody to tell'];
 

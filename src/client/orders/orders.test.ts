@@ -191,3 +191,29 @@ it('available() returns immediately', async () => {
   );
   expect(await client.run(orders().available())).toBe(false);
 });
+
+describe('an update of a contact', () => {
+  const sent = () =>
+    client.cluster.calls.filter(({ path }) => path === ORDERS.setContact.path).map(({ request }) => request);
+
+  it('asks to keep the other settings, and repeats them for a service that cannot', async () => {
+    client.cluster.answer(ORDERS.getContact, () => ({
+      email: 'alice@a.example',
+      webhook: 'https://a.example/',
+    }));
+    client.cluster.answer(ORDERS.setContact, () => ({}));
+    await client.run(orders().updateContact({ webhook: '' }));
+    expect(sent()).toMatchObject([
+      { email: 'alice@a.example', keepEmail: true, webhook: '', keepWebhook: false },
+    ]);
+  });
+
+  it('replaces a stored value that is corrupt', async () => {
+    const corrupt = new RailkvError('INTERNAL', 'no contact', { metadata: { field: 'contact' } });
+    client.cluster.answer(ORDERS.getContact, script<pb.Contact.$Properties>(corrupt));
+    client.cluster.answer(ORDERS.setContact, () => ({ email: 'alice@a.example' }));
+    expect(await client.run(orders().updateContact({ email: 'alice@a.example' }))).toEqual({
+      email: 'alice@a.example',
+    });
+  });
+});

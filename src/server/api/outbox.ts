@@ -59,7 +59,7 @@ export class NodeOutboxService implements OutboxService {
       asked.reduce((sum, kinds) => sum + countOf(total, kinds[which]), 0);
     const oldest = asked.map(({ waits }) => sinceMsOf(total, waits)).filter((each) => each > 0);
     return {
-      orders: await this.#oldest(parts, max, deadlineMs - MARGIN_MS),
+      orders: await this.#oldest(parts, max, request.fromMs ?? 0, deadlineMs - MARGIN_MS),
       waiting: count('waits'),
       givenUp: count('givenUp'),
       oldestMs: oldest.length === 0 ? 0 : Math.min(...oldest),
@@ -67,13 +67,21 @@ export class NodeOutboxService implements OutboxService {
   }
 
   /** Returns the `max` oldest tasks. Runs that are not cached are loaded one at a time, so that other loads are not delayed. */
-  async #oldest(parts: Part[], max: number, untilMs: number): Promise<pb.OwedOrder.$Properties[]> {
+  async #oldest(
+    parts: Part[],
+    max: number,
+    fromMs: number,
+    untilMs: number,
+  ): Promise<pb.OwedOrder.$Properties[]> {
     let found: (pb.OwedOrder.$Properties & OwedTask)[] = [];
     parts.sort((a, b) => a.sinceMs - b.sinceMs);
     for (const { replica, run, kind, wire, sinceMs } of parts) {
       if (found.length >= max && sinceMs >= (found.at(-1)?.sinceMs ?? 0)) break;
       if (this.node.core.env.clock.wallMs() > untilMs) break;
-      const orders = (await tasksOf(replica, run, kind, max)).map((task) => ({ ...task, kind: wire }));
+      const orders = (await tasksOf(replica, run, kind, max, fromMs)).map((task) => ({
+        ...task,
+        kind: wire,
+      }));
       found = [...found, ...orders].sort((a, b) => a.sinceMs - b.sinceMs).slice(0, max);
     }
     return found.map(({ kind, buyer, order, sinceMs }) => ({ kind: kind ?? 0, buyer, order, sinceMs }));
@@ -86,6 +94,7 @@ async function tasksOf(
   bucket: BucketId,
   kind: OwedKind,
   max: number,
+  fromMs: number,
 ): Promise<readonly OwedTask[]> {
   const { state } = replica.machine;
   try {
@@ -93,7 +102,7 @@ async function tasksOf(
     await replica.load(state.missingRuns([bucket], 'orders'));
     const isSplit = state !== replica.machine.state || replica.machine.splitOrdered !== undefined;
     const run = replica.isCurrentLeader && !isSplit && state.runs.open(bucket, 'orders');
-    return run ? owedOfRun(run, kind, max) : [];
+    return run ? owedOfRun(run, kind, max, fromMs) : [];
   } catch (error) {
     haltIfUnreadable(replica, error);
     return [];

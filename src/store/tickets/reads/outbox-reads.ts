@@ -76,14 +76,20 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
   queue.isComplete = rows.length <= LISTED_ROWS_MAX;
 }
 
-/** The `max` oldest tasks of a kind in an open run. Only the `max` rows with the oldest tasks are read, because no other can hold one. */
-export function owedOfRun(run: Run, kind: OwedKind, max: number): readonly OwedTask[] {
-  return run.requests
+/**
+ * The `max` oldest tasks of a kind in an open run, from `fromMs` on. A row records only the time of its oldest task, so the rows
+ * that begin before `fromMs` are read, and the first `max` of the others.
+ */
+export function owedOfRun(run: Run, kind: OwedKind, max: number, fromMs = 0): readonly OwedTask[] {
+  const rows = run.requests
     .rowsWith(({ owes }) => countOf(owes, kind) > 0)
-    .sort((a, b) => sinceMsOf(a.summary.owes, kind) - sinceMsOf(b.summary.owes, kind))
-    .slice(0, max)
+    .sort((a, b) => sinceMsOf(a.summary.owes, kind) - sinceMsOf(b.summary.owes, kind));
+  const earlier = rows.filter(({ summary }) => sinceMsOf(summary.owes, kind) < fromMs).length;
+  return rows
+    .slice(0, earlier + max)
     .flatMap((row) => run.requests.ordersOf(row))
     .filter(({ outcome }) => (pendingTasksOf(outcome.order) & TASK_BITS[kind]) !== 0)
+    .filter(({ outcome }) => owedSinceMs(outcome.order, kind) >= fromMs)
     .sort((a, b) => owedSinceMs(a.outcome.order, kind) - owedSinceMs(b.outcome.order, kind))
     .slice(0, max)
     .map((record) => taskOf(run, kind, record));
