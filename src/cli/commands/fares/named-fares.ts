@@ -8,8 +8,10 @@ import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
 import { escapeControls } from '../../../text/escape.js';
 import { FileError } from '../../../text/file-error.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { rememberedFeed } from '../start/remembered-feed.js';
 
-export const PATH_HELP = 'a fare file or a folder of them (default: services.fares of the cluster file)';
+export const PATH_HELP =
+  'a fare file, a GTFS feed or a folder of them (default: services.fares of the cluster file, or the fares that railkv start was given)';
 
 /** @throws UsageError if no fares are named, or if they are invalid */
 export async function namedFares(path: string | undefined, config: string | undefined): Promise<FareTable> {
@@ -29,9 +31,11 @@ export async function namedFares(path: string | undefined, config: string | unde
 
 function configuredFares(option: string | undefined): string | undefined {
   if (option === undefined && !existsSync(DEFAULT_CONFIG)) return undefined;
-  const { path, config } = readClusterFile(option);
+  const { path, config, places } = readClusterFile(option);
   const fares = config.services?.fares;
-  return fares && resolve(dirname(path), fares);
+  if (fares !== undefined) return resolve(dirname(path), fares);
+  const remembered = rememberedFeed(places.data);
+  return remembered.fares ?? remembered.feedWithFares;
 }
 
 export function renderNotes({ notes }: FareTable): string {

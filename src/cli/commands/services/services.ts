@@ -51,7 +51,7 @@ export function addServices(parent: Command, cli: Cli): void {
       '--http <host:port>',
       'listen address for /webhooks/PROVIDER, /metrics and /healthz (default: 127.0.0.1:7402)',
     )
-    .option('--fares <path>', 'ticket prices: a CSV or .xlsx file, or a folder of them')
+    .option('--fares <path>', 'ticket prices: a CSV or .xlsx file, a GTFS feed, or a folder of them')
     .option(
       '--rules <file>',
       "payment deadline, purchase limits and refund fees (default: those of China's 12306)",
