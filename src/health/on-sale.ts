@@ -2,7 +2,7 @@
  * Searches the timetable for one run on which a passenger can buy a seat, and finds out why there is none. The search ends at the
  * first such run, so it costs a few reads in a cluster that sells.
  */
-import type { Line, RailkvClient, RunDetail, Trip } from '../client/index.js';
+import type { CallOptions, Line, RailkvClient, RunDetail, Trip } from '../client/index.js';
 
 /** The reasons why a run cannot be bought, in the order in which a purchase meets them. */
 const BLOCKERS = ['no-runs', 'departed', 'closed', 'sold-out', 'no-fare'] as const;
@@ -43,33 +43,42 @@ export async function findBlocker(client: RailkvClient, search: SaleSearch): Pro
         continue;
       }
       read += 1;
-      const detail = await client.tickets.run(run, call);
-      const trips = tripsAhead(detail, nowMs);
-      const blocker = blockerOf(detail, trips);
-      if (blocker === undefined && !needsFare(line)) return undefined;
-      if (blocker === undefined) {
-        const fares = await client.orders.fares(trips, call);
-        if (fares.some(({ classes }) => classes.length > 0) || trips.length === JOURNEYS_MAX)
-          return undefined;
-      }
-      met.add(blocker ?? 'no-fare');
+      const trips = tripsOnSale(await client.tickets.run(run, call), nowMs);
+      if (typeof trips === 'string') met.add(trips);
+      else if (!needsFare(line) || (await mayHaveFare(client, trips, call))) return undefined;
+      else met.add('no-fare');
     }
   return lines.length > LINES_MAX ? undefined : BLOCKERS.findLast((each) => met.has(each));
 }
 
-function blockerOf({ open, inventory }: RunDetail, [first]: readonly Trip[]): Blocker | undefined {
-  if (first === undefined) return 'departed';
-  if (!open) return 'closed';
-  const hasSeat = inventory.some(({ free }) => free.slice(first.from.stop).some((seats) => seats > 0));
-  return hasSeat ? undefined : 'sold-out';
+/** Lists up to JOURNEYS_MAX journeys of a run that are on sale and have a free seat at the boarding stop, or returns why there is none. */
+function tripsOnSale(detail: RunDetail, nowMs: number): Trip[] | Blocker {
+  const { run, dayStartMs, open, inventory, sale: { opensMs = 0, closesBeforeS = 0 } = {} } = detail;
+  const stops = detail.stops.map(({ station, departureS }, stop) => ({
+    station,
+    stop,
+    leavesMs: dayStartMs + departureS * 1_000,
+    opensMs: typeof opensMs === 'number' ? opensMs : (opensMs[stop] ?? 0),
+  }));
+  const ahead = stops.slice(0, -1).filter(({ leavesMs }) => leavesMs > nowMs);
+  if (ahead.length === 0) return 'departed';
+  const selling = ahead.filter(
+    (from) => from.opensMs <= nowMs && nowMs < from.leavesMs - closesBeforeS * 1_000,
+  );
+  if (!open || selling.length === 0) return 'closed';
+  const seated = selling.filter(({ stop }) => inventory.some(({ free }) => (free[stop] ?? 0) > 0));
+  if (seated.length === 0) return 'sold-out';
+  return seated
+    .flatMap((from) => stops.slice(from.stop + 1).map((to) => ({ run, from, to })))
+    .slice(0, JOURNEYS_MAX);
 }
 
-/** Lists up to JOURNEYS_MAX journeys that have not begun, by boarding stop. */
-function tripsAhead({ run, stops, dayStartMs }: RunDetail, nowMs: number): Trip[] {
-  const ahead = stops
-    .map(({ station, departureS }, stop) => ({ station, stop, leavesMs: dayStartMs + departureS * 1_000 }))
-    .filter(({ leavesMs }) => leavesMs > nowMs);
-  return ahead
-    .flatMap((from, at) => ahead.slice(at + 1).map((to) => ({ run, from, to })))
-    .slice(0, JOURNEYS_MAX);
+/** Returns true also if the list of journeys was cut off, because one of the others may have a fare. */
+async function mayHaveFare(
+  client: RailkvClient,
+  trips: readonly Trip[],
+  call: CallOptions,
+): Promise<boolean> {
+  const fares = await client.orders.fares(trips, call);
+  return trips.length === JOURNEYS_MAX || fares.some(({ classes }) => classes.length > 0);
 }

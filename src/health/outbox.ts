@@ -159,6 +159,6 @@ function messagesGivenUp({ untold }: OwedFigures, { givenUp }: OutboxView): Foun
   return {
     kind: 'messages-given-up',
     message: `notifications of ${plural(untold, 'order')} were given up${cause}`,
-    next: 'list them with their causes, and resend them: railkv messages',
+    next: 'list them with their causes: railkv messages; after removing the cause: railkv messages resend --all',
   };
 }

@@ -99,6 +99,15 @@ describe('railkv status', () => {
   it.each<[string, string, Shop]>([
     ['no-order-service', 'the sales mode is paid', { processes: {} }],
     ['no-order-service', 'a:1 runs only notifications', { processes: { 'a:1': running('notifications') } }],
+    [
+      'no-order-service',
+      '1 line has fares',
+      {
+        sales: 'told',
+        processes: {},
+        tickets: { lines: async () => [{ line: 'jinghu', name: '', group: 2, fares: 'assumed' }] },
+      },
+    ],
     ['no-payment-service', 'cannot pay', { processes: { 'a:1': running('orders,notifications') } }],
     ['service-silent', 'connection refused', { processes: { 'a:1': undefined } }],
     [
@@ -139,6 +148,8 @@ describe('railkv status', () => {
     ['no train is published', { lines: async () => [] }],
     ['no train is published', { runs: () => each([]) }],
     ['is closed', sampleTimetable({ open: false })],
+    ['is closed', sampleTimetable({ sale: { opensMs: [DEPARTURE - 1_000, 0] } })],
+    ['is closed', sampleTimetable({ sale: { closesBeforeS: 2 * 86_400 } })],
     [
       'sold out',
       sampleTimetable({ inventory: [{ class: 'second', published: 1, free: [0], held: [0], sold: [1] }] }),

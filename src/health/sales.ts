@@ -46,7 +46,7 @@ export async function viewSales(
   }
 }
 
-const hasFares = (_line: Line): boolean => false;
+const hasFares = ({ fares }: Line): boolean => fares !== undefined;
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
@@ -100,8 +100,8 @@ const BLOCKED: Readonly<Record<Blocker, Omit<Problem, 'subject'>>> = {
   },
   closed: {
     kind: 'nothing-on-sale',
-    message: 'the sale of every train that has not departed is closed',
-    next: 'to open a sale: railkv sale open --help',
+    message: 'the sale of every train that has not departed is closed, or has not opened yet',
+    next: 'to open a sale: railkv sale --help',
   },
   'sold-out': {
     kind: 'nothing-on-sale',
