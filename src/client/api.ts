@@ -137,7 +137,7 @@ export interface TicketsApi {
 
   /**
    * Cancels sold tickets and releases their seats.
-   * @param options.passengers The ids of the passengers whose tickets are cancelled. Defaults to all.
+   * @param options.passengers The ids of the passengers whose tickets are cancelled. Defaults to all. An empty list is rejected.
    * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
    */
   refund(
@@ -308,7 +308,7 @@ export interface ClusterApi {
 
   /**
    * Makes one node read and verify every row that it stores, and streams the progress.
-   * @param options.groups Verifies only these groups.
+   * @param options.groups Verifies only these groups. An empty list selects nothing.
    */
   scrub(
     node: string,

@@ -35,7 +35,8 @@ export interface Logger {
   info(fields: Fields, message: string): void;
   warn(fields: Fields, message: string): void;
   error(fields: Fields, message: string): void;
-  child(fields: Readonly<Record<string, unknown>>): Logger;
+  /** @param options `level` replaces the configured log level for the child */
+  child(fields: Readonly<Record<string, unknown>>, options?: { readonly level: 'info' }): Logger;
 }
 
 /** Ends the real or simulated process, because continuing could violate a guarantee. It does not return. */

@@ -178,6 +178,7 @@ export const ORDERS = {
   cancel: method('/railkv.v1.Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder),
   quoteRefund: method('/railkv.v1.Orders/QuoteRefund', pb.QuoteRefundRequest, pb.RefundQuote),
   refund: method('/railkv.v1.Orders/Refund', pb.RefundPlacedRequest, pb.PlacedOrder),
+  refundInFull: method('/railkv.v1.Orders/RefundInFull', pb.RefundInFullRequest, pb.PlacedOrder),
   setContact: method('/railkv.v1.Orders/SetContact', pb.Contact, pb.Contact),
   getContact: method('/railkv.v1.Orders/GetContact', pb.GetContactRequest, pb.Contact),
 } as const;

@@ -8,6 +8,9 @@ import {
   type RefundOptions,
   type RefundQuote,
 } from '../../client/index.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { shellWord } from '../../text/shell-word.js';
+import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { confirm } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -27,6 +30,9 @@ interface RefundValues {
   readonly passenger?: readonly string[];
   readonly buyer?: string;
   readonly yes?: true;
+  /** False with `--no-fee`. */
+  readonly fee: boolean;
+  readonly reason?: string;
 }
 
 export function addRefund(parent: Command, cli: Cli): void {
@@ -36,15 +42,26 @@ export function addRefund(parent: Command, cli: Cli): void {
     .description('Refund the tickets of a whole order, or of some of its passengers.')
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID')
     .option('--passenger <id...>', 'only the tickets of these passengers')
+    .option('--no-fee', 'for operators: refund the whole fare, also after departure; needs --reason')
+    .option('--reason <text>', 'why no fee is charged, for the audit record')
     .option('--yes', 'accept the quoted refund amount without asking');
   clusterOptions(timezoneOption(requestIdOption(buyerOption(command))))
-    .addHelpText('after', examples(['railkv refund jinghu/G1/2026-12-01/4711']))
+    .addHelpText(
+      'after',
+      examples([
+        'railkv refund jinghu/G1/2026-12-01/4711',
+        'railkv refund jinghu/G1/2026-12-01/4711 --buyer alice --no-fee --reason "four hours late"',
+      ]),
+    )
     .action((reference: string, values: RefundValues) =>
       cli.run(command, 'changes', async (invocation) => {
         checkReference(reference);
+        const reason = reasonForNoFee(values);
         const client = await invocation.client();
         const call = { ...invocation.call, ...buyerOf(values) };
         const which = values.passenger === undefined ? call : { ...call, passengers: values.passenger };
+        if (reason !== undefined)
+          return await refundInFull(client, reference, reason, which, values, invocation);
         try {
           const refund = client.tickets.refund(reference, { ...which, ...requestIdOf(values) });
           const order = await settled(refund, values.buyer);
@@ -59,6 +76,37 @@ export function addRefund(parent: Command, cli: Cli): void {
     );
 }
 
+/** Returns the reason for a refund without a fee, or undefined for an ordinary refund. @throws UsageError */
+function reasonForNoFee({ fee, reason }: RefundValues): string | undefined {
+  if (!fee && !reason?.trim())
+    throw new UsageError('--no-fee needs a reason, which is audited', 'add --reason "why no fee is charged"');
+  if (fee && reason !== undefined)
+    throw new UsageError(
+      '--reason is only for a refund without a fee',
+      'add --no-fee, or leave --reason out',
+    );
+  return reason;
+}
+
+async function refundInFull(
+  client: RailkvClient,
+  reference: string,
+  reason: string,
+  which: RefundOptions,
+  values: RefundValues,
+  invocation: Invocation,
+): Promise<Result> {
+  const tickets =
+    values.passenger === undefined ? 'all tickets' : `the tickets of ${values.passenger.join(', ')}`;
+  await agree(`refund: the whole fare of ${tickets}, without a fee`, values, invocation);
+  const order = await client.orders.refundInFull(reference, reason, which).then(
+    (placed) => placed.order,
+    (error: unknown) =>
+      refundedBefore(error, () => client.tickets.order(reference, which), values, invocation),
+  );
+  return orderResult(order, invocation.timezone, invocation, values.buyer);
+}
+
 async function refundPaid(
   client: RailkvClient,
   reference: string,
@@ -69,33 +117,55 @@ async function refundPaid(
   const result = (order: Order): Result => orderResult(order, invocation.timezone, invocation, values.buyer);
   try {
     const quote = await client.orders.quoteRefund(reference, which).catch((error: unknown) => {
-      throw unquoted(error);
+      throw unquoted(error, reference, values);
     });
-    await agree(quote, values, invocation);
+    await agree(describeQuote(quote), values, invocation);
     const shown = result((await client.orders.refund(reference, quote, which)).order);
     return { ...shown, json: { ...(shown.json as object), refund: { ...quote } } };
   } catch (error) {
-    const isDone = error instanceof RailkvError && error.reason === 'ALREADY_REFUNDED';
-    if (!isDone || values.requestId === undefined) throw error;
-    // Treat this as a retry of a successful refund. The store answered this request id with QUOTE_REQUIRED, as it did the first time, so
-    // a retry gets here although the tickets are already refunded.
-    invocation.note('already refunded: no further amount is due\n');
-    return result(await client.tickets.order(reference, which));
+    return result(
+      await refundedBefore(error, () => client.tickets.order(reference, which), values, invocation),
+    );
   }
 }
 
-/** Explains a failed quote: paid tickets cannot be refunded without the order service. */
-function unquoted(error: unknown): unknown {
-  if (!(error instanceof RailkvError) || error.reason !== 'SERVICES_AWAY') return error;
-  const why =
-    'nothing was refunded: the tickets were paid for, and no order service is available to quote the refund';
-  return new RailkvError('SERVICES_AWAY', why, { metadata: error.metadata, cause: error });
+/**
+ * Returns the order if `error` only shows that this command is a retry of a successful refund, and rethrows it otherwise. The order
+ * service does not store request ids, so it answers such a retry with ALREADY_REFUNDED.
+ */
+async function refundedBefore(
+  error: unknown,
+  read: () => Promise<Order>,
+  { requestId }: RefundValues,
+  invocation: Invocation,
+): Promise<Order> {
+  const isDone = error instanceof RailkvError && error.reason === 'ALREADY_REFUNDED';
+  if (!isDone || requestId === undefined) throw error;
+  invocation.note('already refunded: no further amount is due\n');
+  return await read();
 }
 
+/** Explains a failed quote: paid tickets cannot be refunded without the order service, and only by staff after departure. */
+function unquoted(error: unknown, reference: string, { buyer, passenger = [] }: RefundValues): unknown {
+  if (!(error instanceof RailkvError)) return error;
+  const { reason, message, metadata } = error;
+  if (reason === 'DEPARTED') {
+    const owner = buyer === undefined ? [] : ['--buyer', buyer];
+    const words = [reference, ...owner, ...passenger.flatMap((id) => ['--passenger', id])].map(shellWord);
+    const next = `an operator can refund them: railkv refund ${words.join(' ')} --no-fee --reason TEXT`;
+    return new CommandFailed(reason, message, { next, metadata, cause: error });
+  }
+  if (reason !== 'SERVICES_AWAY') return error;
+  const why =
+    'nothing was refunded: the tickets were paid for, and no order service is available to quote the refund';
+  return new RailkvError(reason, why, { metadata, cause: error });
+}
+
+const describeQuote = ({ back, paid, currency, rule }: RefundQuote): string =>
+  `refund: ${formatAmount(back, currency)} of ${formatAmount(paid, currency)} (${rule})`;
+
 /** Asks for confirmation on a terminal. A script is not asked, because running the command already states its intent. */
-async function agree(quote: RefundQuote, { yes }: RefundValues, invocation: Invocation): Promise<void> {
-  const { back, paid, currency, rule } = quote;
-  const text = `refund: ${formatAmount(back, currency)} of ${formatAmount(paid, currency)} (${rule})`;
+async function agree(text: string, { yes }: RefundValues, invocation: Invocation): Promise<void> {
   if (yes !== true && invocation.terminal.inIsTty && !invocation.json) await confirm(invocation, text);
   else invocation.note(`${text}\n`);
 }

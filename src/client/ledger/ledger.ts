@@ -78,8 +78,8 @@ export class Ledger implements LedgerApi {
     return this.orders.change(reference, (order) => ({ unpaid: { order, payment } }), options);
   }
 
-  refund(reference: string, refund: RefundRequest, options: OrderOptions = {}): Promise<Order> {
-    return this.orders.change(
+  async refund(reference: string, refund: RefundRequest, options: OrderOptions = {}): Promise<Order> {
+    return await this.orders.change(
       reference,
       (order) => ({
         refund: { order, passengerIds: selectedPassengers(refund), owed: amountOf(refund.owed, 'owed') },

@@ -43,7 +43,7 @@ export interface OrdersApi {
   cancel(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
 
   /**
-   * Calculates the refund that cancelling the tickets would yield now. It changes nothing.
+   * Calculates the refund that cancelling the tickets would yield now, by the terms under which they were sold. It changes nothing.
    * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or DEPARTED.
    */
   quoteRefund(reference: string, options?: RefundOptions): Promise<RefundQuote>;
@@ -53,6 +53,14 @@ export interface OrdersApi {
    * @throws RailkvError PRICE_CHANGED if the amount has changed since the quote, or a reason of `quoteRefund`.
    */
   refund(reference: string, quote: Pick<RefundQuote, 'back'>, options?: RefundOptions): Promise<PlacedOrder>;
+
+  /**
+   * For staff: cancels tickets and refunds their whole fare, whatever their terms, and also after departure. It needs the role
+   * `operator` or `service`.
+   * @param reason Why no fee is charged, in 1 to 200 characters. It is written to the audit record of the call.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
+   */
+  refundInFull(reference: string, reason: string, options?: RefundOptions): Promise<PlacedOrder>;
 
   /** Returns the contact details to which the buyer's notifications are sent. */
   contact(options?: CallOptions & BuyerOption): Promise<OrderContact>;
@@ -150,9 +158,9 @@ export interface OrderPage {
   readonly next?: number;
 }
 
-/** Options of `orders.quoteRefund` and `orders.refund`. */
+/** Options of `orders.quoteRefund`, `orders.refund` and `orders.refundInFull`. */
 export interface RefundOptions extends CallOptions, BuyerOption {
-  /** The ids of the passengers whose tickets are refunded. Defaults to all passengers. */
+  /** The ids of the passengers whose tickets are refunded. Defaults to all passengers. An empty list is rejected. */
   readonly passengers?: readonly string[];
 }
 

@@ -7,6 +7,7 @@ import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { makeOrderId } from '../delivery/request-id.js';
 import { type OrderCommands, passengerOf } from '../tickets/order-commands.js';
+import { selectedPassengers } from '../tickets/refund-selection.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { BuyRequest, Trip } from '../types/ticket-types.js';
 import { OrderKeys } from './order-keys.js';
@@ -134,24 +135,37 @@ export class Orders implements OrdersApi {
   }
 
   async quoteRefund(reference: string, options: RefundOptions = {}): Promise<RefundQuote> {
-    const message = { ...orderRequest(reference, options), passengerIds: [...(options.passengers ?? [])] };
+    const message = { ...orderRequest(reference, options), passengerIds: selectedPassengers(options) };
     const quote = await this.services.ask(ORDERS.quoteRefund, message, options);
     const { paid, fee, back, currency, rule, goodUntilMs } = quote;
     return { paid, fee, back, currency, rule, ...(goodUntilMs > 0 && { goodUntilMs }) };
   }
 
-  refund(
+  async refund(
     reference: string,
     { back }: Pick<RefundQuote, 'back'>,
     options: RefundOptions = {},
   ): Promise<PlacedOrder> {
     const message = {
       ...orderRequest(reference, options),
-      passengerIds: [...(options.passengers ?? [])],
+      passengerIds: selectedPassengers(options),
       back,
     };
-    return this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
+    return await this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
       this.services.ask(ORDERS.refund, message, options, failed),
+    );
+  }
+
+  async refundInFull(reference: string, reason: string, options: RefundOptions = {}): Promise<PlacedOrder> {
+    const passengerIds = selectedPassengers(options);
+    const message = {
+      ...orderRequest(reference, options),
+      reason,
+      allPassengers: passengerIds.length === 0,
+      passengerIds,
+    };
+    return await this.#atMostOnce('ALREADY_REFUNDED', reference, options, (failed) =>
+      this.services.ask(ORDERS.refundInFull, message, options, failed),
     );
   }
 

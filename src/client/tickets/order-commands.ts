@@ -40,7 +40,7 @@ export class OrderCommands {
   async purchase(
     request: BuyRequest & OrderOptions & HoldOptions,
     holdMs: number,
-    price: Pick<pb.Purchase.$Properties, 'fares' | 'currency'> = {},
+    price: Pick<pb.Purchase.$Properties, 'fares' | 'currency' | 'refundTerms'> = {},
   ): Promise<Order> {
     const passengers = request.passengers.map(passengerOf);
     // A request id may belong to a stored order, whose ids stay valid. Only the leader can tell.

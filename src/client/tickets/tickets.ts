@@ -39,6 +39,7 @@ import type {
 } from '../types/ticket-types.js';
 import { previewFrom, saleTimesToWire } from './amendment-results.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
+import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
 import type { Search } from './search.js';
 import {
@@ -98,12 +99,12 @@ export class Tickets implements TicketsApi {
     return this.orders.change(reference, (order) => ({ cancel: { order } }), options);
   }
 
-  refund(
+  async refund(
     reference: string,
     options: OrderOptions & { readonly passengers?: readonly string[] } = {},
   ): Promise<Order> {
-    const passengerIds = [...(options.passengers ?? [])];
-    return this.orders.change(reference, (order) => ({ refund: { order, passengerIds } }), options);
+    const passengerIds = selectedPassengers(options);
+    return await this.orders.change(reference, (order) => ({ refund: { order, passengerIds } }), options);
   }
 
   async settle(reference: string, options: SettleOptions & BuyerOption = {}): Promise<Settlement> {

@@ -115,6 +115,7 @@ const RPC_ROLES = {
     cancel: { roles: SALES },
     quoteRefund: { roles: SALES },
     refund: { roles: SALES },
+    refundInFull: { roles: SERVICES, audited: true },
     setContact: { roles: SALES },
     getContact: { roles: SALES },
   },

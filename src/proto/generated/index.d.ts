@@ -20373,6 +20373,95 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a RefundInFullRequest.
+         * @deprecated Use railkv.v1.RefundInFullRequest.$Properties instead.
+         */
+        interface IRefundInFullRequest extends railkv.v1.RefundInFullRequest.$Properties {
+        }
+
+        /** Represents a RefundInFullRequest. */
+        class RefundInFullRequest {
+
+            /**
+             * Constructs a new RefundInFullRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RefundInFullRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RefundInFullRequest reference. */
+            reference: string;
+
+            /** RefundInFullRequest buyer. */
+            buyer: string;
+
+            /** RefundInFullRequest reason. */
+            reason: string;
+
+            /** RefundInFullRequest allPassengers. */
+            allPassengers: boolean;
+
+            /** RefundInFullRequest passengerIds. */
+            passengerIds: string[];
+
+            /**
+             * Creates a new RefundInFullRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RefundInFullRequest instance
+             */
+            static create(properties: railkv.v1.RefundInFullRequest.$Shape): railkv.v1.RefundInFullRequest & railkv.v1.RefundInFullRequest.$Shape;
+            static create(properties?: railkv.v1.RefundInFullRequest.$Properties): railkv.v1.RefundInFullRequest;
+
+            /**
+             * Encodes the specified RefundInFullRequest message. Does not implicitly {@link railkv.v1.RefundInFullRequest.verify|verify} messages.
+             * @param message RefundInFullRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RefundInFullRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RefundInFullRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RefundInFullRequest & railkv.v1.RefundInFullRequest.$Shape} RefundInFullRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RefundInFullRequest & railkv.v1.RefundInFullRequest.$Shape;
+        }
+
+        namespace RefundInFullRequest {
+
+            /** Properties of a RefundInFullRequest. */
+            interface $Properties {
+
+                /** RefundInFullRequest reference */
+                reference?: (string|null);
+
+                /** RefundInFullRequest buyer */
+                buyer?: (string|null);
+
+                /** RefundInFullRequest reason */
+                reason?: (string|null);
+
+                /** RefundInFullRequest allPassengers */
+                allPassengers?: (boolean|null);
+
+                /** RefundInFullRequest passengerIds */
+                passengerIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RefundInFullRequest. */
+            type $Shape = railkv.v1.RefundInFullRequest.$Properties;
+        }
+
+        /**
          * Properties of a Contact.
          * @deprecated Use railkv.v1.Contact.$Properties instead.
          */

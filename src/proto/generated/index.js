@@ -51876,6 +51876,239 @@ export const railkv = $root.railkv = (() => {
             return RefundPlacedRequest;
         })();
 
+        v1.RefundInFullRequest = (function() {
+
+            /**
+             * Properties of a RefundInFullRequest.
+             * @typedef {Object} railkv.v1.RefundInFullRequest.$Properties
+             * @property {string|null} [reference] RefundInFullRequest reference
+             * @property {string|null} [buyer] RefundInFullRequest buyer
+             * @property {string|null} [reason] RefundInFullRequest reason
+             * @property {boolean|null} [allPassengers] RefundInFullRequest allPassengers
+             * @property {Array.<string>|null} [passengerIds] RefundInFullRequest passengerIds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RefundInFullRequest.
+             * @memberof railkv.v1
+             * @interface IRefundInFullRequest
+             * @augments railkv.v1.RefundInFullRequest.$Properties
+             * @deprecated Use railkv.v1.RefundInFullRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a RefundInFullRequest.
+             * @typedef {railkv.v1.RefundInFullRequest.$Properties} railkv.v1.RefundInFullRequest.$Shape
+             */
+
+            /**
+             * Constructs a new RefundInFullRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a RefundInFullRequest.
+             * @constructor
+             * @param {railkv.v1.RefundInFullRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RefundInFullRequest = function (properties) {
+                this.passengerIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RefundInFullRequest reference.
+             * @member {string} reference
+             * @memberof railkv.v1.RefundInFullRequest
+             * @instance
+             */
+            RefundInFullRequest.prototype.reference = "";
+
+            /**
+             * RefundInFullRequest buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.RefundInFullRequest
+             * @instance
+             */
+            RefundInFullRequest.prototype.buyer = "";
+
+            /**
+             * RefundInFullRequest reason.
+             * @member {string} reason
+             * @memberof railkv.v1.RefundInFullRequest
+             * @instance
+             */
+            RefundInFullRequest.prototype.reason = "";
+
+            /**
+             * RefundInFullRequest allPassengers.
+             * @member {boolean} allPassengers
+             * @memberof railkv.v1.RefundInFullRequest
+             * @instance
+             */
+            RefundInFullRequest.prototype.allPassengers = false;
+
+            /**
+             * RefundInFullRequest passengerIds.
+             * @member {Array.<string>} passengerIds
+             * @memberof railkv.v1.RefundInFullRequest
+             * @instance
+             */
+            RefundInFullRequest.prototype.passengerIds = $util.emptyArray;
+
+            /**
+             * Creates a new RefundInFullRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RefundInFullRequest
+             * @static
+             * @param {railkv.v1.RefundInFullRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RefundInFullRequest} RefundInFullRequest instance
+             * @type {{
+             *   (properties: railkv.v1.RefundInFullRequest.$Shape): railkv.v1.RefundInFullRequest & railkv.v1.RefundInFullRequest.$Shape;
+             *   (properties?: railkv.v1.RefundInFullRequest.$Properties): railkv.v1.RefundInFullRequest;
+             * }}
+             */
+            RefundInFullRequest.create = function(properties) {
+                return new RefundInFullRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RefundInFullRequest message. Does not implicitly {@link railkv.v1.RefundInFullRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RefundInFullRequest
+             * @static
+             * @param {railkv.v1.RefundInFullRequest.$Properties} message RefundInFullRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RefundInFullRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reference != null && message.reference !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
+                if (message.allPassengers != null && message.allPassengers !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.allPassengers);
+                if (message.passengerIds != null && message.passengerIds.length)
+                    for (let i = 0; i < message.passengerIds.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.passengerIds[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RefundInFullRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RefundInFullRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RefundInFullRequest & railkv.v1.RefundInFullRequest.$Shape} RefundInFullRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RefundInFullRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RefundInFullRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reference = value;
+                            else
+                                delete message.reference;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.allPassengers = value;
+                            else
+                                delete message.allPassengers;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.passengerIds && message.passengerIds.length))
+                                message.passengerIds = [];
+                            message.passengerIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RefundInFullRequest;
+        })();
+
         v1.Contact = (function() {
 
             /**

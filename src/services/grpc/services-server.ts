@@ -107,6 +107,7 @@ export class ServicesServer {
       cancel: this.#serve(ORDERS.cancel, 'settle', (...call) => orders.cancel(...call)),
       quoteRefund: this.#serve(ORDERS.quoteRefund, 'query', (...call) => orders.quoteRefund(...call)),
       refund: this.#serve(ORDERS.refund, 'settle', (...call) => orders.refund(...call)),
+      refundInFull: this.#serve(ORDERS.refundInFull, 'settle', (...call) => orders.refundInFull(...call)),
       setContact: this.#serve(ORDERS.setContact, 'sale', (...call) => orders.setContact(...call)),
       getContact: this.#serve(ORDERS.getContact, 'query', (...call) => orders.getContact(...call)),
     };

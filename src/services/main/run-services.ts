@@ -170,6 +170,7 @@ class ServicesRun {
     this.#railkv = railkv;
     const { advertise = options.client } = options;
     this.#made = await this.#make({ railkv, clusterId, env, http: reachable(http, advertise) });
+    const auditLog = env.log.child({}, { level: 'info' }); // audit records are written at every log level
     this.#listener = new ServicesServer(
       {
         env,
@@ -177,7 +178,7 @@ class ServicesRun {
         admission: this.#admission,
         limits: options.limits,
         ended: (path, reason, elapsedMs) => this.#metrics.callEnded(path, reason, elapsedMs),
-        audit: (line) => env.log.info({ ...line }, 'administrative action'),
+        audit: (line) => auditLog.info({ ...line }, 'administrative action'),
         security: options.security,
         faults: () => this.#faults(),
       },

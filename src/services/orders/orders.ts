@@ -17,7 +17,7 @@ import { BuyerOrders } from './buyer-orders.js';
 import { FareWatch } from './fare-watch.js';
 import { Placing } from './placing.js';
 import { Pricing } from './pricing.js';
-import { Refunds, type TicketReturn } from './refunds.js';
+import { checkRefundInFull, Refunds, type TicketReturn } from './refunds.js';
 import { RunPlans, stopOf } from './run-plans.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
@@ -195,6 +195,15 @@ export class Orders implements OrdersService, HasFaults, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     const returned = await this.#returned(caller, request, deadlineMs);
     return placedOrder(await this.#refunds.make(returned, request.back ?? 0));
+  }
+
+  async refundInFull(
+    caller: Caller,
+    request: pb.RefundInFullRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.PlacedOrder.$Properties> {
+    checkRefundInFull(request);
+    return placedOrder(await this.#refunds.makeInFull(await this.#returned(caller, request, deadlineMs)));
   }
 
   async setContact(caller: Caller, request: pb.Contact.$Properties): Promise<pb.Contact.$Properties> {

@@ -7,7 +7,7 @@
  */
 
 import { formatAmount } from '../../client/currency.js';
-import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
+import type { CallOptions, Order, Price, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Fares } from '../../fares/fares.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -20,7 +20,7 @@ import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
 import type { Pricing } from './pricing.js';
-import { timeToPayMs } from './rules.js';
+import { refundTermsOf, timeToPayMs } from './rules.js';
 import { allowsPurchase, type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
@@ -90,7 +90,7 @@ export class Placing {
       const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());
       const fares = faresOf(intent, await this.parts.pricing.faresFor(tariff.fares, intent.plan), tariff);
       this.#checkChargeable(fares);
-      const terms = { ...fares, holdMs: heldMs };
+      const terms = { ...fares, refundTerms: refundTermsOf(tariff.rules), holdMs: heldMs };
       if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
         throw soldOut(intent);
       page = await checked();
@@ -225,7 +225,7 @@ export class Placing {
   async #hold(
     intent: OrderIntent,
     buyer: string,
-    terms: { readonly fares: readonly number[]; readonly currency: string; readonly holdMs: number },
+    terms: Price & { readonly holdMs: number },
     call: CallOptions,
   ): Promise<Order | undefined> {
     const { plan, from, to, key, passengers } = intent;

@@ -3,6 +3,7 @@ import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, RailkvClient, RefundTerms } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
 import { faresOf, freeUntil, type Quote, quoteRefund, soldTickets, sum } from './refund-quote.js';
@@ -17,6 +18,23 @@ export interface TicketReturn {
   /** The current rules. Their refund terms apply only to an order that has none of its own. */
   readonly rules: Rules;
   readonly call: CallOptions;
+}
+
+/** The audit record of a call has a limited length, and must have room for the whole reason. */
+const REASON_LENGTH_MAX = 200;
+
+/** @throws RailkvError INVALID_REQUEST */
+export function checkRefundInFull({
+  reason,
+  allPassengers,
+  passengerIds,
+}: pb.RefundInFullRequest.$Properties): void {
+  const invalid = (field: string, message: string): RailkvError =>
+    new RailkvError('INVALID_REQUEST', `nothing was refunded: ${message}`, { metadata: { field } });
+  if (!reason?.trim() || reason.length > REASON_LENGTH_MAX)
+    throw invalid('reason', `give a reason of 1 to ${REASON_LENGTH_MAX} characters for the audit record`);
+  if (!allPassengers === !passengerIds?.length)
+    throw invalid('passenger_ids', 'set either all_passengers or passenger_ids');
 }
 
 const termsOf = ({ order, rules }: TicketReturn): RefundTerms =>
