@@ -165,6 +165,11 @@ describe('a table is rejected with its line and cause', () => {
       'f.csv:1: no column fare',
     ],
     ['a title that names a smaller unit', `Fares in cents\n${first}`, "f.csv:1: the title says 'in cents'"],
+    [
+      'a class whose only fare has a footnote',
+      'from,to,second (EUR),first\nA,B,5,9*\n',
+      "f.csv:2: first '9*' is not a number",
+    ],
     ['a matrix', ',A,B\nA,,5\nB,5,\n', 'need the columns from, to, class, fare, currency'],
     [
       'too many fields',

@@ -94,7 +94,10 @@ export class FareNumbers {
     at: number,
     markOf: (separator: DecimalMark, text: string) => DecimalMark | undefined,
   ): string {
-    const text = withoutExponent(numberIn(row, at), this.currency.digits);
+    const text = withoutExponent(
+      numberIn(row, at),
+      this.sheet.kind === 'positions' ? 0 : this.currency.digits,
+    );
     if (text === '') throw this.sheet.error(row, `${this.sheet.header.cells[at]} is empty`);
     const separator = ambiguousSeparator(text);
     const value = decimalNumber(text, separator && markOf(separator, text));
@@ -118,7 +121,7 @@ export class FareNumbers {
 
 /** Expands a number such as 8.990E+01. It stays as it is if it has fewer than `digits` decimals, because it may be rounded. */
 function withoutExponent(text: string, digits: number): string {
-  const [, first, rest = '', power] = /^(\d)[.,](\d+)e([-+]?\d\d?)$/i.exec(text) ?? [];
+  const [, first, rest = '', power] = /^(\d)(?:[.,](\d+))?e([-+]?\d\d?)$/i.exec(text) ?? [];
   const decimals = rest.length - Number(power);
   return decimals >= digits && decimals < 20
     ? Number(`${first}.${rest}e${power}`).toFixed(Math.max(4, decimals))

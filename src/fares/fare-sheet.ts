@@ -27,6 +27,9 @@ const NUMERIC: readonly Column[] = ['fare', 'per_km', 'from_km', 'rounded_to', '
 export const COLUMNS_WANTED =
   'fares between stations need the columns from, to, class, fare, currency; fares by distance need one table with class, per_km, currency and one with station, km';
 
+/** Matches an amount with an exponent or a footnote mark. Its column is read as fares, so that it is not dropped unnoticed. */
+const LIKE_AMOUNT = /^\d[\d.,]*(e[-+]\d+| ?[*†?]+)$/i;
+
 /** How many rows are searched for the header. */
 const ROWS_ABOVE_MAX = 50;
 
@@ -161,7 +164,9 @@ export class FareSheet {
     const classes = this.headings.flatMap((heading, at) => {
       const name = classOfHeading(heading);
       const filled = this.rows.map(({ cells }) => cells[at] ?? '').filter((cell) => cell !== '');
-      const hasFares = filled.some(isAmount) || (filled.length > 0 && filled.every(isNotSold));
+      const hasFares =
+        filled.some((cell) => isAmount(cell) || LIKE_AMOUNT.test(cell)) ||
+        (filled.length > 0 && filled.every(isNotSold));
       return name !== undefined && hasFares ? [{ at, class: name }] : [];
     });
     if (classes.length === 0 || this.index('class') >= 0) throw this.#lacks(['fare']);
