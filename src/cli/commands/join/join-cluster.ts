@@ -22,6 +22,7 @@ import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
 import { VERSIONS } from '../../../proto/versions.js';
 import type { NodeAddress } from '../../../server/host/node-config.js';
 import { CommandFailed } from '../../../text/command-failed.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 
 /** The node's settings from the command line. A setting is undefined if it was omitted, which is allowed on later starts. */
@@ -223,7 +224,7 @@ function checkOptions({ data, settings }: JoinParts, held: JoinedNode): void {
   if (held.clusterFile !== undefined && settings.clusterFile === undefined)
     throw new UsageError(
       `node ${held.nodeId} in ${data} is configured by the cluster file ${held.clusterFile}`,
-      `start it with that file: railkv serve --config ${held.clusterFile} --node ${held.nodeId}`,
+      `start it with that file: railkv serve --config ${shellWord(held.clusterFile)} --node ${shellWord(held.nodeId)}`,
     );
   const differs = (name: string, asked: string | undefined, is: string): void => {
     if (asked === undefined || asked === is) return;
