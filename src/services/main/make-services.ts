@@ -2,6 +2,7 @@
 import { fail } from '../../env/invariant.js';
 import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
+import { FareRecorder } from '../orders/fare-recorder.js';
 import { Orders } from '../orders/orders.js';
 import type { Tariff } from '../orders/tariff.js';
 import { ProviderPayments } from '../payments/payments-service.js';
@@ -66,6 +67,11 @@ export function factoriesOf({
         clock: env.clock,
         log: env.log,
       }),
+    fareRecorder: ({ railkv, env }) => {
+      const current = tariff ?? fail('the order service needs fares');
+      const fares = { table: () => current().fares, isSample: current().isSample === true };
+      return new FareRecorder(railkv.tickets, fares, env);
+    },
     notifications: (surroundings) => makeNotifications(surroundings, notifications),
   };
 }

@@ -50,6 +50,8 @@ export type Notifications = NotificationsService & Partial<HasMetrics & HasFault
 export interface ServiceFactories {
   payments(surroundings: ServiceDependencies): Payments;
   orders(surroundings: ServiceDependencies, payments: Payments): Orders;
+  /** Keeps the cluster's record of the lines with fares. It runs wherever the order service does. */
+  fareRecorder?(surroundings: ServiceDependencies): Worker & { record(): Promise<void> };
   notifications(surroundings: ServiceDependencies): Notifications | Promise<Notifications>;
 }
 
@@ -169,7 +171,11 @@ class ServicesRun {
     );
     this.#railkv = railkv;
     const { advertise = options.client } = options;
-    this.#made = await this.#make({ railkv, clusterId, env, http: reachable(http, advertise) });
+    const surroundings = { railkv, clusterId, env, http: reachable(http, advertise) };
+    this.#made = await this.#make(surroundings);
+    // The lines with fares are recorded before the first order, so that the record exists whenever this process goes down.
+    const recorder = this.#made.orders && this.makers.fareRecorder?.(surroundings);
+    await recorder?.record();
     const auditLog = env.log.child({}, { level: 'info' }); // audit records are written at every log level
     this.#listener = new ServicesServer(
       {
@@ -187,7 +193,7 @@ class ServicesRun {
     const client = await this.#listener.start(options.client);
     const webhooks = await this.#webhooks?.listen();
     this.#monitor?.start();
-    this.#working = [this.#made.orders, this.#made.payments, this.#made.notifications].filter(
+    this.#working = [recorder, this.#made.orders, this.#made.payments, this.#made.notifications].filter(
       (each) => each !== undefined,
     );
     for (const worker of this.#working) worker.start?.();

@@ -1,6 +1,6 @@
 /** `railkv services`: runs the order, payment and notification services until the process is stopped. */
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { connect } from '../../../client/index.js';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
@@ -29,6 +29,7 @@ import { type CommonValues, securityOptions } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import { findSeeds } from '../../seeds.js';
 import { credentialsOfServices } from './credentials.js';
+import { isSampleFares, recordFaresAfterFailedStart } from './fare-record.js';
 import { openSandbox } from './sandbox.js';
 import { type ServicesValues, settingsOf } from './settings.js';
 
@@ -105,8 +106,12 @@ async function serve(
   const samples = join(packageRoot(host.main), 'examples');
   const env = realEnv(file?.config.logLevel ?? 'info', 'services');
   const sandbox = values.sandbox === true ? await openSandbox(values, file, samples, env) : undefined;
+  const completed = { ...values, ...sandbox?.values };
   try {
-    await serveWith({ ...values, ...sandbox?.values }, file, join(samples, 'messages'), env, terminal, host);
+    await serveWith(completed, file, join(samples, 'messages'), env, terminal, host);
+  } catch (error) {
+    await recordFaresAfterFailedStart(completed, file, host, env);
+    throw error;
   } finally {
     await sandbox?.stop();
   }
@@ -140,8 +145,7 @@ async function serveWith(
       'use 127.0.0.1, [::1] or localhost, or give them certificates: docs/security.md',
     );
   const seeds = findSeeds({ cluster, config, env: terminal.env });
-  const isSample =
-    resolve(set.tariff?.fares ?? '') === join(packageRoot(host.main), 'examples', 'sample-fares');
+  const isSample = isSampleFares(set.tariff?.fares ?? '', host.main);
   const tariff = set.tariff && (await TariffFiles.open({ ...set.tariff, isSample }, env));
   const providers = await makeProviders(set.providers, env.clock);
   const signals = listenForStop();
