@@ -235,6 +235,12 @@ describe('a service process', () => {
   it('stops its services before it disconnects from the cluster', async () => {
     const notes: string[] = [];
     await (await run({ only: new Set(['orders', 'notifications']) }, notes)).stop();
-    expect(notes).toEqual(['notifications starts', 'notifications stops', 'cluster']);
+    expect(notes).toEqual([
+      'orders starts',
+      'notifications starts',
+      'orders stops',
+      'notifications stops',
+      'cluster',
+    ]);
   });
 });
