@@ -71,7 +71,6 @@ export interface Fault {
     | 'fares-missing'
     | 'fares-unmatched'
     | 'rules-rejected'
-    | 'templates-rejected'
     | 'provider-unreachable'
     | 'provider-refuses'
     | 'queue-unreachable'
