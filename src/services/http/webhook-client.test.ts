@@ -133,12 +133,16 @@ describe('a webhook', () => {
   it('is signed with a replaced secret too', async () => {
     const secret = `whsec_${Buffer.alloc(32, 8).toString('base64')}`;
     const verified: unknown[] = [];
-    const address = await receiver(async (request, response) => {
+    const address = await receiver((request, response) => {
       let body = '';
-      for await (const part of request.setEncoding('utf8')) body += part;
-      for (const each of [SECRET, secret])
-        verified.push(new Webhook(each).verify(body, request.headers as Record<string, string>));
-      response.end();
+      request.setEncoding('utf8').on('data', (part: string) => {
+        body += part;
+      });
+      request.on('end', () => {
+        for (const each of [SECRET, secret])
+          verified.push(new Webhook(each).verify(body, request.headers as Record<string, string>));
+        response.end();
+      });
     });
     await send(address, { more: { oldSecret: { secret, untilMs: Date.now() + 600_000 } } });
     expect(verified).toMatchObject([{ id: message?.id }, { id: message?.id }]);
