@@ -22,6 +22,9 @@ export function parseYaml<S extends z.ZodType>(text: string, path: string, schem
     const { line, col } = lines.linePos(offset);
     return `${path}:${line}:${col}`;
   };
+  const fence = document.errors.length > 0 ? text.search(/^```/m) : -1;
+  if (fence >= 0)
+    throw new FileError([`${at(fence)}: a Markdown code fence is not YAML: remove the lines with \`\`\``]);
   if (document.errors.length > 0)
     throw new FileError(
       document.errors.map(

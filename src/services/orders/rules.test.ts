@@ -102,6 +102,7 @@ describe('rules', () => {
     ['unpaidOrders: 1.5', '1.5 is not a whole number: write 1 to 1000'],
     ['unpaidOrders: 1\nunpaidOrders: 2', 'rules.yaml:2:1: this key is given twice'],
     ['refundFee:\n\t- { before: 0m, percent: 5 }', 'rules.yaml:2:1: the line is indented with a tab'],
+    ['```yaml\nunpaidOrders: 1\n```\n', 'rules.yaml:1:1: a Markdown code fence is not YAML'],
     ['unpaidOrders: [', 'rules.yaml:1'],
   ])('refuse %j with the place and the cause', (text, message) => {
     expect(refusal(text)).toContain(message);
