@@ -28,13 +28,14 @@ const CERTIFICATE_DAYS = 14;
 /** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
 
+const NOTES: readonly string[] = ['versions-differ', 'nothing-on-sale', 'fares-missing'];
+
 /**
  * Whether a problem makes `railkv status` exit with code 5. Mixed versions do not, because they are the normal state during a
  * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade. A cluster
- * that has nothing on sale is healthy too.
+ * that has nothing on sale is healthy too, and so is one that sells only some of its journeys.
  */
-export const needsAttention = ({ kind }: Problem): boolean =>
-  kind !== 'versions-differ' && kind !== 'nothing-on-sale';
+export const needsAttention = ({ kind }: Problem): boolean => !NOTES.includes(kind);
 
 export const problemsOf = (view: SalesView): Problem[] => [
   ...nodeProblems(view),
@@ -53,7 +54,7 @@ export function problemsAtStart(view: SalesView, notStarted: Problem | undefined
     ...nodeProblems(view),
     ...salesProblems(view).filter(({ kind }) => kind !== notStarted?.kind),
     ...(view.services.length === 0 ? outboxProblems(view) : []),
-  ].filter(needsAttention);
+  ].filter(({ kind }) => kind !== 'nothing-on-sale');
 }
 
 /** Returns the problems of nodes and groups. */

@@ -161,6 +161,18 @@ describe('railkv status', () => {
     expect(code).toBe(EXIT.ok);
   });
 
+  it('exits with 0 if only some journeys lack a fare, which doctor still reports', async () => {
+    const shop = { processes: { 'a:1': running(ALL, { ...NO_BANK, kind: 'fares-missing' }) } };
+    const { stdout, code } = await statusOf(shop);
+    expect(stdout).toMatch(/^ok passengers can buy, but some journeys have no fare/);
+    expect(code).toBe(EXIT.ok);
+    const doctor = await runWith(['doctor', '--recheck', '0', '-o', 'json'], apisOf(shop));
+    expect(JSON.parse(doctor.stdout).findings).toContainEqual(
+      expect.objectContaining({ kind: 'fares-missing' }),
+    );
+    expect((await statusOf({ ...shop, fare: null })).code).toBe(EXIT.attention);
+  });
+
   it('shows an ignored kind as a note, and still counts the other kinds', async () => {
     const owed = { untold: 1 };
     const ignoring = await statusOf({ owed }, '--ignore', 'messages-late, messages-given-up');

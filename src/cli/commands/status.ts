@@ -162,9 +162,10 @@ function salesOf({ cluster: { sales }, services }: SalesView): string {
 /** Sums up a cluster in which no problem counts. "nothing needs attention" is kept for one in which a passenger can buy. */
 function verdictOf(problems: readonly Problem[]): string {
   if (problems.some(needsAttention)) return 'apart from the ignored problems';
-  return problems.some(({ kind }) => kind === 'nothing-on-sale')
-    ? 'the cluster is healthy, but nothing is on sale'
-    : 'nothing needs attention';
+  const kinds = new Set<string>(problems.map(({ kind }) => kind));
+  if (kinds.has('nothing-on-sale')) return 'the cluster is healthy, but nothing is on sale';
+  if (kinds.has('fares-missing')) return 'passengers can buy, but some journeys have no fare';
+  return 'nothing needs attention';
 }
 
 /** At most this many problems of one kind are listed. The rest are only counted. */
