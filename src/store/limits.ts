@@ -1,7 +1,7 @@
 /** The size limits of the store. */
 
 export interface StoreLimits {
-  /** The most bytes of log entries that all groups together keep in memory. Older entries are fetched from disk. */
+  /** The most memory that the log entries of all groups together may take. Older entries are fetched from disk. */
   readonly logMemoryBytesMax: number;
   /** The most bytes of older entries that one fetch reads for a group. */
   readonly fetchedBytesMax: number;
@@ -18,7 +18,7 @@ export interface StoreLimits {
 }
 
 export const STORE_LIMITS: StoreLimits = {
-  logMemoryBytesMax: 32 << 20,
+  logMemoryBytesMax: 16 << 20,
   fetchedBytesMax: 4 << 20,
   batchBytesMax: 4 << 20,
   chunkBytes: 256 << 10,

@@ -1,12 +1,20 @@
 /**
  * A contiguous range of log entries in memory, with their chain checksums (each entry's CRC is seeded with the previous one) and their
- * total size.
+ * total size in memory.
  */
 
 import { fail } from '../../env/invariant.js';
 import type { LogIndex } from '../../raft/ids.js';
 import type { Entry } from '../../raft/message.js';
 import { entryDiskBytes } from './log-layout.js';
+
+/**
+ * The memory that an entry takes beyond its size on disk: its objects, and its part of the frame that it arrived in. With hundreds of
+ * groups most entries have a single command, and this overhead is then several times their size.
+ */
+const ENTRY_OVERHEAD_BYTES = 400;
+
+const memoryBytesOf = (entry: Entry): number => entryDiskBytes(entry) + ENTRY_OVERHEAD_BYTES;
 
 export class EntryWindow {
   #entries: Entry[] = [];
@@ -29,9 +37,8 @@ export class EntryWindow {
     if (entry.index !== this.lastIndex + 1) fail(`entry ${entry.index} after ${this.lastIndex}`);
     this.#entries.push(entry);
     this.#chains.push(chain);
-    const bytes = entryDiskBytes(entry);
-    this.bytes += bytes;
-    return bytes;
+    this.bytes += memoryBytesOf(entry);
+    return entryDiskBytes(entry);
   }
 
   chain(index: LogIndex): number | undefined {
@@ -55,7 +62,7 @@ export class EntryWindow {
 
   truncate(index: LogIndex): void {
     const keep = Math.max(0, index - this.first);
-    for (const entry of this.#entries.splice(keep)) this.bytes -= entryDiskBytes(entry);
+    for (const entry of this.#entries.splice(keep)) this.bytes -= memoryBytesOf(entry);
     this.#chains.length = Math.min(this.#chains.length, keep);
     if (index < this.first) this.first = index;
   }
@@ -64,7 +71,7 @@ export class EntryWindow {
   dropTo(index: LogIndex): void {
     const count = Math.min(index - this.first + 1, this.#entries.length);
     if (count > 0) {
-      for (const entry of this.#entries.splice(0, count)) this.bytes -= entryDiskBytes(entry);
+      for (const entry of this.#entries.splice(0, count)) this.bytes -= memoryBytesOf(entry);
       this.#chains.splice(0, count);
       this.first += count;
     }
@@ -76,7 +83,7 @@ export class EntryWindow {
     let dropped = 0;
     let count = 0;
     while (count < this.#entries.length && dropped < bytesMin) {
-      dropped += entryDiskBytes(this.#entries[count]!);
+      dropped += memoryBytesOf(this.#entries[count]!);
       count += 1;
     }
     this.dropTo(this.first + count - 1);

@@ -163,12 +163,21 @@ describe('the log', () => {
     await newGroup(store, metaOf(2, 'jinghu'));
     await append(store, 2, entries(2, 500, 1), hard(1, 1, 1));
     const log = store.log.group(2);
-    expect(log.memoryBytes).toBeLessThanOrEqual(4096);
+    expect(log.memoryBytes).toBeLessThanOrEqual(TEST_LIMITS.logMemoryBytesMax);
     expect(log.entries(2, 10, 1e6)).toBe('unavailable');
     await log.fetch(2, 10, 1e6);
     expect(terms(log.entries(2, 4, 1e6))).toEqual(['2.1', '3.1']);
     expect(log.entries(499, 501, 1e6)).toHaveLength(2);
     expect(log.entries(499, 501, 1)).toHaveLength(1);
+  });
+
+  test('counts the overhead of small entries in its memory, and not in its size on disk', async () => {
+    const store = await openNode(await newDisk());
+    await newGroup(store, metaOf(2, 'jinghu'));
+    await append(store, 2, entries(2, 5, 1), hard(1, 1, 1));
+    const log = store.log.group(2);
+    expect(log.entries(2, 6, 1e6)).toHaveLength(4);
+    expect(log.memoryBytes).toBeGreaterThan(5 * log.bytes);
   });
 
   test('overwriting an entry that is not in memory continues its hash chain', async () => {

@@ -37,7 +37,7 @@ export function testEnv(): TestEnv {
 
 /** Small limits, so that tests reach each of them. */
 export const TEST_LIMITS: StoreLimits = {
-  logMemoryBytesMax: 4096,
+  logMemoryBytesMax: 32_768,
   fetchedBytesMax: 2048,
   batchBytesMax: 64 << 10,
   chunkBytes: 512,
