@@ -105,6 +105,8 @@ export const ERRORS = {
   RUN_EXISTS: { grpc: ALREADY_EXISTS, retry: 'never' },
   RUN_CANCELLED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   RUN_CHANGING: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The rejection is stored, so a later attempt needs a new request id.
+  RUN_RETIRED: { grpc: FAILED_PRECONDITION, retry: 'never' }, // It says nothing about whether an earlier attempt succeeded.
+  RUN_IN_USE: { grpc: FAILED_PRECONDITION, retry: 'never' },
   PLAN_CHANGED: { grpc: ABORTED, retry: 'never' },
   COACH_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   INVALID_AMENDMENT: { grpc: FAILED_PRECONDITION, retry: 'never' },

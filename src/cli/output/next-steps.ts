@@ -80,6 +80,8 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   RUN_NOT_FOUND: 'list the trains of a line: railkv timetable list LINE --date DATE',
   RUN_CANCELLED: 'search for another train: railkv query --from A --to B --date DATE',
   RUN_CHANGING: 'try again in a few seconds, without --request-id or with a new one',
+  RUN_RETIRED: 'look up its orders in the archive: railkv order REFERENCE --archive DIR',
+  RUN_IN_USE: 'settle its payments and notifications, then archive again: railkv status',
   PLAN_CHANGED: 'show the present plan: railkv timetable show TRAIN --date DATE',
   COACH_NOT_FOUND: "check the train's coaches: railkv timetable show TRAIN --date DATE",
   INVALID_AMENDMENT: 'show the present plan: railkv timetable show TRAIN --date DATE',
