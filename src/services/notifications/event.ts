@@ -62,6 +62,7 @@ export const eventSchema = z
           "the amount paid or refunded, in the currency's smallest unit; absent if no money is involved",
         ),
       currency: z.string().optional().describe('the ISO 4217 currency of the amount, such as CNY'),
+      reason: z.string().optional().describe('why the railway changed or cancelled the train'),
     }),
   })
   .meta({ title: 'A railkv order event (CloudEvents 1.0)' });
@@ -97,6 +98,7 @@ export function eventOf(message: Message, cluster: string): OrderEvent {
         state,
       })),
       ...(change.amount && { amount: change.amount, currency: currencyOf(message) }),
+      ...(change.reason && { reason: change.reason }),
     },
   };
 }

@@ -1,10 +1,11 @@
 /** The fields that message templates can use, formatted in the buyer's language and with times local to the station. */
 import { formatAmount } from '../../client/currency.js';
-import type { OfferStop } from '../../client/index.js';
+import type { OfferStop, Ticket } from '../../client/index.js';
 import { dateIn, timeIn } from '../../text/time-zones.js';
 import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
 import { currencyOf, type Message } from './message.js';
+import { confirmsSeats, isLive } from './up-to-date.js';
 
 const CLASSES: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   zh: { second: '二等座', first: '一等座', business: '商务座' },
@@ -18,9 +19,8 @@ const SEATS: Readonly<Record<Language, (coach: number, seat: string) => string>>
 
 const BETWEEN: Readonly<Record<Language, string>> = { zh: '，', en: ', ' };
 
-/** A confirmation omits a ticket that has been returned since the sale, because its seat may belong to another passenger. */
-const isCurrent = ({ kind }: Message, { state }: { readonly state: string }): boolean =>
-  kind !== 'sold' || state === 'sold';
+/** A message that confirms seats omits a ticket that has been returned since, because its seat may belong to another passenger. */
+const isCurrent = (message: Message, ticket: Ticket): boolean => !confirmsSeats(message) || isLive(ticket);
 
 const currentTickets = (message: Message) =>
   ticketsOf(message).filter((ticket) => isCurrent(message, ticket));
@@ -32,6 +32,10 @@ export const FIELDS = {
   amount: (message) =>
     message.change.amount === undefined ? '' : formatAmount(message.change.amount, currencyOf(message)),
   arrival: ({ order: { to, arrivalMs } }) => timeAt(to, arrivalMs),
+  booked: ({ order: { from, to, boughtTimes } }) =>
+    boughtTimes === undefined
+      ? ''
+      : `${timeAt(from, boughtTimes.departureMs)} - ${timeAt(to, boughtTimes.arrivalMs)}`,
   buyer: ({ buyer }) => buyer,
   class: ({ order }, language) =>
     Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
@@ -41,6 +45,7 @@ export const FIELDS = {
     currentTickets(message)
       .map(({ passengerId }) => passengerId)
       .join(BETWEEN[language]),
+  reason: ({ change }) => change.reason ?? '',
   reference: ({ order }) => order.reference,
   returned: (message, language) =>
     ticketsOf(message)

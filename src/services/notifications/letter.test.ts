@@ -74,6 +74,41 @@ describe('message templates', () => {
     expect(text).not.toMatch(/booked|Refund:/);
   });
 
+  it.each(['withdrawn', 'retimed', 'reseated'])('give the reason in %s in both languages', (kind) => {
+    const message = messageOf({ kind, reason: 'Landslide' });
+    expect(templates.render(message, 'en').text).toContain('Reason: Landslide\n');
+    expect(templates.render(message, 'zh').text).toContain('原因：Landslide\n');
+    expect(eventOf(message, 'c')).toMatchObject({
+      type: `railkv.order.${kind}`,
+      data: { reason: 'Landslide' },
+    });
+  });
+
+  it('offer a refund without a fee only while the times differ from those that were booked', () => {
+    const message = messageOf({ kind: 'retimed' });
+    const { departureMs, arrivalMs } = message.order;
+    const order = { ...message.order, boughtTimes: { departureMs: departureMs - 600_000, arrivalMs } };
+    expect(templates.render({ ...message, order }, 'en').text).toContain(
+      'You booked 2026-12-22 08:50 - 2026-12-22 13:30.',
+    );
+    expect(templates.render(message, 'en').text).not.toContain('without a fee');
+  });
+
+  it.each(['sold', 'retimed', 'reseated'])('report the withdrawal instead of a late %s', (kind) => {
+    const { order } = withTickets('refunded', 'refunded');
+    const changes = [
+      { kind, atMs: 0 },
+      { kind: 'withdrawn', atMs: 1, amount: 110_600, reason: 'Typhoon' },
+    ];
+    const [late, withdrawal] = messagesOf({ ...order, changes }, 'alice').map((each) =>
+      templates.render(each, 'en'),
+    );
+    expect(late?.subject).toContain('Your journey has been cancelled');
+    expect(late?.text).toContain('Reason: Typhoon');
+    expect(late?.text).not.toContain('Refund:');
+    expect(withdrawal?.text).toContain('Refund: CNY 1106.00, without a fee');
+  });
+
   it('do not report a failed refund that has been sent since', () => {
     const subjectIf = (state: 'failed' | 'back', ...kinds: string[]) => {
       const debts = [{ number: 1, payment: 'p1', amount: 500, state }];

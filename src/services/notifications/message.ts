@@ -6,7 +6,16 @@ import { currencyOfChange } from '../../client/currency.js';
 import { type Order, type OrderChange, parseOrderReference } from '../../client/index.js';
 
 /** The kinds of order change that produce a notification. */
-export const MESSAGE_KINDS = ['sold', 'refunded', 'owed back', 'money back', 'refund failed'] as const;
+export const MESSAGE_KINDS = [
+  'sold',
+  'refunded',
+  'owed back',
+  'money back',
+  'refund failed',
+  'withdrawn',
+  'retimed',
+  'reseated',
+] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
 export interface Message {

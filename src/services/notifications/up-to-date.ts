@@ -2,15 +2,24 @@
  * Adapts a message for people to the current state of its order. A message that is delayed or resent must not state something that
  * a later change has made untrue. Events for programs are not adapted, because they include the current state of each ticket.
  */
+import type { Ticket } from '../../client/index.js';
 import { ticketsOf } from './event.js';
 import type { Message } from './message.js';
+
+/** Whether the message tells passengers which seats they have. */
+export const confirmsSeats = ({ kind }: Message): boolean =>
+  kind === 'sold' || kind === 'retimed' || kind === 'reseated';
+
+export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state === 'held';
 
 /** Returns the message itself, or the one that replaces it. */
 export function upToDate(message: Message): Message {
   const { kind, change, order, revision } = message;
-  if (kind === 'sold' && ticketsOf(message).every(({ state }) => state !== 'sold')) {
-    const { amount: _paid, ...withoutAmount } = change;
-    return { ...message, kind: 'refunded', change: withoutAmount };
+  if (confirmsSeats(message) && !ticketsOf(message).some(isLive)) {
+    // The amount is left to the message of the later change, so that the buyer does not expect two refunds.
+    const withdrawal = order.changes?.find((later) => later.kind === 'withdrawn');
+    const { amount: _amount, ...withoutAmount } = withdrawal ?? change;
+    return { ...message, kind: withdrawal === undefined ? 'refunded' : 'withdrawn', change: withoutAmount };
   }
   if (kind === 'refund failed') {
     const refunds = order.money?.debts.filter(({ amount }) => amount === change.amount) ?? [];
