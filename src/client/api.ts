@@ -41,6 +41,7 @@ import type {
   ScrubProgress,
   ServiceStatus,
 } from './routing/cluster-types.js';
+import type { StaffApi } from './staff/staff-api.js';
 import type { Amendment, Cancellation } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
 import type {
@@ -88,6 +89,8 @@ export interface RailkvClient {
   readonly messages: MessagesApi;
   /** Retries refunds and reconciles payments, through the payment service. It is meant for operators. */
   readonly payments: PaymentsApi;
+  /** Passenger lists and reports, for a railway's staff. */
+  readonly staff: StaffApi;
   /** Reads and writes plain keys, which are independent of trains and orders. */
   readonly kv: KvApi;
   /** Inspects nodes, routes and replicas, and changes individual Raft groups. */

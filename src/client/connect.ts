@@ -19,6 +19,7 @@ import { Placement } from './routing/placement.js';
 import type { RouteCache } from './routing/route-cache.js';
 import { Router } from './routing/router.js';
 import { Session } from './routing/session.js';
+import { Staff } from './staff/staff.js';
 import { OrderCommands } from './tickets/order-commands.js';
 import { Search } from './tickets/search.js';
 import { Tickets } from './tickets/tickets.js';
@@ -61,6 +62,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),
+    staff: new Staff(context, placement, reads),
     kv: new Kv(context, commands, reads),
     cluster: new ClusterCalls(context, placement),
     operations: new Operations(context, placement),

@@ -18,6 +18,7 @@ export type * from './orders/messages-api.js';
 export type * from './orders/orders-api.js';
 export type * from './orders/payments-api.js';
 export type * from './routing/cluster-types.js';
+export type * from './staff/staff-api.js';
 export { planHash } from './tickets/ticket-results.js';
 export type * from './types/amendment-requests.js';
 export type * from './types/amendment-types.js';

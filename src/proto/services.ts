@@ -89,6 +89,7 @@ export const TICKETS = {
   getRun: method('/railkv.v1.Tickets/GetRun', pb.GetRunRequest, pb.GetRunResponse),
   listRuns: method('/railkv.v1.Tickets/ListRuns', pb.ListRunsRequest, pb.ListRunsResponse),
   getOrder: method('/railkv.v1.Tickets/GetOrder', pb.GetOrderRequest, pb.GetOrderResponse),
+  listOrders: method('/railkv.v1.Tickets/ListOrders', pb.ListOrdersRequest, pb.ListOrdersResponse),
   previewAmend: method('/railkv.v1.Tickets/PreviewAmend', pb.PreviewAmendRequest, pb.PreviewAmendResponse),
   queryStream: method('/railkv.v1.Tickets/QueryStream', pb.QueryBatch, pb.ReplyBatch, 'bidi'),
 } as const;

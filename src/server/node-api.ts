@@ -29,6 +29,10 @@ export interface TicketsService {
   ): Promise<pb.ListRunsResponse.$Properties>;
   /** A caller sees only its own orders. A seller also sees the orders of the buyer that it names. */
   readonly getOrder: Served<typeof TICKETS.getOrder>;
+  listOrders(
+    request: pb.ListOrdersRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.ListOrdersResponse.$Properties>;
   previewAmend(
     request: pb.PreviewAmendRequest.$Properties,
     deadlineMs: number,

@@ -49,6 +49,7 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   handler(withEncodedResponse(TICKETS.getRun), ({ tickets }, request, _, by) => tickets.getRun(request, by)),
   handler(TICKETS.listRuns, ({ tickets }, request, _, by) => tickets.listRuns(request, by)),
   handler(TICKETS.getOrder, ({ tickets }, request, caller, by) => tickets.getOrder(caller, request, by)),
+  handler(TICKETS.listOrders, ({ tickets }, request, _, by) => tickets.listOrders(request, by)),
   handler(TICKETS.previewAmend, ({ tickets }, request, _, by) => tickets.previewAmend(request, by)),
   handler(KV.get, ({ kv }, request, _, by) => kv.get(request, by)),
   handler(KV.scan, ({ kv }, request, _, by) => kv.scan(request, by, true)),

@@ -9,6 +9,7 @@ import type {
   OrdersApi,
   PaymentsApi,
   RailkvClient,
+  StaffApi,
   TicketsApi,
 } from '../../client/index.js';
 import type { ExitCode } from '../../proto/exit-codes.js';
@@ -63,6 +64,7 @@ export interface FakeApis {
   readonly ledger?: Partial<LedgerApi>;
   readonly messages?: Partial<MessagesApi>;
   readonly payments?: Partial<PaymentsApi>;
+  readonly staff?: Partial<StaffApi>;
 }
 
 /** Wraps a partial API so that a call to a method that the test did not provide throws. */
@@ -91,6 +93,7 @@ export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
     ledger: strict<LedgerApi>(apis.ledger ?? {}, 'ledger'),
     messages: strict<MessagesApi>(apis.messages ?? {}, 'messages'),
     payments: strict<PaymentsApi>(apis.payments ?? {}, 'payments'),
+    staff: strict(apis.staff ?? {}, 'staff'),
     closed: false,
     close() {
       this.closed = true;

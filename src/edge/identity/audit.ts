@@ -100,12 +100,16 @@ const ORDER_ACTS: ReadonlySet<string> = new Set(
   COMMAND_KINDS.filter((kind) => COMMAND_ROLES[kind].forOthers),
 );
 
+const STAFF_ACTS: ReadonlySet<string> = new Set(['Tickets/ListOrders']);
+
 /**
  * Whether an audit record is for a routine order command that was sent on a buyer's behalf, rather than for an administrative action.
- * A sale without a price counts as administrative, so that routine sales cannot push its record out of the log.
+ * A sale without a price counts as administrative, so that routine sales cannot push its record out of the log. The staff's daily work
+ * counts as routine, because one report reads thousands of pages.
  */
-export const isOrderLine = ({ act, buyer, noPrice }: AuditLine): boolean =>
-  buyer !== undefined && noPrice === undefined && ORDER_ACTS.has(act);
+export const isOrderLine = ({ act, buyer, noPrice, result }: AuditLine): boolean =>
+  (buyer !== undefined && noPrice === undefined && ORDER_ACTS.has(act)) ||
+  (STAFF_ACTS.has(act) && result !== 'PERMISSION_DENIED');
 
 /** Builds the audit record of a call to an audited method, from its decoded request. */
 export function auditedCall(caller: Caller, from: string, path: string, request: unknown): AuditedAct {

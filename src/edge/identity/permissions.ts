@@ -41,7 +41,9 @@ const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
 /** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
 /** The roles that may sell a ticket without a price where tickets have one. */
-const STAFF: readonly CallerRole[] = ['seller', 'operator', 'service'];
+const COUNTER_SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service'];
+/** The roles that may see the passengers and orders of all buyers. */
+const STAFF: readonly CallerRole[] = ['staff', 'operator', 'service'];
 const PUBLISHERS: readonly CallerRole[] = ['railway', 'operator'];
 /**
  * Plain keys (the general key-value API) have no owner. They hold the data of an application's own servers, so buyers have no
@@ -64,6 +66,7 @@ const RPC_ROLES = {
     getRun: { roles: ALL_ROLES },
     listRuns: { roles: ALL_ROLES },
     getOrder: { roles: SALES }, // Each caller sees only its own orders.
+    listOrders: { roles: STAFF, audited: true },
     previewAmend: { roles: PUBLISHERS },
     queryStream: { roles: ALL_ROLES }, // Each query on the stream is checked against the permissions of its own method.
   },
@@ -279,7 +282,7 @@ export function authoriseCommand(role: CallerRole, command: pb.Command.$Properti
 
 /** @throws RailkvError PERMISSION_DENIED */
 export function authoriseNoPrice(role: CallerRole): void {
-  if (!STAFF.includes(role)) throw denied(role, STAFF, 'sell without a price');
+  if (!COUNTER_SELLERS.includes(role)) throw denied(role, COUNTER_SELLERS, 'sell without a price');
 }
 
 function denied(role: CallerRole, roles: readonly CallerRole[], what: string): RailkvError {

@@ -18755,6 +18755,243 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a ListOrdersRequest.
+         * @deprecated Use railkv.v1.ListOrdersRequest.$Properties instead.
+         */
+        interface IListOrdersRequest extends railkv.v1.ListOrdersRequest.$Properties {
+        }
+
+        /** Represents a ListOrdersRequest. */
+        class ListOrdersRequest {
+
+            /**
+             * Constructs a new ListOrdersRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListOrdersRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListOrdersRequest routed. */
+            routed?: (railkv.v1.Routed.$Properties|null);
+
+            /** ListOrdersRequest run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
+
+            /** ListOrdersRequest read. */
+            read?: (railkv.v1.ReadOptions.$Properties|null);
+
+            /** ListOrdersRequest after. */
+            after: Uint8Array;
+
+            /** ListOrdersRequest passengerId. */
+            passengerId: string;
+
+            /**
+             * Creates a new ListOrdersRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListOrdersRequest instance
+             */
+            static create(properties: railkv.v1.ListOrdersRequest.$Shape): railkv.v1.ListOrdersRequest & railkv.v1.ListOrdersRequest.$Shape;
+            static create(properties?: railkv.v1.ListOrdersRequest.$Properties): railkv.v1.ListOrdersRequest;
+
+            /**
+             * Encodes the specified ListOrdersRequest message. Does not implicitly {@link railkv.v1.ListOrdersRequest.verify|verify} messages.
+             * @param message ListOrdersRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListOrdersRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListOrdersRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListOrdersRequest & railkv.v1.ListOrdersRequest.$Shape} ListOrdersRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListOrdersRequest & railkv.v1.ListOrdersRequest.$Shape;
+        }
+
+        namespace ListOrdersRequest {
+
+            /** Properties of a ListOrdersRequest. */
+            interface $Properties {
+
+                /** ListOrdersRequest routed */
+                routed?: (railkv.v1.Routed.$Properties|null);
+
+                /** ListOrdersRequest run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** ListOrdersRequest read */
+                read?: (railkv.v1.ReadOptions.$Properties|null);
+
+                /** ListOrdersRequest after */
+                after?: (Uint8Array|null);
+
+                /** ListOrdersRequest passengerId */
+                passengerId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListOrdersRequest. */
+            type $Shape = railkv.v1.ListOrdersRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListedOrder.
+         * @deprecated Use railkv.v1.ListedOrder.$Properties instead.
+         */
+        interface IListedOrder extends railkv.v1.ListedOrder.$Properties {
+        }
+
+        /** Represents a ListedOrder. */
+        class ListedOrder {
+
+            /**
+             * Constructs a new ListedOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListedOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListedOrder buyer. */
+            buyer: string;
+
+            /** ListedOrder order. */
+            order?: (railkv.v1.Order.$Properties|null);
+
+            /**
+             * Creates a new ListedOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListedOrder instance
+             */
+            static create(properties: railkv.v1.ListedOrder.$Shape): railkv.v1.ListedOrder & railkv.v1.ListedOrder.$Shape;
+            static create(properties?: railkv.v1.ListedOrder.$Properties): railkv.v1.ListedOrder;
+
+            /**
+             * Encodes the specified ListedOrder message. Does not implicitly {@link railkv.v1.ListedOrder.verify|verify} messages.
+             * @param message ListedOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListedOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListedOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListedOrder & railkv.v1.ListedOrder.$Shape} ListedOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListedOrder & railkv.v1.ListedOrder.$Shape;
+        }
+
+        namespace ListedOrder {
+
+            /** Properties of a ListedOrder. */
+            interface $Properties {
+
+                /** ListedOrder buyer */
+                buyer?: (string|null);
+
+                /** ListedOrder order */
+                order?: (railkv.v1.Order.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListedOrder. */
+            type $Shape = railkv.v1.ListedOrder.$Properties;
+        }
+
+        /**
+         * Properties of a ListOrdersResponse.
+         * @deprecated Use railkv.v1.ListOrdersResponse.$Properties instead.
+         */
+        interface IListOrdersResponse extends railkv.v1.ListOrdersResponse.$Properties {
+        }
+
+        /** Represents a ListOrdersResponse. */
+        class ListOrdersResponse {
+
+            /**
+             * Constructs a new ListOrdersResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListOrdersResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListOrdersResponse orders. */
+            orders: railkv.v1.ListedOrder.$Properties[];
+
+            /** ListOrdersResponse next. */
+            next: Uint8Array;
+
+            /** ListOrdersResponse asOf. */
+            asOf?: (railkv.v1.AsOf.$Properties|null);
+
+            /**
+             * Creates a new ListOrdersResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListOrdersResponse instance
+             */
+            static create(properties: railkv.v1.ListOrdersResponse.$Shape): railkv.v1.ListOrdersResponse & railkv.v1.ListOrdersResponse.$Shape;
+            static create(properties?: railkv.v1.ListOrdersResponse.$Properties): railkv.v1.ListOrdersResponse;
+
+            /**
+             * Encodes the specified ListOrdersResponse message. Does not implicitly {@link railkv.v1.ListOrdersResponse.verify|verify} messages.
+             * @param message ListOrdersResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListOrdersResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListOrdersResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListOrdersResponse & railkv.v1.ListOrdersResponse.$Shape} ListOrdersResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListOrdersResponse & railkv.v1.ListOrdersResponse.$Shape;
+        }
+
+        namespace ListOrdersResponse {
+
+            /** Properties of a ListOrdersResponse. */
+            interface $Properties {
+
+                /** ListOrdersResponse orders */
+                orders?: (railkv.v1.ListedOrder.$Properties[]|null);
+
+                /** ListOrdersResponse next */
+                next?: (Uint8Array|null);
+
+                /** ListOrdersResponse asOf */
+                asOf?: (railkv.v1.AsOf.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListOrdersResponse. */
+            type $Shape = railkv.v1.ListOrdersResponse.$Properties;
+        }
+
+        /**
          * Properties of a KvGetRequest.
          * @deprecated Use railkv.v1.KvGetRequest.$Properties instead.
          */

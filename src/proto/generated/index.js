@@ -47891,6 +47891,588 @@ export const railkv = $root.railkv = (() => {
             return GetOrderResponse;
         })();
 
+        v1.ListOrdersRequest = (function() {
+
+            /**
+             * Properties of a ListOrdersRequest.
+             * @typedef {Object} railkv.v1.ListOrdersRequest.$Properties
+             * @property {railkv.v1.Routed.$Properties|null} [routed] ListOrdersRequest routed
+             * @property {railkv.v1.RunKey.$Properties|null} [run] ListOrdersRequest run
+             * @property {railkv.v1.ReadOptions.$Properties|null} [read] ListOrdersRequest read
+             * @property {Uint8Array|null} [after] ListOrdersRequest after
+             * @property {string|null} [passengerId] ListOrdersRequest passengerId
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListOrdersRequest.
+             * @memberof railkv.v1
+             * @interface IListOrdersRequest
+             * @augments railkv.v1.ListOrdersRequest.$Properties
+             * @deprecated Use railkv.v1.ListOrdersRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListOrdersRequest.
+             * @typedef {railkv.v1.ListOrdersRequest.$Properties} railkv.v1.ListOrdersRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ListOrdersRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListOrdersRequest.
+             * @constructor
+             * @param {railkv.v1.ListOrdersRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListOrdersRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListOrdersRequest routed.
+             * @member {railkv.v1.Routed.$Properties|null|undefined} routed
+             * @memberof railkv.v1.ListOrdersRequest
+             * @instance
+             */
+            ListOrdersRequest.prototype.routed = null;
+
+            /**
+             * ListOrdersRequest run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.ListOrdersRequest
+             * @instance
+             */
+            ListOrdersRequest.prototype.run = null;
+
+            /**
+             * ListOrdersRequest read.
+             * @member {railkv.v1.ReadOptions.$Properties|null|undefined} read
+             * @memberof railkv.v1.ListOrdersRequest
+             * @instance
+             */
+            ListOrdersRequest.prototype.read = null;
+
+            /**
+             * ListOrdersRequest after.
+             * @member {Uint8Array} after
+             * @memberof railkv.v1.ListOrdersRequest
+             * @instance
+             */
+            ListOrdersRequest.prototype.after = $util.newBuffer([]);
+
+            /**
+             * ListOrdersRequest passengerId.
+             * @member {string} passengerId
+             * @memberof railkv.v1.ListOrdersRequest
+             * @instance
+             */
+            ListOrdersRequest.prototype.passengerId = "";
+
+            /**
+             * Creates a new ListOrdersRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListOrdersRequest
+             * @static
+             * @param {railkv.v1.ListOrdersRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListOrdersRequest} ListOrdersRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ListOrdersRequest.$Shape): railkv.v1.ListOrdersRequest & railkv.v1.ListOrdersRequest.$Shape;
+             *   (properties?: railkv.v1.ListOrdersRequest.$Properties): railkv.v1.ListOrdersRequest;
+             * }}
+             */
+            ListOrdersRequest.create = function(properties) {
+                return new ListOrdersRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListOrdersRequest message. Does not implicitly {@link railkv.v1.ListOrdersRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListOrdersRequest
+             * @static
+             * @param {railkv.v1.ListOrdersRequest.$Properties} message ListOrdersRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListOrdersRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.routed != null)
+                    $root.railkv.v1.Routed.encode(message.routed, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.read != null)
+                    $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.after != null && message.after.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.after);
+                if (message.passengerId != null && message.passengerId !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.passengerId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListOrdersRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListOrdersRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListOrdersRequest & railkv.v1.ListOrdersRequest.$Shape} ListOrdersRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListOrdersRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListOrdersRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.routed = $root.railkv.v1.Routed.decode(reader, reader.size(), $undefined, _depth + 1, message.routed);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.read = $root.railkv.v1.ReadOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.read);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.after = value;
+                            else
+                                delete message.after;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.passengerId = value;
+                            else
+                                delete message.passengerId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListOrdersRequest;
+        })();
+
+        v1.ListedOrder = (function() {
+
+            /**
+             * Properties of a ListedOrder.
+             * @typedef {Object} railkv.v1.ListedOrder.$Properties
+             * @property {string|null} [buyer] ListedOrder buyer
+             * @property {railkv.v1.Order.$Properties|null} [order] ListedOrder order
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListedOrder.
+             * @memberof railkv.v1
+             * @interface IListedOrder
+             * @augments railkv.v1.ListedOrder.$Properties
+             * @deprecated Use railkv.v1.ListedOrder.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListedOrder.
+             * @typedef {railkv.v1.ListedOrder.$Properties} railkv.v1.ListedOrder.$Shape
+             */
+
+            /**
+             * Constructs a new ListedOrder.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListedOrder.
+             * @constructor
+             * @param {railkv.v1.ListedOrder.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListedOrder = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListedOrder buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.ListedOrder
+             * @instance
+             */
+            ListedOrder.prototype.buyer = "";
+
+            /**
+             * ListedOrder order.
+             * @member {railkv.v1.Order.$Properties|null|undefined} order
+             * @memberof railkv.v1.ListedOrder
+             * @instance
+             */
+            ListedOrder.prototype.order = null;
+
+            /**
+             * Creates a new ListedOrder instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListedOrder
+             * @static
+             * @param {railkv.v1.ListedOrder.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListedOrder} ListedOrder instance
+             * @type {{
+             *   (properties: railkv.v1.ListedOrder.$Shape): railkv.v1.ListedOrder & railkv.v1.ListedOrder.$Shape;
+             *   (properties?: railkv.v1.ListedOrder.$Properties): railkv.v1.ListedOrder;
+             * }}
+             */
+            ListedOrder.create = function(properties) {
+                return new ListedOrder(properties);
+            };
+
+            /**
+             * Encodes the specified ListedOrder message. Does not implicitly {@link railkv.v1.ListedOrder.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListedOrder
+             * @static
+             * @param {railkv.v1.ListedOrder.$Properties} message ListedOrder message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListedOrder.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.buyer);
+                if (message.order != null)
+                    $root.railkv.v1.Order.encode(message.order, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListedOrder message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListedOrder
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListedOrder & railkv.v1.ListedOrder.$Shape} ListedOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListedOrder.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListedOrder();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.order = $root.railkv.v1.Order.decode(reader, reader.size(), $undefined, _depth + 1, message.order);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListedOrder;
+        })();
+
+        v1.ListOrdersResponse = (function() {
+
+            /**
+             * Properties of a ListOrdersResponse.
+             * @typedef {Object} railkv.v1.ListOrdersResponse.$Properties
+             * @property {Array.<railkv.v1.ListedOrder.$Properties>|null} [orders] ListOrdersResponse orders
+             * @property {Uint8Array|null} [next] ListOrdersResponse next
+             * @property {railkv.v1.AsOf.$Properties|null} [asOf] ListOrdersResponse asOf
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListOrdersResponse.
+             * @memberof railkv.v1
+             * @interface IListOrdersResponse
+             * @augments railkv.v1.ListOrdersResponse.$Properties
+             * @deprecated Use railkv.v1.ListOrdersResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListOrdersResponse.
+             * @typedef {railkv.v1.ListOrdersResponse.$Properties} railkv.v1.ListOrdersResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ListOrdersResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListOrdersResponse.
+             * @constructor
+             * @param {railkv.v1.ListOrdersResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListOrdersResponse = function (properties) {
+                this.orders = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListOrdersResponse orders.
+             * @member {Array.<railkv.v1.ListedOrder.$Properties>} orders
+             * @memberof railkv.v1.ListOrdersResponse
+             * @instance
+             */
+            ListOrdersResponse.prototype.orders = $util.emptyArray;
+
+            /**
+             * ListOrdersResponse next.
+             * @member {Uint8Array} next
+             * @memberof railkv.v1.ListOrdersResponse
+             * @instance
+             */
+            ListOrdersResponse.prototype.next = $util.newBuffer([]);
+
+            /**
+             * ListOrdersResponse asOf.
+             * @member {railkv.v1.AsOf.$Properties|null|undefined} asOf
+             * @memberof railkv.v1.ListOrdersResponse
+             * @instance
+             */
+            ListOrdersResponse.prototype.asOf = null;
+
+            /**
+             * Creates a new ListOrdersResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListOrdersResponse
+             * @static
+             * @param {railkv.v1.ListOrdersResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListOrdersResponse} ListOrdersResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ListOrdersResponse.$Shape): railkv.v1.ListOrdersResponse & railkv.v1.ListOrdersResponse.$Shape;
+             *   (properties?: railkv.v1.ListOrdersResponse.$Properties): railkv.v1.ListOrdersResponse;
+             * }}
+             */
+            ListOrdersResponse.create = function(properties) {
+                return new ListOrdersResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListOrdersResponse message. Does not implicitly {@link railkv.v1.ListOrdersResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListOrdersResponse
+             * @static
+             * @param {railkv.v1.ListOrdersResponse.$Properties} message ListOrdersResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListOrdersResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.orders != null && message.orders.length)
+                    for (let i = 0; i < message.orders.length; ++i)
+                        $root.railkv.v1.ListedOrder.encode(message.orders[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.next != null && message.next.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.next);
+                if (message.asOf != null)
+                    $root.railkv.v1.AsOf.encode(message.asOf, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListOrdersResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListOrdersResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListOrdersResponse & railkv.v1.ListOrdersResponse.$Shape} ListOrdersResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListOrdersResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListOrdersResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.orders && message.orders.length))
+                                message.orders = [];
+                            message.orders.push($root.railkv.v1.ListedOrder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.next = value;
+                            else
+                                delete message.next;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.asOf = $root.railkv.v1.AsOf.decode(reader, reader.size(), $undefined, _depth + 1, message.asOf);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListOrdersResponse;
+        })();
+
         v1.KvGetRequest = (function() {
 
             /**

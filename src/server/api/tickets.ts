@@ -7,6 +7,7 @@ import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { missingPreview, previewAmend } from '../../store/tickets/reads/amendment-preview.js';
 import { listRuns, missingListRuns, searchQuestion } from '../../store/tickets/reads/line-reads.js';
+import { listOrders, missingOrderList } from '../../store/tickets/reads/order-list.js';
 import { getOrder, missingOrder, runQuestion } from '../../store/tickets/reads/reads.js';
 import type { Submission } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
@@ -122,6 +123,16 @@ export class NodeTicketsService implements TicketsService {
     return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
       missing: () => missingOrder(machine, request),
       read: () => getOrder(machine, owner, request),
+    }));
+  }
+
+  async listOrders(
+    request: pb.ListOrdersRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.ListOrdersResponse.$Properties> {
+    return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+      missing: () => missingOrderList(machine, request),
+      read: () => listOrders(machine, request),
     }));
   }
 

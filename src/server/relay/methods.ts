@@ -30,6 +30,7 @@ const ofTickets = ({ tickets }: Services, answered: Answered): MethodRow[] => [
   ),
   unary(TICKETS.listRuns, (request, { deadlineMs }) => tickets.listRuns(request, deadlineMs)),
   unary(TICKETS.getOrder, (request, { caller, deadlineMs }) => tickets.getOrder(caller, request, deadlineMs)),
+  unary(TICKETS.listOrders, (request, { deadlineMs }) => tickets.listOrders(request, deadlineMs)),
   unary(TICKETS.previewAmend, (request, { deadlineMs }) => tickets.previewAmend(request, deadlineMs)),
 ];
 

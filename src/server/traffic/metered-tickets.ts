@@ -56,6 +56,13 @@ export class MeteredTickets implements TicketsService {
     return this.#query(request.order?.run?.line, () => this.tickets.getOrder(caller, request, deadlineMs));
   }
 
+  listOrders(
+    request: pb.ListOrdersRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.ListOrdersResponse.$Properties> {
+    return this.#query(request.run?.line, () => this.tickets.listOrders(request, deadlineMs));
+  }
+
   previewAmend(
     request: pb.PreviewAmendRequest.$Properties,
     deadlineMs: number,

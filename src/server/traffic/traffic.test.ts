@@ -33,6 +33,7 @@ function service() {
     getRun: () => Promise.reject(new Error('not here')),
     listRuns: () => Promise.resolve({}),
     getOrder: () => Promise.resolve({}),
+    listOrders: () => Promise.resolve({}),
     previewAmend: () => Promise.resolve({}),
   };
   return { tickets, replies };

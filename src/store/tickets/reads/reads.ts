@@ -19,7 +19,7 @@ import type { TicketMachine } from '../ticket-machine.js';
 import type { PreparedAnswer, Question } from './question.js';
 
 /** The bucket of a run. The train may be given by its published name or by one of its numbers. */
-function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Properties): BucketId {
+export function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Properties): BucketId {
   return runBucket(index.line, index.resolve(train ?? '', date ?? '') ?? train ?? '', date ?? '');
 }
 

@@ -1,0 +1,23 @@
+/** The types of `railkv.staff`: the calls with which a railway's staff read the orders of all buyers. */
+import type { ReadCallOptions } from '../call-options.js';
+import type { Order, RunKey } from '../types/ticket-types.js';
+
+/** An order with its owner. A reference identifies an order only together with its buyer. */
+export interface ListedOrder extends Order {
+  readonly buyer: string;
+}
+
+/** Passenger lists and reports. The calls need the role staff, operator or service, and are audited. */
+export interface StaffApi {
+  /**
+   * Iterates over all orders that the store has for a run, including those that have ended. Pages of about 256 orders are fetched on
+   * demand, and `timeoutMs` applies to each page. No order is listed twice, but the list as a whole is not a snapshot. The reads are
+   * linearizable by default.
+   * @param options.passenger Lists only the order in which this passenger has a held or sold ticket. A run has at most one.
+   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   */
+  orders(
+    run: RunKey,
+    options?: ReadCallOptions & { readonly passenger?: string },
+  ): AsyncIterable<ListedOrder>;
+}

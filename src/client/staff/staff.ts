@@ -1,0 +1,44 @@
+/** Implements `StaffApi`. */
+import { RailkvError } from '../../proto/errors.js';
+import { runKey } from '../../proto/keys.js';
+import { TICKETS } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
+import type { ReadCallOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Reads } from '../delivery/reads.js';
+import type { Placement } from '../routing/placement.js';
+import { orderFrom } from '../tickets/ticket-results.js';
+import type { RunKey } from '../types/ticket-types.js';
+import type { ListedOrder, StaffApi } from './staff-api.js';
+
+export class Staff implements StaffApi {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+    private readonly reads: Reads,
+  ) {}
+
+  async *orders(
+    { line, train, date }: RunKey,
+    options: ReadCallOptions & { readonly passenger?: string } = {},
+  ): AsyncGenerator<ListedOrder, void, undefined> {
+    // On the wire an empty id means all passengers.
+    if (options.passenger === '')
+      throw new RailkvError('INVALID_REQUEST', 'the passenger id is empty: omit it to list all orders');
+    const what = 'the call lists the orders of a run';
+    await this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
+    let after: Uint8Array = new Uint8Array();
+    do {
+      const request = { run: { line, train, date }, passengerId: options.passenger ?? '', after };
+      const { response } = await this.reads.at(
+        runKey(line, train, date),
+        options.read ?? 'linearizable',
+        this.context.readDeadline(options),
+        TICKETS.listOrders,
+        (read) => ({ ...read, ...request }),
+      );
+      for (const { buyer, order } of response.orders) yield { ...orderFrom(order), buyer: buyer ?? '' };
+      after = response.next;
+    } while (after.length > 0);
+  }
+}

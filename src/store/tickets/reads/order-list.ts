@@ -1,0 +1,78 @@
+/**
+ * Lists the orders of all buyers of a run, for passenger lists, reports and the archive. Pages follow the keys of the run's rows. An
+ * order never moves to another row and every replica has the same rows, so no order is listed twice, whichever replica serves a page.
+ */
+import { compareText } from '../../../env/sorted.js';
+import { RailkvError } from '../../../proto/errors.js';
+import type { pb } from '../../../proto/index.js';
+import { fromLatin1, toLatin1 } from '../../latin1.js';
+import type { BucketId, RowKey } from '../../state/bucket.js';
+import { refuseProblem } from '../commands/command.js';
+import { nameProblem } from '../commands/field-rules.js';
+import { describeOrder } from '../orders/order.js';
+import type { OrderRecord } from '../requests/request-record.js';
+import type { RequestTable } from '../requests/request-table.js';
+import type { TicketMachine } from '../ticket-machine.js';
+import { bucketOf, missingOrder } from './reads.js';
+
+/** A page ends with the row that brings it to this many orders, so that a list does not hold up sales. */
+export const PAGE_ORDERS = 256;
+/** The most rows that one page reads. It matters for a run with many rows that hold other request records than orders. */
+const PAGE_ROWS_MAX = 1024;
+
+/** @throws RailkvError INVALID_REQUEST, EPOCH_STALE */
+export function missingOrderList(
+  machine: TicketMachine,
+  { run, passengerId }: pb.ListOrdersRequest.$Properties,
+): readonly BucketId[] {
+  if (passengerId) refuseProblem(nameProblem('passenger_id', passengerId));
+  return missingOrder(machine, { order: { run: run ?? null } });
+}
+
+/** @throws RailkvError RUN_NOT_FOUND */
+export function listOrders(
+  { state }: TicketMachine,
+  request: pb.ListOrdersRequest.$Properties,
+): pb.ListOrdersResponse.$Properties {
+  const key = request.run ?? {};
+  const run = state.runs.get(bucketOf(state.line(key.line ?? ''), key));
+  const { plan } = run;
+  if (plan === undefined)
+    throw new RailkvError('RUN_NOT_FOUND', 'no such run is published: check train and date');
+  const { records, next } = request.passengerId
+    ? pageOfPassenger(run.requests, request.passengerId)
+    : pageAfter(run.requests, toLatin1(request.after ?? new Uint8Array()));
+  return {
+    orders: records.map(({ caller, requestId, outcome }) => ({
+      buyer: caller,
+      order: describeOrder(run, requestId, outcome.order, plan, 'now'),
+    })),
+    next: fromLatin1(next),
+  };
+}
+
+interface Page {
+  readonly records: readonly OrderRecord[];
+  /** The key of the page's last row, or empty if no row follows. */
+  readonly next: RowKey;
+}
+
+function pageOfPassenger(table: RequestTable, passengerId: string): Page {
+  const record = table.liveOrderOf(passengerId);
+  return { records: record === undefined ? [] : [record], next: '' };
+}
+
+/** `RequestTable.orderRowsAfter` would not do, because it skips the ended orders that have a row of their own. */
+function pageAfter(table: RequestTable, cursor: RowKey): Page {
+  const rows = table
+    .rowsWith(() => true)
+    .filter(({ key }) => key > cursor)
+    .sort((a, b) => compareText(a.key, b.key));
+  const records: OrderRecord[] = [];
+  for (const [at, row] of rows.entries()) {
+    records.push(...table.ordersOf(row));
+    const isFull = records.length >= PAGE_ORDERS || at + 1 === PAGE_ROWS_MAX;
+    if (isFull && at + 1 < rows.length) return { records, next: row.key };
+  }
+  return { records, next: '' };
+}
