@@ -29,6 +29,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   version: async () => (await import('./commands/version.js')).addVersion,
   timetable: async () => (await import('./commands/timetable/timetable.js')).addTimetable,
   fares: async () => (await import('./commands/fares/fares.js')).addFares,
+  run: async () => (await import('./commands/run/run.js')).addRun,
   sale: async () => (await import('./commands/sale.js')).addSale,
   sales: async () => (await import('./commands/sales.js')).addSales,
   query: async () => (await import('./commands/query.js')).addQuery,

@@ -1,0 +1,80 @@
+/** `railkv run amend`: changes the times, stops or coaches of a published run. */
+import type { Command } from 'commander';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { type ChangeValues, changeOptions, changeRun } from './change-run.js';
+import { type CoachValues, coachChanges, describeCoaches } from './coach-changes.js';
+import { repeated, runOptions } from './run-options.js';
+import { amendedStops, describeStops, type StopValues } from './stop-changes.js';
+
+type AmendValues = ChangeValues & StopValues & CoachValues;
+
+const NOTES = `Flags can be combined, and all but --start-at and --end-at can be repeated.
+A station is its name, its code, or the index of its stop, such as @3.
+A coach is its number, followed by settings: like (a coach to copy), class, rows, letters, windows, aisles and missing (seats, such as 1A+1B). A swapped coach keeps the settings that are not given.
+Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back.`;
+
+export function addAmend(parent: Command, cli: Cli): void {
+  const command = runOptions(
+    parent
+      .command('amend')
+      .description(
+        'Change the times, stops or coaches of a train on a date. Affected passengers are notified.',
+      ),
+  )
+    .requiredOption('--reason <text>', 'the reason that passengers are given')
+    .option('--shift <[station=]duration>', 'move all times, or those from a station on: 30m, -5m', repeated)
+    .option('--arrive <station=time>', 'set the local time of one arrival', repeated)
+    .option('--depart <station=time>', 'set the local time of one departure', repeated)
+    .option('--drop <station>', 'do not stop at this station', repeated)
+    .option('--start-at <station>', 'drop the stops before this station')
+    .option('--end-at <station>', 'drop the stops after this station')
+    .option('--add-coach <coach>', 'add a coach: 17,like=4', repeated)
+    .option('--remove-coach <number>', 'remove a coach', repeated)
+    .option('--swap-coach <coach>', 'replace a coach with another of the same number: 4,rows=12', repeated);
+  const amend = 'railkv run amend --train G1 --date tomorrow';
+  changeOptions(command)
+    .addHelpText(
+      'after',
+      examples(
+        [
+          `${amend} --reason 'Track works' --shift 30m`,
+          `${amend} --reason Flooding --end-at 南京南 --dry-run`,
+          `${amend} --reason 'Faulty coach' --swap-coach 4,rows=12`,
+        ],
+        NOTES,
+      ),
+    )
+    .action((values: AmendValues) =>
+      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => amendRun(values, invocation)),
+    );
+}
+
+function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> {
+  const changesStops =
+    (values.shift ?? values.arrive ?? values.depart ?? values.drop ?? values.startAt ?? values.endAt) !==
+    undefined;
+  if (!changesStops && (values.addCoach ?? values.removeCoach ?? values.swapCoach) === undefined)
+    throw new UsageError(
+      'no change was given',
+      'add a flag such as --shift, --drop, --end-at or --remove-coach: see railkv run amend --help',
+    );
+  return changeRun(values, invocation, ({ tickets }, detail, baseVersion) => {
+    const stops = changesStops ? amendedStops(detail, values) : undefined;
+    const coaches = coachChanges(detail, values);
+    const amendment = {
+      run: detail.run,
+      baseVersion,
+      reason: values.reason,
+      ...(stops && { stops }),
+      ...coaches,
+    };
+    return {
+      verb: 'amend',
+      lines: [...describeStops(detail, stops ?? []), ...describeCoaches(detail, coaches)],
+      preview: () => tickets.previewAmend(amendment, invocation.call),
+      apply: () => tickets.amend(amendment, invocation.call),
+    };
+  });
+}

@@ -1,0 +1,37 @@
+/** `railkv run cancel`: cancels a run, and withdraws all its orders with a full refund. */
+import type { Command } from 'commander';
+import { type Cli, examples } from '../../cli.js';
+import { type ChangeValues, changeOptions, changeRun } from './change-run.js';
+import { runOptions } from './run-options.js';
+
+export function addCancel(parent: Command, cli: Cli): void {
+  const command = runOptions(
+    parent
+      .command('cancel')
+      .description('Cancel a train on a date. Its passengers are notified and get their whole fare back.'),
+  ).requiredOption('--reason <text>', 'the reason that passengers are given');
+  changeOptions(command)
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv run cancel --train G1 --date tomorrow --reason Typhoon --dry-run',
+          'railkv run cancel --train G1 --date tomorrow --reason Typhoon --yes',
+        ],
+        'A cancellation cannot be undone. To stop the sale and keep the orders, use "railkv sale close". If a train stops on its way, use "railkv run amend --end-at", which keeps the orders of passengers who have arrived.',
+      ),
+    )
+    .action((values: ChangeValues) =>
+      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
+        changeRun(values, invocation, ({ tickets }, { run }, baseVersion) => {
+          const cancellation = { run, reason: values.reason, baseVersion };
+          return {
+            verb: 'cancel',
+            lines: [],
+            preview: () => tickets.previewCancelRun(cancellation, invocation.call),
+            apply: () => tickets.cancelRun(cancellation, invocation.call),
+          };
+        }),
+      ),
+    );
+}

@@ -1,0 +1,206 @@
+/** The steps that `railkv run amend` and `railkv run cancel` share: preview the change, ask, apply it, and wait until the orders are adjusted. */
+import type { Command } from 'commander';
+import {
+  type Amended,
+  type AmendmentEffects,
+  type AmendmentPreview,
+  formatAmount,
+  type OrderCount,
+  type RailkvClient,
+  RailkvError,
+  type RunDetail,
+} from '../../../client/index.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { confirm } from '../../confirm.js';
+import { checkDate } from '../../dates.js';
+import { findRun } from '../../find-run.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import { noProgress, startProgress } from '../../output/progress.js';
+import type { RunValues } from './run-options.js';
+
+export interface ChangeValues extends RunValues {
+  readonly reason: string;
+  readonly baseVersion?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+}
+
+export interface Change {
+  readonly verb: 'amend' | 'cancel';
+  /** What changes in the plan, one line for each stop or coach. */
+  readonly lines: readonly string[];
+  preview(): Promise<AmendmentPreview>;
+  apply(): Promise<Amended>;
+}
+
+const POLL_MS = 250;
+/** The command stops waiting if no order was adjusted for this long. The cluster continues without it. */
+const STALL_MS_MAX = 60_000;
+const VERSION_MAX = 1_000;
+
+export function changeOptions(command: Command): Command {
+  command
+    .option('--base-version <n>', "refuse unless the run's plan has this version")
+    .option('--dry-run', 'show what would happen, and change nothing')
+    .option('-y, --yes', 'do not ask for confirmation');
+  return clusterOptions(timezoneOption(command));
+}
+
+/** @param prepare Builds the change from the present plan. */
+export async function changeRun(
+  values: ChangeValues,
+  invocation: Invocation,
+  prepare: (client: RailkvClient, detail: RunDetail, baseVersion: number) => Change,
+): Promise<Result> {
+  checkDate(values.date);
+  const asked =
+    values.baseVersion === undefined
+      ? undefined
+      : parseCount(values.baseVersion, '--base-version', 1, VERSION_MAX);
+  const client = await invocation.client();
+  const run = await findRun(client, values, invocation);
+  const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+  if (detail.cancelled)
+    throw new CommandFailed(
+      'RUN_CANCELLED',
+      `train ${run.train} on ${run.date} is already cancelled: ${detail.amendments?.at(-1)?.reason}`,
+      {
+        next: 'a cancellation cannot be undone: to run the train after all, publish it under another number',
+      },
+    );
+  const change = prepare(client, detail, asked ?? detail.planVersion);
+  const preview = await change.preview();
+  const name = `${run.train} on ${run.date} (${run.line})`;
+  const warnings = warningsOf(detail, preview, invocation.terminal.now());
+  const json = {
+    ...run,
+    dryRun: values.dryRun === true,
+    applied: false,
+    planVersion: preview.planVersion,
+    changes: change.lines,
+    warnings,
+    notifies: preview.notifies,
+    effects: effectsJson(preview),
+  };
+  if (!preview.changesPlan) return { human: `${name} already has this plan: nothing was changed\n`, json };
+  const warned = warnings.map((text) => `warning: ${text}\n`).join('');
+  const plan = `${change.verb} ${name}\n${indented([...change.lines, ...effectLines(preview, 'will be')])}`;
+  if (values.dryRun) return { human: plan, aside: `${warned}dry run: nothing was changed\n`, json };
+  if (values.yes) invocation.note(`${plan}${warned}`);
+  else await confirm(invocation, `${plan}${warned}`.trimEnd());
+
+  const { planVersion } = await applyOnce(change, preview.planVersion);
+  const effects = await followPass(client, detail, planVersion, preview.checked.orders, invocation);
+  const done = `${change.verb === 'cancel' ? 'cancelled' : 'amended'} ${name}: plan ${planVersion}\n`;
+  const applied = {
+    ...json,
+    applied: true,
+    planVersion,
+    effects: effects === undefined ? null : effectsJson(effects),
+  };
+  if (effects !== undefined)
+    return { human: `${done}${indented(effectLines(effects, 'were'))}`, json: applied };
+  return {
+    human: done,
+    aside:
+      'the change is stored, but its effects could not be read; the cluster adjusts the orders by itself\n',
+    next: `railkv timetable show ${shellWord(run.train)} --date ${run.date} --line ${shellWord(run.line)}`,
+    json: applied,
+  };
+}
+
+function warningsOf(
+  { stops, dayStartMs }: RunDetail,
+  preview: AmendmentPreview,
+  nowMs: number,
+): readonly string[] {
+  const { notifies, retimed, reseated, withdrawn } = preview;
+  const warnings: string[] = [];
+  if (!notifies && retimed.orders + reseated.orders + withdrawn.orders > 0)
+    warnings.push(
+      'no passenger is notified, because the sales mode is open; railkv sales notify turns notifications on',
+    );
+  if (withdrawn.orders > 0 && dayStartMs + 1_000 * (stops[0]?.departureS ?? 0) <= nowMs)
+    warnings.push(
+      'the train has left its first stop, and orders are withdrawn even if their passengers have travelled',
+    );
+  if (preview.refunds.length > 0) warnings.push('refunds cannot be undone');
+  return warnings;
+}
+
+/** Flags such as --shift are relative, so a plain repetition after an unknown outcome could apply them twice. */
+async function applyOnce(change: Change, baseVersion: number): Promise<Amended> {
+  try {
+    return await change.apply();
+  } catch (error) {
+    if (!(error instanceof RailkvError) || error.retry !== 'same-id') throw error;
+    throw new CommandFailed(error.reason, `the change may or may not have been applied: ${error.message}`, {
+      next: `repeat the command with --base-version ${baseVersion}: it is refused if the change was applied`,
+      metadata: error.metadata,
+      cause: error,
+    });
+  }
+}
+
+/**
+ * Shows progress until every order is adjusted. A failed read is retried and never thrown, because the change itself has succeeded.
+ * @returns The effects of the change, or undefined if the cluster stopped responding or a later change has replaced them.
+ */
+async function followPass(
+  { tickets }: RailkvClient,
+  { run }: RunDetail,
+  planVersion: number,
+  orders: number,
+  { terminal, json, call }: Invocation,
+): Promise<AmendmentEffects | undefined> {
+  const meter = json || orders === 0 ? noProgress : startProgress(terminal, 'adjusting orders', orders);
+  try {
+    for (let checked = 0, movedMs = terminal.now(); terminal.now() - movedMs < STALL_MS_MAX; ) {
+      const detail = await tickets.run(run, { ...call, read: 'linearizable' }).catch((error: unknown) => {
+        if (error instanceof RailkvError) return undefined;
+        throw error;
+      });
+      if (detail !== undefined && detail.planVersion !== planVersion) return undefined;
+      const reached = detail?.effects?.checked.orders ?? checked;
+      if (reached > checked) [checked, movedMs] = [reached, terminal.now()];
+      meter.update(Math.min(checked, orders));
+      if (detail !== undefined && !detail.adjusting) return detail.effects;
+      await terminal.pause(POLL_MS);
+    }
+    return undefined;
+  } finally {
+    meter.stop();
+  }
+}
+
+const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
+
+function effectLines(
+  { checked, retimed, reseated, withdrawn, refunds }: AmendmentEffects,
+  tense: 'will be' | 'were',
+): readonly string[] {
+  const count = ({ orders, passengers }: OrderCount): string =>
+    `${plural(passengers, 'passenger')} in ${plural(orders, 'order')}`;
+  const lines = Object.entries({ retimed, reseated, withdrawn })
+    .filter(([, { orders }]) => orders > 0)
+    .map(
+      ([what, affected]) =>
+        `${count(affected)} ${tense === 'were' && affected.passengers === 1 ? 'was' : tense} ${what}`,
+    );
+  if (lines.length === 0) return [`no passenger is affected (the train has ${count(checked)})`];
+  return [
+    ...lines,
+    ...refunds.map(({ amount, currency }) => `${formatAmount(amount, currency)} will be refunded`),
+  ];
+}
+
+const effectsJson = ({ checked, retimed, reseated, withdrawn, refunds }: AmendmentEffects) => ({
+  checked: { ...checked },
+  retimed: { ...retimed },
+  reseated: { ...reseated },
+  withdrawn: { ...withdrawn },
+  refunds: refunds.map((each) => ({ ...each })),
+});

@@ -1,0 +1,137 @@
+/** Turns the timetable flags of `railkv run amend` into the new list of stops, and describes how it differs from the present one. */
+import type { RunPlan, StopTime } from '../../../client/index.js';
+import { timeIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { parseDurationFlag, parseTime } from '../../dates.js';
+import { clockAt, findStop, splitStop, zoneAt } from './named-stops.js';
+
+export interface StopValues {
+  readonly shift?: readonly string[];
+  readonly arrive?: readonly string[];
+  readonly depart?: readonly string[];
+  readonly drop?: readonly string[];
+  readonly startAt?: string;
+  readonly endAt?: string;
+}
+
+type Stop = { -readonly [Field in keyof StopTime]: StopTime[Field] };
+
+const DAY_S = 86_400;
+
+const isDropped = ({ boarding, alighting }: StopTime): boolean => boarding === 'none' && alighting === 'none';
+
+/**
+ * @returns Every stop of the run, including the dropped ones, which forbid boarding and alighting.
+ * @throws UsageError
+ */
+export function amendedStops(plan: RunPlan, values: StopValues): readonly StopTime[] {
+  const stops: Stop[] = plan.stops.map((stop) => ({ ...stop }));
+  for (const text of values.shift ?? []) shift(plan, stops, text);
+  for (const text of values.arrive ?? []) setTime(plan, stops, 'arrivalS', text);
+  for (const text of values.depart ?? []) setTime(plan, stops, 'departureS', text);
+  const first = values.startAt === undefined ? 0 : findStop(plan, values.startAt);
+  const last = values.endAt === undefined ? stops.length - 1 : findStop(plan, values.endAt);
+  const drops = (values.drop ?? []).map((text) => findStop(plan, text));
+  for (const [at, stop] of stops.entries())
+    if (at < first || at > last || drops.includes(at))
+      Object.assign(stop, { boarding: 'none', alighting: 'none' });
+  alignUnusedTimes(stops);
+  checkTimes(plan, stops);
+  return stops;
+}
+
+/** Moves the arrival at a stop, by default the first, and every later time. */
+function shift(plan: RunPlan, stops: readonly Stop[], text: string): void {
+  const { stop: from = 0, value } = splitStop(plan, text);
+  // Other flags read a bare number as seconds, but staff who shift a train by "30" mean minutes.
+  if (/^[+-]?\d+$/.test(value))
+    throw new UsageError(`--shift '${value}' has no unit`, `write minutes as ${value}m`);
+  const byS =
+    (value.startsWith('-') ? -1 : 1) * Math.round(parseDurationFlag(value.replace(/^[+-]/, '')) / 1_000);
+  for (const stop of stops.slice(from)) {
+    stop.arrivalS += byS;
+    stop.departureS += byS;
+  }
+}
+
+/** A time of day means the occurrence that is nearest to the time which it replaces, so 00:10 can follow 23:50. */
+function setTime(
+  plan: RunPlan,
+  stops: readonly Stop[],
+  field: 'arrivalS' | 'departureS',
+  text: string,
+): void {
+  const { stop: at, value } = splitStop(plan, text);
+  if (at === undefined)
+    throw new UsageError(
+      `'${text}' does not name a station`,
+      'write the station and its time as STATION=08:15',
+    );
+  const stop = stops[at]!;
+  const presentS = stop[field] - (stop[field] % 60);
+  const byS =
+    secondsOf(parseTime(value)) - secondsOf(timeIn(zoneAt(plan, at), plan.dayStartMs + 1_000 * presentS));
+  stop[field] = presentS + byS - DAY_S * Math.round(byS / DAY_S);
+}
+
+const secondsOf = (time: string): number => 3_600 * Number(time.slice(0, 2)) + 60 * Number(time.slice(3));
+
+/** The store requires all times to be in order, even those that no passenger uses: at dropped stops, and at the two ends of the journey. */
+function alignUnusedTimes(stops: readonly Stop[]): void {
+  const served = stops.filter((stop) => !isDropped(stop));
+  const [origin, terminus] = [served[0], served.at(-1)];
+  if (origin === undefined || terminus === undefined || origin === terminus)
+    throw new UsageError(
+      'the train would serve fewer than two stops',
+      'cancel it instead: railkv run cancel --train TRAIN --date DATE --reason REASON',
+    );
+  origin.arrivalS = Math.max(0, Math.min(origin.arrivalS, origin.departureS));
+  terminus.departureS = Math.max(terminus.arrivalS, terminus.departureS);
+  for (const [at, stop] of stops.entries()) {
+    if (!isDropped(stop)) continue;
+    const earliestS = stops[at - 1]?.departureS ?? 0;
+    const latestS = stops.slice(at).find((later) => !isDropped(later))?.arrivalS ?? Number.POSITIVE_INFINITY;
+    stop.arrivalS = Math.min(latestS, Math.max(earliestS, stop.arrivalS));
+    stop.departureS = Math.min(latestS, Math.max(earliestS, stop.departureS));
+  }
+}
+
+function checkTimes(plan: RunPlan, stops: readonly StopTime[]): void {
+  const events = stops.flatMap((stop, at) => {
+    const event = (verb: string, timeS: number) => ({
+      timeS,
+      text: `${verb} ${stop.name} at ${clockAt(plan, at, timeS)}`,
+    });
+    return isDropped(stop) ? [] : [event('reach', stop.arrivalS), event('leave', stop.departureS)];
+  });
+  for (const [at, { timeS, text }] of events.entries()) {
+    if (timeS < 0)
+      throw new UsageError(
+        `the train would ${text}, before its date ${plan.run.date} begins`,
+        'cancel it, and publish a train on the earlier date',
+      );
+    const before = events[at - 1];
+    if (before !== undefined && timeS < before.timeS)
+      throw new UsageError(
+        `the train would ${before.text}, and then ${text}`,
+        'change that time too, or move all times from a station on with --shift STATION=30m',
+      );
+  }
+}
+
+/** Returns one line for each stop that is dropped or has other times. */
+export function describeStops(plan: RunPlan, stops: readonly StopTime[]): readonly string[] {
+  return stops.flatMap((stop, at) => {
+    const present = plan.stops[at]!;
+    if (isDropped(stop)) return isDropped(present) ? [] : [`${stop.name}: dropped`];
+    const moved = (verb: string, field: 'arrivalS' | 'departureS'): string[] =>
+      stop[field] === present[field]
+        ? []
+        : [`${verb} ${clockAt(plan, at, stop[field])} instead of ${clockAt(plan, at, present[field])}`];
+    const times = [
+      ...(at > 0 ? moved('arrives', 'arrivalS') : []),
+      ...(at < stops.length - 1 ? moved('departs', 'departureS') : []),
+    ];
+    return times.length === 0 ? [] : [`${stop.name}: ${times.join(', ')}`];
+  });
+}
