@@ -263,6 +263,12 @@ export interface KvApi {
   compareAndSet(key: string, request: CompareAndSetRequest, options?: CommandOptions): Promise<KvSwapped>;
 
   /**
+   * Atomically deletes the key if its current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
+   * @throws RailkvError VERSION_TOO_OLD below cluster level 16.
+   */
+  compareAndDelete(key: string, expected: KvInput, options?: CommandOptions): Promise<KvSwapped>;
+
+  /**
    * Atomically subtracts from the decimal integer stored at `key`, unless the result would be below `floor`.
    * @throws RailkvError KEY_NOT_FOUND, NOT_A_NUMBER or BELOW_FLOOR.
    */

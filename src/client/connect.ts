@@ -63,7 +63,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     messages: new Messages(services, ledger),
     payments: new Payments(services),
     staff: new Staff(context, placement, reads),
-    kv: new Kv(context, commands, reads),
+    kv: new Kv(context, placement, commands, reads),
     cluster: new ClusterCalls(context, placement),
     operations: new Operations(context, placement),
     close: async () => {

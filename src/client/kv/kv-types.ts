@@ -42,9 +42,9 @@ export interface KvDeleted extends KvWritten {
   readonly found: boolean;
 }
 
-/** The result of `kv.compareAndSet`. */
+/** The result of `kv.compareAndSet` and `kv.compareAndDelete`. */
 export interface KvSwapped extends KvWritten {
-  /** True if the key had the expected value and was written. */
+  /** True if the key had the expected value and was written or deleted. */
   readonly swapped: boolean;
   /** The key's value after the call. Absent if the key does not exist. */
   readonly value?: Uint8Array;

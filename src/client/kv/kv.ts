@@ -3,6 +3,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, decodeKey, PLAIN_VALUE_BYTES_MAX, plainKey, SPACE_PLAIN } from '../../proto/keys.js';
 import { KV } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import type { KvApi } from '../api.js';
 import type { CommandOptions, Position, ReadCallOptions, SettleOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -10,6 +11,7 @@ import type { Commands } from '../delivery/commands.js';
 import { asOfFrom, type Reads } from '../delivery/reads.js';
 import { expiredError, keySubject } from '../delivery/unknown-outcome.js';
 import { copyOf } from '../routing/cluster-results.js';
+import type { Placement } from '../routing/placement.js';
 import type {
   CompareAndSetRequest,
   DecrementRequest,
@@ -29,6 +31,7 @@ const PAGE_PAIRS = 1_000;
 export class Kv implements KvApi {
   constructor(
     private readonly context: ClientContext,
+    private readonly placement: Placement,
     private readonly commands: Commands,
     private readonly reads: Reads,
   ) {}
@@ -84,15 +87,31 @@ export class Kv implements KvApi {
     options: CommandOptions = {},
   ): Promise<KvSwapped> {
     const { expected, value } = request;
-    const kvCompareAndSet = {
-      key,
+    const change = {
       expectAbsent: expected === null,
       expected: expected === null ? new Uint8Array(0) : bytesOf(expected),
       value: bytesOf(value),
     };
+    return await this.#swap(key, change, options);
+  }
+
+  async compareAndDelete(key: string, expected: KvInput, options: CommandOptions = {}): Promise<KvSwapped> {
+    const change = { expected: bytesOf(expected), remove: true };
+    const deadline = this.context.readDeadline(options);
+    await this.placement.requireLevel(LEVEL_OF.lifeCycle, 'the command is a conditional delete', deadline);
+    return await this.#swap(key, change, options);
+  }
+
+  async #swap(
+    key: string,
+    change: pb.KvCompareAndSet.$Properties,
+    options: CommandOptions,
+  ): Promise<KvSwapped> {
+    const kvCompareAndSet = { key, ...change };
     const result = (answer: pb.Answer.$Properties): KvSwapped => {
       const position = positionOf(answer);
-      if (!answer.refusal) return { position, swapped: true, value: copyOf(kvCompareAndSet.value) };
+      if (!answer.refusal)
+        return { position, swapped: true, ...(change.value && { value: copyOf(change.value) }) };
       const present = answer.kv?.found === true && { value: copyOf(answer.kv.value) };
       return { position, swapped: false, ...present };
     };

@@ -15864,6 +15864,9 @@ export namespace railkv {
             /** KvCompareAndSet value. */
             value: Uint8Array;
 
+            /** KvCompareAndSet remove. */
+            remove: boolean;
+
             /**
              * Creates a new KvCompareAndSet instance using the specified properties.
              * @param [properties] Properties to set
@@ -15907,6 +15910,9 @@ export namespace railkv {
 
                 /** KvCompareAndSet value */
                 value?: (Uint8Array|null);
+
+                /** KvCompareAndSet remove */
+                remove?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

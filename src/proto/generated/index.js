@@ -40210,6 +40210,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [expectAbsent] KvCompareAndSet expectAbsent
              * @property {Uint8Array|null} [expected] KvCompareAndSet expected
              * @property {Uint8Array|null} [value] KvCompareAndSet value
+             * @property {boolean|null} [remove] KvCompareAndSet remove
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -40274,6 +40275,14 @@ export const railkv = $root.railkv = (() => {
             KvCompareAndSet.prototype.value = $util.newBuffer([]);
 
             /**
+             * KvCompareAndSet remove.
+             * @member {boolean} remove
+             * @memberof railkv.v1.KvCompareAndSet
+             * @instance
+             */
+            KvCompareAndSet.prototype.remove = false;
+
+            /**
              * Creates a new KvCompareAndSet instance using the specified properties.
              * @function create
              * @memberof railkv.v1.KvCompareAndSet
@@ -40313,6 +40322,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.expected);
                 if (message.value != null && message.value.length)
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.value);
+                if (message.remove != null && message.remove !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.remove);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40391,6 +40402,15 @@ export const railkv = $root.railkv = (() => {
                                 message.value = value;
                             else
                                 delete message.value;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.remove = value;
+                            else
+                                delete message.remove;
                             continue;
                         }
                     }

@@ -56,6 +56,7 @@ function keyChange({ command, answer }: CanonCommand): string[] {
   if (command === undefined || answer.refusal || answer.repeated === true) return [];
   const { kvPut, kvDelete, kvCompareAndSet, kvDecrement } = command;
   if (kvDelete) return answer.kv?.found === true ? [changeOf('KEY_DELETED', kvDelete.key ?? '')] : [];
+  if (kvCompareAndSet?.remove) return [changeOf('KEY_DELETED', kvCompareAndSet.key ?? '')];
   const set = kvPut ?? kvCompareAndSet ?? kvDecrement;
   return set ? [changeOf('KEY_SET', set.key ?? '')] : [];
 }

@@ -122,7 +122,7 @@ export class KvBooks implements CanonListener {
       expect('', undefined, undefined);
     } else if (cas) {
       const matches = cas.expectAbsent ? present === undefined : present === text(cas.expected);
-      if (matches) expect('', undefined, text(cas.value));
+      if (matches) expect('', undefined, cas.remove ? undefined : text(cas.value));
       else expect('CAS_MISMATCH', present, present);
     } else if (kvDecrement) {
       if (present === undefined) {

@@ -16,6 +16,7 @@ const REASON = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${AMENDMENT_REASON_LENGTH_MAX}}$
 /** Whether the command needs LIFE_CYCLE_ENTRY_FORMAT. */
 export function isOfLifeCycle(command: pb.Command.$Properties): boolean {
   if (command.purchase) return false;
+  if (command.kvCompareAndSet) return command.kvCompareAndSet.remove === true;
   return lifeCycleBodyOf(command) !== undefined || !!(command.publish ?? command.setSale)?.sale;
 }
 
@@ -23,6 +24,7 @@ export function isOfLifeCycle(command: pb.Command.$Properties): boolean {
 export function dropLifeCycle(command: pb.Command.$Properties): void {
   if (command.publish) delete command.publish.sale;
   if (command.setSale) delete command.setSale.sale;
+  if (command.kvCompareAndSet) delete command.kvCompareAndSet.remove;
 }
 
 /** @param stops the number of stops of the run, if it is known */

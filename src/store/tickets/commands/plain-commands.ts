@@ -42,8 +42,9 @@ export function kvCompareAndSet(
     const kv = present === undefined ? { found: false } : { found: true, value: present };
     return { ...refuse('CAS_MISMATCH'), kv };
   }
-  set(at, keys, key, command.value ?? EMPTY);
-  return { kv: { found: true } };
+  if (!command.remove) return kvPut(at, keys, command);
+  kvDelete(at, keys, command);
+  return { kv: { found: false } };
 }
 
 export function kvDecrement(
