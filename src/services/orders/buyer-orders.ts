@@ -1,47 +1,38 @@
 /**
- * The index of each buyer's orders, stored as JSON pages in the key-value store under `railkv/orders/BUYER/N`.
+ * The index of each buyer's orders, stored as pages in the key-value store (list-page.ts).
  *
  * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on. Page 0 keeps a short note of
- * each archived order that still counts towards the buyer's limits. An order is added right after its seats are held, so every listed order did exist. Only the
- * order's row has its current state, and listings omit a reference whose row has been deleted.
+ * each archived order that still counts towards the buyer's limits. An order is added right after its seats are held, so every listed
+ * order did exist. Only the order's row has its current state, and listings omit a reference whose row has been deleted.
+ *
+ * list-pruning.ts drops the references to retired runs. Adding an order also drops those that are older than `LISTED_MS`, which
+ * bounds the lists of a cluster that retires no runs.
  */
-import { z } from 'zod';
 import type { CallOptions, RailkvClient } from '../../client/index.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
+import { parseOrderReference } from '../../proto/order-reference.js';
+import {
+  decodePage,
+  EMPTY_PAGE,
+  encodePage,
+  FREE_KEPT_MS,
+  type FreeRefund,
+  type ListedOrder,
+  NEWEST_ORDERS_MAX,
+  PAGE_ORDERS,
+  type PageContent,
+  pageKey,
+} from './list-page.js';
 
-export const PAGE_ORDERS = 50;
 /** The number of compare-and-set attempts. A buyer whose concurrent orders exhaust them gets SERVER_BUSY. */
 const TRIES = 10;
-/** How long a refund without a fee is remembered. Such refunds are limited per calendar day, so this must exceed any day's length. */
-const FREE_KEPT_MS = 48 * 3_600_000;
+/** An order stays listed for at least this long after both its purchase and the date of its run, unless the run is retired. */
+const LISTED_MS = 400 * DAY_MS;
+/** How many old pages are deleted when one is archived. It exceeds 1, so that a list can shrink. */
+const PAGE_DELETIONS_MAX = 2;
 
-const pageSchema = z.object({
-  /** The number of archived pages. It is used only on page 0. */
-  full: z.int().min(0).default(0),
-  orders: z.array(
-    z.object({
-      reference: z.string(),
-      placedMs: z.number(),
-      /**
-       * The outcome of the order's seat hold, cached so that limit checks need not read the order again. `dropped` means cancelled
-       * or expired.
-       */
-      end: z.enum(['bought', 'dropped']).optional(),
-    }),
-  ),
-  /** The positions of the archived orders that may still await payment. The buyer's first order has position 0. */
-  open: z.array(z.int().min(0)).default([]),
-  /** When each archived order that was cancelled or has expired was placed, for as long as it counts towards the daily limit. */
-  droppedMs: z.array(z.number()).default([]),
-  /** The buyer's recent refunds without a fee. */
-  free: z.array(z.object({ reference: z.string(), atMs: z.number() })).default([]),
-});
-
-type Content = z.output<typeof pageSchema>;
-export type ListedOrder = Content['orders'][number];
-
-interface StoredPage extends Readonly<Content> {
+interface StoredPage extends PageContent {
   /** The stored bytes, for compare-and-set. Absent if the key does not exist yet. */
   readonly value?: Uint8Array;
 }
@@ -62,7 +53,7 @@ export interface OrderListPage {
 }
 
 export class BuyerOrders {
-  constructor(private readonly kv: Pick<RailkvClient['kv'], 'get' | 'put' | 'compareAndSet'>) {}
+  constructor(private readonly kv: Pick<RailkvClient['kv'], 'get' | 'put' | 'delete' | 'compareAndSet'>) {}
 
   async newest(buyer: string, call: CallOptions): Promise<Page> {
     const page = await this.#page(buyer, 0, call);
@@ -96,30 +87,49 @@ export class BuyerOrders {
       page,
       async (present) => {
         if (ordersOf(present).some(({ reference }) => reference === order.reference)) return undefined;
+        const isCurrent = (listed: ListedOrder): boolean => !isOld(listed, order.placedMs);
+        if (present.orders.length < NEWEST_ORDERS_MAX)
+          return { ...present, orders: [...present.orders.filter(isCurrent), order] };
+        // Nothing is dropped from a full page, because concurrent writers must archive the same orders.
         const orders = [...present.orders, order];
-        if (orders.length <= 2 * PAGE_ORDERS) return { ...present, orders };
         const full = present.full + 1;
         const older = orders.splice(0, PAGE_ORDERS);
-        await this.kv.put(keyOf(buyer, full), JSON.stringify({ orders: older }), call);
+        await this.kv.put(pageKey(buyer, full), JSON.stringify({ orders: older }), call);
         const placed = older.map((each, at) => ({ ...each, position: present.full * PAGE_ORDERS + at }));
         const open = [...present.open, ...placed.filter(({ end }) => end === undefined)];
         const dropped = older.filter(({ end }) => end === 'dropped').map(({ placedMs }) => placedMs);
-        return { ...present, full, orders, open, droppedMs: [...present.droppedMs, ...dropped] };
+        const deleted = await this.#deleteOldPages(buyer, present, isCurrent, call);
+        return { ...present, full, deleted, orders, open, droppedMs: [...present.droppedMs, ...dropped] };
       },
       again,
       call,
     );
   }
 
+  /** Deletes the oldest archived pages if they have no current order. @returns the new value of `deleted` */
+  async #deleteOldPages(
+    buyer: string,
+    { deleted, full }: Page,
+    isCurrent: (order: ListedOrder) => boolean,
+    call: CallOptions,
+  ): Promise<number> {
+    const last = Math.min(full, deleted + PAGE_DELETIONS_MAX);
+    for (let page = deleted + 1; page <= last; page += 1) {
+      if ((await this.#page(buyer, page, call)).orders.some(isCurrent)) return page - 1;
+      await this.kv.delete(pageKey(buyer, page), call);
+    }
+    return last;
+  }
+
   /** Records that an order is being refunded without a fee. `page` and `again` are as in `add`. */
   async addFree(
     buyer: string,
     page: Page,
-    free: Content['free'][number],
+    free: FreeRefund,
     again: () => Promise<Page>,
     call: CallOptions,
   ): Promise<void> {
-    const isKept = ({ reference, atMs }: Content['free'][number]): boolean =>
+    const isKept = ({ reference, atMs }: FreeRefund): boolean =>
       reference !== free.reference && free.atMs - atMs < FREE_KEPT_MS;
     const noted = async (present: Page): Promise<Page> => ({
       ...present,
@@ -137,7 +147,8 @@ export class BuyerOrders {
     const newest = await this.#page(buyer, 0, call);
     const count = newest.full * PAGE_ORDERS + newest.orders.length;
     const end = before === 0 ? count : Math.min(before - 1, count);
-    const start = Math.max(0, end - limit);
+    const oldest = newest.deleted * PAGE_ORDERS;
+    const start = Math.max(oldest, end - limit);
     const found: ListedOrder[] = [];
     const take = (first: number, orders: readonly ListedOrder[]): void => {
       found.push(...orders.slice(Math.max(0, start - first), Math.max(0, end - first)));
@@ -146,7 +157,7 @@ export class BuyerOrders {
       take(at * PAGE_ORDERS, (await this.#page(buyer, at + 1, call)).orders);
     take(newest.full * PAGE_ORDERS, newest.orders);
     const references = found.map(({ reference }) => reference);
-    return { references: references.reverse(), next: start === 0 ? 0 : start + 1 };
+    return { references: references.reverse(), next: start === oldest ? 0 : start + 1 };
   }
 
   async #change(
@@ -160,20 +171,20 @@ export class BuyerOrders {
     for (let tries = 0; tries < TRIES; tries += 1) {
       const changed = await change(present);
       if (changed === undefined) return;
-      const value = encoded(changed);
+      const value = encodePage({ ...changed, open: changed.open.map(({ position }) => position) });
       const expected = present.value ?? null;
-      if ((await this.kv.compareAndSet(keyOf(buyer, 0), { expected, value }, call)).swapped) return;
+      if ((await this.kv.compareAndSet(pageKey(buyer, 0), { expected, value }, call)).swapped) return;
       present = await again();
     }
     throw new RailkvError('SERVER_BUSY', `buyer ${buyer} has too many concurrent order requests: try again`);
   }
 
   async #page(buyer: string, page: number, call: CallOptions): Promise<StoredPage> {
-    const key = keyOf(buyer, page);
+    const key = pageKey(buyer, page);
     const found = await this.kv.get(key, { ...call, read: 'linearizable' });
-    if (found === undefined) return { full: 0, orders: [], open: [], droppedMs: [], free: [] };
-    const parsed = pageSchema.safeParse(json(found.value));
-    if (parsed.success) return { ...parsed.data, value: found.value };
+    if (found === undefined) return EMPTY_PAGE;
+    const content = decodePage(found.value);
+    if (content !== undefined) return { ...content, value: found.value };
     throw new RailkvError(
       'INTERNAL',
       `the key ${key} does not hold a valid order list: another program has overwritten it`,
@@ -181,15 +192,7 @@ export class BuyerOrders {
   }
 }
 
-const keyOf = (buyer: string, page: number): string => `${SERVICE_KEYS.from}orders/${buyer}/${page}`;
-
-const encoded = ({ full, orders, open, droppedMs, free }: Page): string =>
-  JSON.stringify({ full, orders, open: open.map(({ position }) => position), droppedMs, free });
-
-function json(value: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(value));
-  } catch {
-    return undefined;
-  }
+function isOld({ reference, placedMs }: ListedOrder, nowMs: number): boolean {
+  if (nowMs - placedMs <= LISTED_MS) return false;
+  return nowMs - Date.parse(parseOrderReference(reference)?.date ?? '') > LISTED_MS;
 }

@@ -2,7 +2,8 @@
 import type { Order } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { dateIn } from '../../text/time-zones.js';
-import type { ListedOrder, Page } from './buyer-orders.js';
+import type { Page } from './buyer-orders.js';
+import type { ListedOrder } from './list-page.js';
 import type { Rules } from './rules.js';
 
 /** An older order cannot still be awaiting payment, because a hold lasts at most 24 hours. */
