@@ -230,6 +230,20 @@ export interface TicketsApi {
   cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;
 
   /**
+   * Freezes a departed run permanently, so that it can be archived. It can still be read, but commands on it fail with RUN_RETIRED. The
+   * call is idempotent, and needs the role `operator`.
+   * @throws RailkvError RUN_IN_USE, RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD.
+   */
+  seal(run: RunKey, options?: CallOptions): Promise<void>;
+
+  /**
+   * Permanently deletes a sealed run and its orders. Save `run` and `staff.orders` first, as `railkv archive` does. The call is idempotent,
+   * and needs the role `operator`.
+   * @throws RailkvError RUN_IN_USE if the run is not sealed, RUN_NOT_FOUND or VERSION_TOO_OLD.
+   */
+  retire(run: RunKey, options?: CallOptions): Promise<void>;
+
+  /**
    * Returns what `amend` would do to the run's orders as they are now, and changes nothing. The read is linearizable by default.
    * @throws RailkvError with the reasons of `amend`.
    */

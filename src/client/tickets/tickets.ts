@@ -250,6 +250,18 @@ export class Tickets implements TicketsApi {
     return await this.#amend(cancellation.run, cancellationFrom(cancellation), options);
   }
 
+  async seal({ line, train, date }: RunKey, options: CallOptions = {}): Promise<void> {
+    const run = { line, train, date };
+    await this.#requireLifeCycle('the run would be sealed', options);
+    await this.commands.execute(runSubject(run), { seal: { run } }, options, NO_RESULT);
+  }
+
+  async retire({ line, train, date }: RunKey, options: CallOptions = {}): Promise<void> {
+    const run = { line, train, date };
+    await this.#requireLifeCycle('the run would be retired', options);
+    await this.commands.execute(runSubject(run), { retire: { run } }, options, NO_RESULT);
+  }
+
   async previewAmend(amendment: Amendment, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
     return await this.#preview(amendment.run, amendFrom(amendment), options);
   }

@@ -161,6 +161,8 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
   publish: { field: 10, roles: PUBLISHERS, audited: true, does: 'publish trains' },
   setSale: { field: 11, roles: PUBLISHERS, audited: true, does: 'open and close sales' },
   amend: { field: 40, roles: PUBLISHERS, audited: true, does: 'amend and cancel trains' },
+  seal: { field: 60, roles: OPERATORS, audited: true, does: 'seal runs' },
+  retire: { field: 61, roles: OPERATORS, audited: true, does: 'retire runs' },
   purchase: { field: 12, roles: SALES, forOthers: true, does: 'buy' },
   confirm: { field: 13, roles: SALES, forOthers: true, does: 'confirm holds' },
   cancel: { field: 14, roles: SALES, forOthers: true, does: 'cancel holds' },

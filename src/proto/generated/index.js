@@ -35343,7 +35343,9 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.KvCompareAndSet.$Properties|null} [kvCompareAndSet] Command kvCompareAndSet
              * @property {railkv.v1.KvDecrement.$Properties|null} [kvDecrement] Command kvDecrement
              * @property {railkv.v1.Amend.$Properties|null} [amend] Command amend
-             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"} [body] Command body
+             * @property {railkv.v1.Seal.$Properties|null} [seal] Command seal
+             * @property {railkv.v1.Retire.$Properties|null} [retire] Command retire
+             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"seal"|"retire"} [body] Command body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -35377,9 +35379,11 @@ export const railkv = $root.railkv = (() => {
              *   kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
              *   kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
              *   amend?: railkv.v1.Amend.$Shape|null;
+             *   seal?: railkv.v1.Seal.$Shape|null;
+             *   retire?: railkv.v1.Retire.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape })
+             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
              * )} railkv.v1.Command.$Shape
              */
 
@@ -35550,17 +35554,33 @@ export const railkv = $root.railkv = (() => {
              */
             Command.prototype.amend = null;
 
+            /**
+             * Command seal.
+             * @member {railkv.v1.Seal.$Properties|null|undefined} seal
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.seal = null;
+
+            /**
+             * Command retire.
+             * @member {railkv.v1.Retire.$Properties|null|undefined} retire
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.retire = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * Command body.
-             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|undefined} body
+             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"seal"|"retire"|undefined} body
              * @memberof railkv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend"]),
+                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "seal", "retire"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35634,6 +35654,10 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.KvDecrement.encode(message.kvDecrement, writer.uint32(/* id 33, wireType 2 =*/266).fork(), _depth + 1).ldelim();
                 if (message.amend != null)
                     $root.railkv.v1.Amend.encode(message.amend, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
+                if (message.seal != null)
+                    $root.railkv.v1.Seal.encode(message.seal, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
+                if (message.retire != null)
+                    $root.railkv.v1.Retire.encode(message.retire, writer.uint32(/* id 61, wireType 2 =*/490).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35813,6 +35837,20 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.amend = $root.railkv.v1.Amend.decode(reader, reader.size(), $undefined, _depth + 1, message.amend);
                             if (members++ || _target) message.body = "amend";
+                            continue;
+                        }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.seal = $root.railkv.v1.Seal.decode(reader, reader.size(), $undefined, _depth + 1, message.seal);
+                            if (members++ || _target) message.body = "seal";
+                            continue;
+                        }
+                    case 61: {
+                            if (wireType !== 2)
+                                break;
+                            message.retire = $root.railkv.v1.Retire.decode(reader, reader.size(), $undefined, _depth + 1, message.retire);
+                            if (members++ || _target) message.body = "retire";
                             continue;
                         }
                     }
@@ -37285,6 +37323,304 @@ export const railkv = $root.railkv = (() => {
             };
 
             return Amend;
+        })();
+
+        v1.Seal = (function() {
+
+            /**
+             * Properties of a Seal.
+             * @typedef {Object} railkv.v1.Seal.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] Seal run
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Seal.
+             * @memberof railkv.v1
+             * @interface ISeal
+             * @augments railkv.v1.Seal.$Properties
+             * @deprecated Use railkv.v1.Seal.$Properties instead.
+             */
+
+            /**
+             * Shape of a Seal.
+             * @typedef {railkv.v1.Seal.$Properties} railkv.v1.Seal.$Shape
+             */
+
+            /**
+             * Constructs a new Seal.
+             * @memberof railkv.v1
+             * @classdesc Represents a Seal.
+             * @constructor
+             * @param {railkv.v1.Seal.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Seal = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Seal run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.Seal
+             * @instance
+             */
+            Seal.prototype.run = null;
+
+            /**
+             * Creates a new Seal instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Seal
+             * @static
+             * @param {railkv.v1.Seal.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Seal} Seal instance
+             * @type {{
+             *   (properties: railkv.v1.Seal.$Shape): railkv.v1.Seal & railkv.v1.Seal.$Shape;
+             *   (properties?: railkv.v1.Seal.$Properties): railkv.v1.Seal;
+             * }}
+             */
+            Seal.create = function(properties) {
+                return new Seal(properties);
+            };
+
+            /**
+             * Encodes the specified Seal message. Does not implicitly {@link railkv.v1.Seal.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Seal
+             * @static
+             * @param {railkv.v1.Seal.$Properties} message Seal message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Seal.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Seal message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Seal
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Seal & railkv.v1.Seal.$Shape} Seal
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Seal.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Seal();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Seal;
+        })();
+
+        v1.Retire = (function() {
+
+            /**
+             * Properties of a Retire.
+             * @typedef {Object} railkv.v1.Retire.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] Retire run
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Retire.
+             * @memberof railkv.v1
+             * @interface IRetire
+             * @augments railkv.v1.Retire.$Properties
+             * @deprecated Use railkv.v1.Retire.$Properties instead.
+             */
+
+            /**
+             * Shape of a Retire.
+             * @typedef {railkv.v1.Retire.$Properties} railkv.v1.Retire.$Shape
+             */
+
+            /**
+             * Constructs a new Retire.
+             * @memberof railkv.v1
+             * @classdesc Represents a Retire.
+             * @constructor
+             * @param {railkv.v1.Retire.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Retire = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Retire run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.Retire
+             * @instance
+             */
+            Retire.prototype.run = null;
+
+            /**
+             * Creates a new Retire instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Retire
+             * @static
+             * @param {railkv.v1.Retire.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Retire} Retire instance
+             * @type {{
+             *   (properties: railkv.v1.Retire.$Shape): railkv.v1.Retire & railkv.v1.Retire.$Shape;
+             *   (properties?: railkv.v1.Retire.$Properties): railkv.v1.Retire;
+             * }}
+             */
+            Retire.create = function(properties) {
+                return new Retire(properties);
+            };
+
+            /**
+             * Encodes the specified Retire message. Does not implicitly {@link railkv.v1.Retire.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Retire
+             * @static
+             * @param {railkv.v1.Retire.$Properties} message Retire message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Retire.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Retire message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Retire
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Retire & railkv.v1.Retire.$Shape} Retire
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Retire.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Retire();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Retire;
         })();
 
         v1.Passenger = (function() {
@@ -56158,6 +56494,7 @@ export const railkv = $root.railkv = (() => {
              * Properties of a GroupLineRow.
              * @typedef {Object} railkv.v1.GroupLineRow.$Properties
              * @property {string|null} [line] GroupLineRow line
+             * @property {string|null} [retiredUntil] GroupLineRow retiredUntil
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -56198,6 +56535,14 @@ export const railkv = $root.railkv = (() => {
             GroupLineRow.prototype.line = "";
 
             /**
+             * GroupLineRow retiredUntil.
+             * @member {string} retiredUntil
+             * @memberof railkv.v1.GroupLineRow
+             * @instance
+             */
+            GroupLineRow.prototype.retiredUntil = "";
+
+            /**
              * Creates a new GroupLineRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GroupLineRow
@@ -56231,6 +56576,8 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.line != null && message.line !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.line);
+                if (message.retiredUntil != null && message.retiredUntil !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.retiredUntil);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -56282,6 +56629,15 @@ export const railkv = $root.railkv = (() => {
                                 message.line = value;
                             else
                                 delete message.line;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.retiredUntil = value;
+                            else
+                                delete message.retiredUntil;
                             continue;
                         }
                     }
@@ -57503,6 +57859,9 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.AmendmentRow.$Properties>|null} [amendments] RunRow amendments
              * @property {railkv.v1.PassRow.$Properties|null} [pass] RunRow pass
              * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] RunRow effects
+             * @property {number|null} [refundedMs] RunRow refundedMs
+             * @property {boolean|null} [sealed] RunRow sealed
+             * @property {boolean|null} [deleting] RunRow deleting
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -57592,6 +57951,30 @@ export const railkv = $root.railkv = (() => {
             RunRow.prototype.effects = null;
 
             /**
+             * RunRow refundedMs.
+             * @member {number} refundedMs
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.refundedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RunRow sealed.
+             * @member {boolean} sealed
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.sealed = false;
+
+            /**
+             * RunRow deleting.
+             * @member {boolean} deleting
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.deleting = false;
+
+            /**
              * Creates a new RunRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RunRow
@@ -57638,6 +58021,12 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.PassRow.encode(message.pass, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.effects != null)
                     $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.refundedMs != null && (typeof message.refundedMs === "object" ? message.refundedMs.low || message.refundedMs.high : message.refundedMs !== 0))
+                    writer.uint32(/* id 40, wireType 0 =*/320).uint64(message.refundedMs);
+                if (message.sealed != null && message.sealed !== false)
+                    writer.uint32(/* id 41, wireType 0 =*/328).bool(message.sealed);
+                if (message.deleting != null && message.deleting !== false)
+                    writer.uint32(/* id 42, wireType 0 =*/336).bool(message.deleting);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -57730,6 +58119,33 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.refundedMs = value;
+                            else
+                                delete message.refundedMs;
+                            continue;
+                        }
+                    case 41: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.sealed = value;
+                            else
+                                delete message.sealed;
+                            continue;
+                        }
+                    case 42: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.deleting = value;
+                            else
+                                delete message.deleting;
                             continue;
                         }
                     }

@@ -57,6 +57,8 @@ export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;
 export const ENTRY_EXPIRES_MAX = 256;
 /** The most orders that the passes of amendments examine in one entry. */
 export const ENTRY_ADJUSTS_MAX = 256;
+/** The most rows of retired and unpublished runs that one entry deletes. They hold up to 16 orders each, and none is read. */
+export const ENTRY_ROW_DELETES_MAX = 1_024;
 /** The most runs in which one entry expires holds or adjusts orders. It bounds what has to be loaded for the entry. */
 export const ENTRY_DUE_RUNS_MAX = 16;
 /** The most expired request records that one command deletes from its run or hash bucket. A command adds fewer, so none pile up. */

@@ -154,6 +154,13 @@ export const refuseChanging = (): Result =>
     'the orders of this run are being adjusted to an amendment: try again in a few seconds, with a new request id',
   );
 
+export const RETIRED_MESSAGE = 'the runs of this date have departed and are archived, or are being archived';
+
+export const refuseRetired = (): Result => ({
+  ...refuseWith('RUN_RETIRED', RETIRED_MESSAGE),
+  unrecorded: true,
+});
+
 /** A refusal that is not recorded, so the same request id may still run later. */
 export function refuseUnrecorded(reason: RefusalReason, metadata?: Record<string, string>): Result {
   return { refusal: refusal(reason, metadata), unrecorded: true };

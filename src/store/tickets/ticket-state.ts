@@ -34,7 +34,9 @@ import { PlainKeys } from './keys/plain-keys.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { DueRuns } from './orders/due-runs.js';
 import { heldUntilMs } from './orders/order.js';
-import { GroupOutbox } from './orders/outbox.js';
+import { GroupOutbox, NO_TASKS } from './orders/outbox.js';
+import { RETIRED_MESSAGE } from './refusals.js';
+import { GroupLines } from './runs/group-lines.js';
 import { LineIndex } from './runs/line-index.js';
 import { OpenRuns, type RunDepth } from './runs/open-runs.js';
 import type { Run } from './runs/run.js';
@@ -107,9 +109,7 @@ export class TicketState {
   #ledgerDirty = false;
   #termsDirty = false;
   #lifeCycleDirty = false;
-  /** Lines with runs, and the bucket of each. */
-  readonly #lineNames = new Map<string, BucketId>();
-  readonly #dirtyLineNames = new Set<string>();
+  readonly groupLines = new GroupLines();
   readonly #lines = new Map<BucketId, LineIndex>();
   readonly #touchedLines = new Set<LineIndex>();
   readonly #events: EventRows;
@@ -177,15 +177,13 @@ export class TicketState {
     const keysRow = this.keys.encodeRow();
     if (keysRow !== undefined) rows.set(ROW_KEYS, keysRow);
     const keys = child.start[0] === SPACE_PLAIN ? this.keys.cut(cut) : undefined;
-    for (const line of [...this.#lineNames.keys()].sort()) {
-      if (overlaps(line, cut, end)) rows.set(groupLineRow(line), pb.GroupLineRow.encode({ line }).finish());
+    for (const line of this.groupLines.names) {
+      if (overlaps(line, cut, end)) rows.set(groupLineRow(line), this.groupLines.encodeRow(line));
       const index = this.#lines.get(lineBucket(line));
       if (index !== undefined)
         for (const [row, value] of splitTrain(index, this.#rangeStart, cut, this.#rangeEnd))
           this.store.put(index.bucket, row, value);
-      if (overlaps(line, this.#rangeStart, cut)) continue;
-      this.#lineNames.delete(line);
-      this.#dirtyLineNames.add(line);
+      if (!overlaps(line, this.#rangeStart, cut)) this.groupLines.remove(line);
     }
     this.setRange(parent);
     this.flush();
@@ -229,8 +227,7 @@ export class TicketState {
       } else if (key === ROW_LIFE_CYCLE) {
         this.usesLifeCycle = true;
       } else {
-        const line = pb.GroupLineRow.decode(value).line ?? '';
-        this.#lineNames.set(line, lineBucket(line));
+        this.groupLines.adoptRow(value);
       }
     }
     this.#clockKnown = true;
@@ -252,7 +249,7 @@ export class TicketState {
   missingResident(): BucketId[] {
     if (!this.#clockKnown) return [groupBucket(this.group)];
     const missing: BucketId[] = [];
-    for (const bucket of this.#lineNames.values()) if (!this.#lines.has(bucket)) missing.push(bucket);
+    for (const { bucket } of this.groupLines.values()) if (!this.#lines.has(bucket)) missing.push(bucket);
     return missing;
   }
 
@@ -268,11 +265,20 @@ export class TicketState {
   /**
    * Opens runs through their indexes.
    * @returns the runs without a valid index, whose rows must all be loaded
-   * @throws RailkvError EPOCH_STALE if a run belongs to another group
+   * @throws RailkvError EPOCH_STALE if a run belongs to another group, or RUN_RETIRED
    */
   missingRuns(buckets: readonly BucketId[], depth: RunDepth): readonly BucketId[] {
     for (const bucket of buckets) this.refuseForeign(bucket);
-    return buckets.filter((bucket) => this.runs.open(bucket, depth) === undefined);
+    return buckets.filter((bucket) => {
+      const run = this.runs.open(bucket, depth);
+      if (run !== undefined && this.isRetired(run)) throw new RailkvError('RUN_RETIRED', RETIRED_MESSAGE);
+      return run === undefined;
+    });
+  }
+
+  /** A run that was never published counts as retired too if its date is, because the two cannot be told apart. */
+  isRetired({ plan, line, date }: Run): boolean {
+    return plan === undefined && date <= this.groupLines.retiredUntil(line);
   }
 
   /** The buckets that must be loaded before a plain key can be read. */
@@ -385,12 +391,6 @@ export class TicketState {
     }
   }
 
-  addLine(name: string): void {
-    if (this.#lineNames.has(name)) return;
-    this.#lineNames.set(name, lineBucket(name));
-    this.#dirtyLineNames.add(name);
-  }
-
   /**
    * Updates the run's earliest deadline. Call it after its holds or its pass have changed, or if the run is due but none of its holds is.
    * A pass is due one millisecond from now, which puts it behind all work that is already due.
@@ -400,6 +400,11 @@ export class TicketState {
     const hold = run.requests.firstHold();
     const holdMs = hold && heldUntilMs(hold.outcome.order);
     const deadlineMs = run.isAdjusting ? Math.min(holdMs ?? Infinity, this.timeMs + 1) : holdMs;
+    this.setDue(run, deadlineMs);
+  }
+
+  /** @param deadlineMs when `doDueWork` next visits the run, or undefined for never */
+  setDue(run: Run, deadlineMs: number | undefined): void {
     const index = this.line(run.line);
     index.setDue(run.bucket, run.train, run.date, deadlineMs);
     this.dueRuns.set(run.bucket, deadlineMs);
@@ -412,6 +417,7 @@ export class TicketState {
     this.#events.entryApplied(index, this.timeMs, events);
     this.#clockDirty ||= this.#events.from !== from;
     this.#unflushed += commands;
+    this.runs.evictEmptied();
   }
 
   // --- rows ---
@@ -439,11 +445,7 @@ export class TicketState {
       line.flush((row, value) => this.store.put(line.bucket, row, value));
     this.#touchedLines.clear();
     const bucket = groupBucket(this.group);
-    for (const line of this.#dirtyLineNames) {
-      const row = this.#lineNames.has(line) ? pb.GroupLineRow.encode({ line }).finish() : undefined;
-      this.store.put(bucket, groupLineRow(line), row);
-    }
-    this.#dirtyLineNames.clear();
+    this.groupLines.flush((row, value) => this.store.put(bucket, row, value));
     if (this.#ledgerDirty) this.store.put(bucket, ROW_LEDGER, this.#ledgerRow());
     this.#ledgerDirty = false;
     if (this.#termsDirty) this.store.put(bucket, ROW_TERMS, new Uint8Array());
@@ -459,7 +461,7 @@ export class TicketState {
 
   /** Copies the run's outbox counts to the index of its line, where they are found without opening the run. */
   #noteOwes(run: Run): void {
-    const tally = run.requests.tally();
+    const tally = run.isDeleting ? NO_TASKS : run.requests.tally();
     if (!this.outbox.setRun(run.bucket, tally)) return;
     const index = this.line(run.line);
     index.setOwes(run.bucket, run.train, run.date, tally);

@@ -13,6 +13,7 @@ import type { KeyStore } from '../keys/key-store.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../limits.js';
 import { type Result, refuse, refuseForgotten, refuseUnrecorded } from '../refusals.js';
 import { keepUntil, type RequestRecord } from '../requests/request-record.js';
+import { applyRetirement, scheduleSweep } from '../runs/retirement.js';
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand } from './applying.js';
 import { commandPlainKey, type DecodedCommand } from './command.js';
@@ -37,7 +38,12 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   if (home === undefined) return { requestId, position, ...refuseUnrecorded('EPOCH_STALE') };
   const table = home.kind === 'run' ? home.run.requests : home.keys;
   const rowKey = home.row(requestId);
-  if (home.kind === 'run') at.state.runs.touch(home.run);
+  if (home.kind === 'run') {
+    const result = applyRetirement(at.state, home.run, command);
+    if (result !== undefined) return { requestId, position, ...result };
+    if (home.run.plan === undefined && at.state.usesLifeCycle) scheduleSweep(at.state, home.run);
+    at.state.runs.touch(home.run);
+  }
   at.state.forget(table.sweep(at.nowMs, rowKey));
 
   if (requestId === '') {

@@ -135,6 +135,7 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   }
   if (command.setSale) return runProblem('run', command.setSale.run) ?? saleProblem(command.setSale.sale);
   if (command.amend) return amendProblem(command.amend);
+  if (command.seal ?? command.retire) return runProblem('run', commandRun(command));
   if (command.kvPut) return keyProblem(command.kvPut.key) ?? valueProblem('value', command.kvPut.value);
   if (command.kvDelete) return keyProblem(command.kvDelete.key);
   if (command.kvCompareAndSet) {

@@ -1,6 +1,12 @@
-/** The work that every log entry does before its commands: it expires holds, and adjusts orders to amendments. */
+/** The work that every log entry does before its commands: it expires holds, adjusts orders to amendments and deletes retired runs. */
 import { fail } from '../../../env/invariant.js';
-import { ENTRY_ADJUSTS_MAX, ENTRY_DUE_RUNS_MAX, ENTRY_EXPIRES_MAX } from '../limits.js';
+import {
+  ENTRY_ADJUSTS_MAX,
+  ENTRY_DUE_RUNS_MAX,
+  ENTRY_EXPIRES_MAX,
+  ENTRY_ROW_DELETES_MAX,
+} from '../limits.js';
+import { clearRows } from '../runs/retirement.js';
 import { continuePass } from './amendment-pass.js';
 import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';
@@ -14,6 +20,7 @@ export function doDueWork(at: Applying): void {
   const { state } = at;
   const visited = new Set<string>();
   let adjustsLeft = ENTRY_ADJUSTS_MAX;
+  let deletesLeft = ENTRY_ROW_DELETES_MAX;
   for (let left = ENTRY_EXPIRES_MAX; left > 0; left -= 1) {
     const due = state.dueRuns.first();
     if (due === undefined || due.atMs > at.nowMs) return;
@@ -21,6 +28,10 @@ export function doDueWork(at: Applying): void {
     visited.add(due.key);
     if (visited.size > ENTRY_DUE_RUNS_MAX) return;
     const run = state.runs.get(due.key);
+    if (run.plan === undefined) {
+      deletesLeft -= clearRows(state, run, deletesLeft);
+      continue;
+    }
     if (run.isAdjusting && isFirstVisit) {
       if (adjustsLeft > 0) adjustsLeft -= continuePass(at, run, adjustsLeft);
       state.noteDue(run);

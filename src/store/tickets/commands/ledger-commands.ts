@@ -113,6 +113,7 @@ function noteMoneyBack(
   const state = failure === '' ? BACK : FAILED;
   if (!isNew || debt.state === state) return undefined;
   Object.assign(debt, { state, refund, failure });
+  if (state === BACK && at.state.usesLifeCycle) run.noteRefund(at.nowMs);
   changed(at, run, record, failure === '' ? CHANGES.moneyBack : CHANGES.refundFailed, {
     amount: debt.amount,
   });

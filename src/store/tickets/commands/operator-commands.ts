@@ -20,7 +20,8 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
   }
   run.publish(plan);
   run.setSaleTimes(saleTimesOf(sale));
-  at.state.addLine(run.line);
+  at.state.groupLines.add(run.line);
+  at.state.setDue(run, undefined); // cancels the sweep that is scheduled for a run without a plan
   planChanged(at, run);
   at.events?.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
   return {};

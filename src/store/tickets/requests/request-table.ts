@@ -213,7 +213,27 @@ export class RequestTable implements RequestLog {
   }
 
   sweep(nowMs: number): number {
-    return sweepExpired(this, this.#expiring, nowMs, COMMAND_SWEEPS_MAX);
+    return this.sweepUpTo(nowMs, COMMAND_SWEEPS_MAX);
+  }
+
+  sweepUpTo(nowMs: number, max: number): number {
+    return sweepExpired(this, this.#expiring, nowMs, max);
+  }
+
+  /**
+   * Deletes the first `max` rows in key order without reading them. The table must not be used for lookups afterwards.
+   * @returns how many rows it deleted, and how many are left
+   */
+  deleteRows(max: number): { readonly deleted: number; readonly left: number } {
+    this.flush(); // replicas have the same rows only after a flush, which deletes the empty ones
+    const rows = this.rowsWith(() => true).sort((a, b) => compareText(a.key, b.key));
+    const doomed = rows.slice(0, max);
+    for (const row of doomed) {
+      this.index.rowWritten(row, this.bucket.replace(row.key, row.hash, undefined));
+      this.#decoded.delete(row);
+      if (row === this.#last) this.#last = undefined;
+    }
+    return { deleted: doomed.length, left: rows.length - doomed.length };
   }
 
   // --- rows ---

@@ -161,6 +161,47 @@ export class LineIndex {
     this.timetable = {};
   }
 
+  /** Removes a retired run, the patterns that no other date of its train uses, and the train if it has no date left. */
+  removeRun(name: string, date: string): void {
+    const train = this.trains.get(name) ?? fail('a retired run is not in the index of its line');
+    train.dates.delete(date);
+    const used = new Set(Array.from(train.dates.values(), ({ pattern }) => pattern));
+    if (used.size < train.patterns.length) this.#keepPatterns(train, used);
+    if (train.dates.size === 0) this.#removeTrain(train);
+    this.#dirtyTrains.add(train);
+    this.timetable = {};
+  }
+
+  #keepPatterns(train: Train, used: ReadonlySet<number>): void {
+    const patterns = train.patterns.splice(0);
+    for (const { station } of patterns.flatMap(({ stops }) => stops)) {
+      const calling = this.#byStation.get(station);
+      calling?.delete(train);
+      if (calling?.size === 0) this.#byStation.delete(station);
+    }
+    const numbers = patterns.map((pattern, at) => (used.has(at) ? this.#addPattern(train, pattern) : -1));
+    for (const run of train.dates.values())
+      train.dates.set(run.date, { ...run, pattern: numbers[run.pattern]! });
+  }
+
+  #removeTrain(train: Train): void {
+    this.trains.delete(train.name);
+    this.#sorted = undefined;
+    for (const number of [train.name, ...numbersOf(train.name)]) {
+      const others = this.#byNumber.get(number)?.filter((each) => each !== train) ?? [];
+      if (others.length > 0) this.#byNumber.set(number, others);
+      else this.#byNumber.delete(number);
+    }
+  }
+
+  isDue(train: string, date: string): boolean {
+    return (this.due.get(dueRow(train, date))?.deadlineMs ?? 0) > 0;
+  }
+
+  get isEmpty(): boolean {
+    return this.trains.size === 0 && this.due.size === 0;
+  }
+
   /** @param deadlineMs when the run next has work to do. Omit it if there is none. */
   setDue(bucket: BucketId, train: string, date: string, deadlineMs = 0): void {
     const known = this.due.get(dueRow(train, date));
@@ -227,7 +268,8 @@ export class LineIndex {
   }
 
   flush(put: PutRow): void {
-    for (const train of this.#dirtyTrains) put(this.rowOf(this.line, train.name), encodeTrain(train));
+    for (const train of this.#dirtyTrains)
+      put(this.rowOf(this.line, train.name), train.dates.size > 0 ? encodeTrain(train) : undefined);
     for (const key of this.#dirtyDue) {
       const due = this.due.get(key);
       put(key, due && encodeDue(due));

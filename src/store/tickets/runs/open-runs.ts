@@ -33,6 +33,8 @@ export class OpenRuns {
    * reveals such a loss. This map reveals it while the node is running.
    */
   readonly #evicted = new Map<BucketId, number>();
+  /** Runs whose last rows the current entry has deleted. */
+  #emptied: Run[] = [];
 
   constructor(private readonly parts: OpenRunsParts) {}
 
@@ -96,6 +98,17 @@ export class OpenRuns {
 
   touch(run: Run): void {
     this.#touched.add(run);
+  }
+
+  emptied(run: Run): void {
+    this.#emptied.push(run);
+  }
+
+  /** Evicts the runs that have no rows left. Call it after an entry, because its commands may still use them. */
+  evictEmptied(): void {
+    if (this.#emptied.length === 0) return;
+    for (const run of this.#emptied) if (this.#evict(run)) run.cached?.remove();
+    this.#emptied = [];
   }
 
   orderPlaced(run: Run): void {

@@ -121,7 +121,7 @@ export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Gene
     }
     const row = RecordRow.decode(index.addRow(key), value);
     for (const record of row.records) {
-      if (isOrder(record)) run.takeSeats(record.outcome.order);
+      if (isOrder(record) && !run.isDeleting) run.takeSeats(record.outcome.order);
       for (const [at, text] of textsOf(record).entries()) {
         const seen = at === 0 ? requestIds : passengers;
         if (seen.has(text))

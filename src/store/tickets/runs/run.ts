@@ -53,6 +53,12 @@ export class Run {
   passCursor: RowKey | undefined;
   /** What the latest amendment has done so far. Undefined if the run has never been amended. */
   effects: Effects | undefined;
+  /** When the last refund was recorded as paid out, or 0. */
+  refundedMs = 0;
+  /** Whether the run is frozen for archiving. */
+  isSealed = false;
+  /** Whether the run is retired and still has rows. It then has neither a plan nor an inventory, and its orders must not be used. */
+  isDeleting = false;
   readonly classes = new Map<string, Inventory>();
   /** The hashes of the plan's row and the inventory rows. */
   readonly seatRows = new Map<RowKey, Digest>();
@@ -94,8 +100,13 @@ export class Run {
   }
 
   /** Takes the plan, the sale and the state of the latest amendment from the run's stored row. */
-  adoptRow(value: Uint8Array): RunPlan {
-    const { plan, closed, sale, amendments, pass, effects } = pb.RunRow.decode(value);
+  adoptRow(value: Uint8Array): RunPlan | undefined {
+    const { plan, closed, sale, amendments, pass, effects, refundedMs, sealed, deleting } =
+      pb.RunRow.decode(value);
+    this.isDeleting = deleting;
+    if (deleting) return undefined;
+    this.isSealed = sealed;
+    this.refundedMs = refundedMs;
     if (!plan) throw damage('a run row without a plan');
     this.plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
     this.closed = closed;
@@ -106,6 +117,7 @@ export class Run {
   }
 
   #encodeRow(): Uint8Array {
+    if (this.isDeleting) return pb.RunRow.encode({ deleting: true }).finish();
     const { closed, passCursor, presentPlan: plan } = this;
     return pb.RunRow.encode({
       plan: plan.publish,
@@ -115,6 +127,8 @@ export class Run {
       amendments: [...plan.amendments],
       pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor) },
       effects: this.effects?.describe() ?? null,
+      refundedMs: this.refundedMs,
+      sealed: this.isSealed,
     }).finish();
   }
 
@@ -180,6 +194,45 @@ export class Run {
 
   classOf(order: Order): Inventory {
     return this.classes.get(order.className) ?? fail('an order of a class the run does not have');
+  }
+
+  // --- retirement ---
+
+  noteRefund(nowMs: number): void {
+    this.refundedMs = nowMs;
+    this.#dirtyPlan = true;
+  }
+
+  seal(): void {
+    this.isSealed = true;
+    this.#dirtyPlan = true;
+  }
+
+  /** Drops the plan and the inventory. The run's row stays as a marker until `deleteRows` has deleted the orders. */
+  retire(): void {
+    for (const row of [...this.seatRows.keys()]) this.#delete(row);
+    this.plan = undefined;
+    this.classes.clear();
+    this.#dirtyClasses.clear();
+    this.isSealed = false;
+    this.isDeleting = true;
+    this.#dirtyPlan = true;
+  }
+
+  /** Deletes up to `max` rows of a retired run, and the marker after the last. */
+  deleteRows(max: number): { readonly used: number; readonly isEmpty: boolean } {
+    const { deleted, left } = this.requests.deleteRows(max);
+    if (left === 0) {
+      this.#delete(ROW_RUN);
+      this.isDeleting = false;
+      this.#dirtyPlan = false;
+    }
+    return { used: deleted, isEmpty: left === 0 };
+  }
+
+  #delete(row: RowKey): void {
+    this.rows.replace(row, this.seatRows.get(row), undefined);
+    this.seatRows.delete(row);
   }
 
   // --- orders ---
