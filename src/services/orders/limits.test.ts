@@ -16,7 +16,7 @@ function check(
   nowMs = NOW,
 ): Promise<Page> {
   const orders = states.map((_, at) => ({ reference: String(at), placedMs }));
-  const page = { full: 0, free: [], open: [], droppedMs: [], orders };
+  const page = { full: 0, deleted: 0, free: [], open: [], droppedMs: [], orders };
   return checkLimits(page, DEFAULT_RULES, nowMs, async (reference) => {
     const state = states[Number(reference)];
     if (state === 'away') throw new RailkvError('NO_LEADER', 'nobody leads');
