@@ -44,6 +44,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   messages: async () => (await import('./commands/messages.js')).addMessages,
   contact: async () => (await import('./commands/contact.js')).addContact,
   payments: async () => (await import('./commands/payments/payments.js')).addPayments,
+  passengers: async () => (await import('./commands/staff/passengers.js')).addPassengers,
+  report: async () => (await import('./commands/staff/report.js')).addReport,
   kv: async () => (await import('./commands/kv.js')).addKv,
 };
 

@@ -56,13 +56,14 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const orderCommands = new OrderCommands(context, commands, search);
   const services = new ServiceCalls(context, placement);
   const ledger = new Ledger(context, placement, orderCommands);
+  const tickets = new Tickets(context, placement, commands, reads, search, orderCommands);
   return {
-    tickets: new Tickets(context, placement, commands, reads, search, orderCommands),
+    tickets,
     orders: new Orders(context, services, orderCommands),
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),
-    staff: new Staff(context, placement, reads),
+    staff: new Staff(context, placement, reads, tickets),
     kv: new Kv(context, placement, commands, reads),
     cluster: new ClusterCalls(context, placement),
     operations: new Operations(context, placement),

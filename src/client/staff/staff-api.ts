@@ -1,6 +1,9 @@
 /** The types of `railkv.staff`: the calls with which a railway's staff read the orders of all buyers. */
 import type { ReadCallOptions } from '../call-options.js';
 import type { Order, RunKey } from '../types/ticket-types.js';
+import type { ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
+
+export type * from './report-types.js';
 
 /** An order with its owner. A reference identifies an order only together with its buyer. */
 export interface ListedOrder extends Order {
@@ -20,4 +23,20 @@ export interface StaffApi {
     run: RunKey,
     options?: ReadCallOptions & { readonly passenger?: string },
   ): AsyncIterable<ListedOrder>;
+
+  /**
+   * Returns the orders in which a passenger has a held or sold ticket, sorted by departure. It looks the passenger up in every run that
+   * begins its journey on `date`, and fails if any run cannot be read.
+   * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   */
+  findTickets(
+    request: { readonly passenger: string; readonly date: string } & ManyRunsOptions,
+  ): Promise<readonly ListedOrder[]>;
+
+  /**
+   * Adds up the tickets, money and load of a day's runs, as they are now. It fails if any run cannot be read, and does not include
+   * archived runs. Runs are read one after another, so a report is not a snapshot while they are on sale.
+   * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   */
+  report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport>;
 }

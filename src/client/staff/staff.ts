@@ -3,20 +3,38 @@ import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
+import type { TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Reads } from '../delivery/reads.js';
 import type { Placement } from '../routing/placement.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { RunKey } from '../types/ticket-types.js';
+import { ManyRuns } from './many-runs.js';
+import type { ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
 import type { ListedOrder, StaffApi } from './staff-api.js';
 
 export class Staff implements StaffApi {
+  readonly #runs: ManyRuns;
+
   constructor(
     private readonly context: ClientContext,
     private readonly placement: Placement,
     private readonly reads: Reads,
-  ) {}
+    tickets: TicketsApi,
+  ) {
+    this.#runs = new ManyRuns(tickets, this);
+  }
+
+  findTickets(
+    request: { readonly passenger: string; readonly date: string } & ManyRunsOptions,
+  ): Promise<readonly ListedOrder[]> {
+    return this.#runs.find(request.passenger || '', request.date || '', request);
+  }
+
+  report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport> {
+    return this.#runs.report(request);
+  }
 
   async *orders(
     { line, train, date }: RunKey,

@@ -1,0 +1,242 @@
+/** `railkv passengers`: lists the passengers of a run by coach and seat, or finds the tickets of one passenger on a date. */
+import type { Command } from 'commander';
+import type { ListedOrder, RailkvClient, RunDetail, Ticket } from '../../../client/index.js';
+import { compareText } from '../../../env/sorted.js';
+import { plural } from '../../../text/format.js';
+import { isoIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import { checkDate } from '../../dates.js';
+import { findRun } from '../../find-run.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, timezoneOption } from '../../options.js';
+import { csvOption, renderCsv } from '../../output/csv.js';
+import { renderTable, right } from '../../output/table.js';
+import { dayOf, readRuns } from './reading-runs.js';
+
+interface PassengersValues {
+  readonly date: string;
+  readonly train?: string;
+  readonly line?: string;
+  readonly at?: string;
+  readonly passenger?: string;
+  readonly output: string;
+}
+
+/** One held or sold ticket. */
+interface Seated {
+  readonly order: ListedOrder;
+  readonly ticket: Ticket;
+  /** What the passenger does at the station of --at. */
+  readonly there?: 'boards' | 'alights' | 'stays';
+}
+
+interface Listing {
+  readonly date: string;
+  readonly seated: readonly Seated[];
+  readonly remarks: readonly string[];
+}
+
+const NOTES = `The list has the sold and held tickets. It needs the role staff, operator or service, and is audited. Without --train, --passenger searches every train that begins its journey on the date, which --line makes faster.`;
+
+export function addPassengers(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('passengers')
+    .helpGroup('Staff:')
+    .description("List a train's passengers by coach and seat, or find a passenger's tickets.")
+    .option('--train <number>', 'train number')
+    .requiredOption('--date <date>', 'date on which the train begins its journey')
+    .option('--line <line>', 'the line (default: search all lines)')
+    .option('--at <station>', 'only passengers who board, alight or stay on board at this station')
+    .option('--passenger <id>', 'only the tickets of this passenger');
+  const lines = [
+    'railkv passengers --train G1 --date tomorrow',
+    'railkv passengers --train G1 --date today --at 南京南 -o csv > G1.csv',
+    'railkv passengers --passenger alice --date tomorrow',
+  ];
+  csvOption(clusterOptions(timezoneOption(command)))
+    .addHelpText('after', examples(lines, NOTES))
+    .action((values: PassengersValues) =>
+      cli.run(command, 'reads', async (invocation) => {
+        checkDate(values.date);
+        const { train, passenger, at } = values;
+        if (train !== undefined)
+          return resultOf(
+            await ofRun(await invocation.client(), train, values, invocation),
+            values,
+            invocation,
+          );
+        if (passenger === undefined || at !== undefined)
+          throw new UsageError(
+            at === undefined ? 'neither a train nor a passenger was given' : '--at needs a train',
+            'list a train with --train NUMBER, or search all trains with --passenger ID',
+          );
+        return resultOf(
+          await ofPassenger(await invocation.client(), passenger, values, invocation),
+          values,
+          invocation,
+        );
+      }),
+    );
+}
+
+async function ofRun(
+  client: RailkvClient,
+  train: string,
+  values: PassengersValues,
+  invocation: Invocation,
+): Promise<Listing> {
+  const { passenger, at } = values;
+  const key = await findRun(client, { ...values, train }, invocation);
+  const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
+  const stops = at === undefined ? undefined : await stopsAt(client, run, at, invocation);
+  const all: Seated[] = [];
+  const options = { ...invocation.call, ...(passenger !== undefined && { passenger }) };
+  for await (const order of client.staff.orders(key, options)) all.push(...seatedOf(order, passenger));
+  const seated = stops === undefined ? all : all.flatMap((each) => seatedAt(each, stops));
+  const remarks = [
+    ...(run.cancelled ? ['the train is cancelled'] : []),
+    ...(run.adjusting
+      ? ['an amendment is still being applied to the tickets: list them again in a moment']
+      : []),
+  ];
+  return { date: key.date, seated: seated.sort(bySeat), remarks };
+}
+
+async function ofPassenger(
+  client: RailkvClient,
+  passenger: string,
+  values: PassengersValues,
+  invocation: Invocation,
+): Promise<Listing> {
+  const { date } = await dayOf(client, values.date, values.line, invocation);
+  const orders = await readRuns(values.line, invocation, (options) =>
+    client.staff.findTickets({ ...options, passenger, date }),
+  );
+  const remarks =
+    orders.length > 0 ? [] : ['an overnight train counts for the date on which it begins its journey'];
+  return { date, seated: orders.flatMap((order) => seatedOf(order, passenger)), remarks };
+}
+
+const seatedOf = (order: ListedOrder, passenger: string | undefined): Seated[] =>
+  order.tickets
+    .filter(({ state }) => state === 'sold' || state === 'held')
+    .filter(({ passengerId }) => passenger === undefined || passengerId === passenger)
+    .map((ticket) => ({ order, ticket }));
+
+/**
+ * Returns the indexes of the run's stops at a station. There are several if the train serves the station more than once.
+ * @throws UsageError if the train does not stop there
+ */
+async function stopsAt(
+  client: RailkvClient,
+  { run, stops }: RunDetail,
+  name: string,
+  { call }: Invocation,
+): Promise<number[]> {
+  const codes = (await client.tickets.stations([name], call)).map(({ station }) => station?.code);
+  const found = stops.flatMap(({ station }, at) => (codes.includes(station) ? [at] : []));
+  if (found.length > 0) return found;
+  throw new UsageError(
+    `train ${run.train} does not stop at ${name}`,
+    `give --at one of ${stops.map((stop) => stop.name).join(', ')}`,
+  );
+}
+
+function seatedAt(seated: Seated, stops: readonly number[]): Seated[] {
+  const { from, to } = seated.order;
+  if (stops.includes(from.stop)) return [{ ...seated, there: 'boards' }];
+  if (stops.includes(to.stop)) return [{ ...seated, there: 'alights' }];
+  return stops.some((stop) => from.stop < stop && stop < to.stop) ? [{ ...seated, there: 'stays' }] : [];
+}
+
+const bySeat = (a: Seated, b: Seated): number =>
+  a.ticket.coach - b.ticket.coach ||
+  Number.parseInt(a.ticket.seat, 10) - Number.parseInt(b.ticket.seat, 10) ||
+  compareText(a.ticket.seat, b.ticket.seat) ||
+  a.order.from.stop - b.order.from.stop;
+
+function fieldsOf({ order, ticket, there }: Seated, timezone: string) {
+  return {
+    ...order.run,
+    coach: ticket.coach,
+    seat: ticket.seat,
+    class: order.class,
+    passenger: ticket.passengerId,
+    from: order.from.name,
+    to: order.to.name,
+    departure: isoIn(order.from.timezone ?? timezone, order.departureMs),
+    state: ticket.state,
+    at: there,
+    buyer: order.buyer,
+    reference: order.reference,
+  };
+}
+
+type Fields = ReturnType<typeof fieldsOf>;
+type Field = keyof Fields;
+
+const CSV_FIELDS: readonly Field[] = [
+  'line',
+  'train',
+  'date',
+  'coach',
+  'seat',
+  'class',
+  'passenger',
+  'from',
+  'to',
+  'departure',
+  'state',
+  'at',
+  'buyer',
+  'reference',
+];
+const TRAIN_FIELDS: readonly Field[] = ['coach', 'seat', 'class', 'passenger', 'from', 'to', 'state', 'at'];
+const PASSENGER_FIELDS: readonly Field[] = [
+  'train',
+  'coach',
+  'seat',
+  'class',
+  'from',
+  'to',
+  'state',
+  'buyer',
+  'reference',
+];
+
+function resultOf(
+  { date, seated, remarks }: Listing,
+  values: PassengersValues,
+  invocation: Invocation,
+): Result {
+  const passengers = seated.map((each) => fieldsOf(each, invocation.timezone));
+  const held = passengers.filter(({ state }) => state === 'held').length;
+  const count = `${plural(passengers.length, 'ticket')} on ${date}${held > 0 ? `, ${held} of them only held` : ''}`;
+  return {
+    human: render(passengers, values, invocation),
+    aside: [count, ...remarks].map((line) => `${line}\n`).join(''),
+    json: { date, passengers, remarks },
+  };
+}
+
+function render(passengers: readonly Fields[], values: PassengersValues, invocation: Invocation): string {
+  if (invocation.json) return '';
+  const isCsv = values.output === 'csv';
+  const shown = values.passenger === undefined ? TRAIN_FIELDS : PASSENGER_FIELDS;
+  const fields = (isCsv ? CSV_FIELDS : shown).filter((field) => field !== 'at' || values.at !== undefined);
+  if (isCsv) {
+    const rows = passengers.map((each) =>
+      fields.map((field) => (field === 'date' ? { value: each.date } : each[field])),
+    );
+    return renderCsv(fields, rows, invocation.terminal.outIsTty);
+  }
+  if (passengers.length === 0) return '';
+  return renderTable(
+    fields.map((field) =>
+      field === 'coach' || field === 'seat' ? right(field.toUpperCase()) : field.toUpperCase(),
+    ),
+    passengers.map((each) => fields.map((field) => String(each[field] ?? ''))),
+    invocation.colours,
+  );
+}

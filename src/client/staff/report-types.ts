@@ -1,0 +1,99 @@
+/** The request and result types of `staff.report`. Amounts are integers in the currency's smallest unit. */
+import type { ReadCallOptions } from '../call-options.js';
+import type { RunKey } from '../types/ticket-types.js';
+
+/** The options of a call that reads many runs. `timeoutMs` applies to each read. */
+export interface ManyRunsOptions extends ReadCallOptions {
+  /** Limits the call to this line. */
+  readonly line?: string;
+  /** Called before the first run is read, and after each run. */
+  readonly onProgress?: (done: number, total: number) => void;
+}
+
+/**
+ * Selects the orders of a report: those of the runs that begin their journey on `date` (`YYYY-MM-DD`), or those that were placed from
+ * `placedFromMs` up to but not including `placedUntilMs`. The second form reads every run that had not yet arrived by `placedFromMs`.
+ */
+export type ReportPeriod =
+  | { readonly date: string }
+  | { readonly placedFromMs: number; readonly placedUntilMs: number };
+
+/** The money of some orders in one currency. `paid` always equals `revenue` + `refunds`. */
+export interface MoneyTotals {
+  /** The ISO 4217 currency code. */
+  readonly currency: string;
+  /** All money that was received. */
+  readonly paid: number;
+  /** The fares of the tickets that are sold now. */
+  readonly fares: number;
+  /** The fees that were kept from refunded tickets. */
+  readonly fees: number;
+  /** `fares` + `fees`. */
+  readonly revenue: number;
+  /** All refunds, whether paid out, pending or failed. They include money that arrived but bought nothing. */
+  readonly refunds: number;
+  /** The part of `refunds` that is not paid out yet. */
+  readonly refundsPending: number;
+  /** The part of `refunds` that failed and needs an operator. */
+  readonly refundsFailed: number;
+}
+
+/** The tickets and money of some orders, as they are now. */
+export interface SalesTotals {
+  /** The orders that were sold, including those that were refunded later. */
+  readonly orders: number;
+  /** The tickets that are sold now. */
+  readonly sold: number;
+  /** The part of `sold` that has no price. */
+  readonly unpriced: number;
+  /** The tickets that are held now. */
+  readonly held: number;
+  /** The tickets that were sold and then refunded or withdrawn. */
+  readonly refunded: number;
+  /** The money in each currency, sorted by currency. */
+  readonly money: readonly MoneyTotals[];
+}
+
+/** The seats of all classes between two consecutive stops. */
+export interface SegmentLoad {
+  /** The name of the stop at which the segment begins. */
+  readonly from: string;
+  /** The name of the stop at which it ends. */
+  readonly to: string;
+  /** The scheduled running time in seconds. */
+  readonly runningS: number;
+  /** The seats that the train has. */
+  readonly seats: number;
+  /** The seats that are sold. */
+  readonly sold: number;
+}
+
+/** How full one or more runs are. Both figures are between 0 and 1. */
+export interface Load {
+  /** Sold seats divided by all seats, with each segment weighted by its running time. */
+  readonly factor: number;
+  /** The same ratio on the fullest segment. */
+  readonly peak: number;
+}
+
+/** One run in a report. */
+export interface RunReport extends SalesTotals {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** True if the run is cancelled. */
+  readonly cancelled: boolean;
+  /** The segments on which passengers can travel. Empty in a report by time of placing. */
+  readonly segments: readonly SegmentLoad[];
+  /** Absent if `segments` is empty. */
+  readonly load?: Load;
+}
+
+/** The result of `staff.report`. */
+export interface SalesReport {
+  /** The runs, sorted by line, train and date. A report by time of placing has only the runs with such orders. */
+  readonly runs: readonly RunReport[];
+  /** The sums over all runs. */
+  readonly totals: SalesTotals;
+  /** The load of all runs together. Absent if no run has one. */
+  readonly load?: Load;
+}

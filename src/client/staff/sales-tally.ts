@@ -1,0 +1,89 @@
+/** The arithmetic of a sales report: it adds up the tickets and money of orders, and computes load factors. */
+import { compareText } from '../../env/sorted.js';
+import type { Order, RunDetail } from '../types/ticket-types.js';
+import type { Load, MoneyTotals, SalesTotals, SegmentLoad } from './report-types.js';
+
+interface Amounts {
+  paid: number;
+  fares: number;
+  refunds: number;
+  refundsPending: number;
+  refundsFailed: number;
+}
+
+export class SalesTally {
+  readonly #counts = { orders: 0, sold: 0, unpriced: 0, held: 0, refunded: 0 };
+  readonly #amounts = new Map<string, Amounts>();
+
+  add({ state, tickets, money }: Order): void {
+    const counts = this.#counts;
+    if (state === 'sold' || state === 'refunded') counts.orders += 1;
+    for (const [at, ticket] of tickets.entries()) {
+      if (ticket.state === 'held' || ticket.state === 'refunded') counts[ticket.state] += 1;
+      if (ticket.state !== 'sold') continue;
+      counts.sold += 1;
+      const fare = money?.fares[at];
+      if (money === undefined || fare === undefined) counts.unpriced += 1;
+      else this.#in(money.currency).fares += fare;
+    }
+    if (money === undefined) return;
+    if (money.paid > 0) this.#in(money.currency).paid += money.paid;
+    for (const { amount, currency = money.currency, state: refund } of money.debts) {
+      const amounts = this.#in(currency);
+      // `money.paid` leaves out a payment in another currency. Such a payment buys nothing, so its refund has its whole amount.
+      if (currency !== money.currency) amounts.paid += amount;
+      amounts.refunds += amount;
+      if (refund === 'owed') amounts.refundsPending += amount;
+      if (refund === 'failed') amounts.refundsFailed += amount;
+    }
+  }
+
+  get totals(): SalesTotals {
+    const money = [...this.#amounts].map(([currency, amounts]): MoneyTotals => {
+      const revenue = amounts.paid - amounts.refunds;
+      return { currency, ...amounts, fees: revenue - amounts.fares, revenue };
+    });
+    return { ...this.#counts, money: money.sort((a, b) => compareText(a.currency, b.currency)) };
+  }
+
+  #in(currency: string): Amounts {
+    const amounts = this.#amounts.get(currency) ?? {
+      paid: 0,
+      fares: 0,
+      refunds: 0,
+      refundsPending: 0,
+      refundsFailed: 0,
+    };
+    this.#amounts.set(currency, amounts);
+    return amounts;
+  }
+}
+
+/** The segments from the first stop that allows boarding to the last that allows alighting. A cancelled run has none. */
+export function segmentsOf({ stops, inventory }: Pick<RunDetail, 'stops' | 'inventory'>): SegmentLoad[] {
+  const first = stops.findIndex(({ boarding }) => boarding !== 'none');
+  const last = stops.findLastIndex(({ alighting }) => alighting !== 'none');
+  const seats = sum(inventory.map(({ published }) => published));
+  return stops.flatMap((from, at) => {
+    const to = stops[at + 1];
+    if (to === undefined || first < 0 || at < first || at >= last) return [];
+    const sold = sum(inventory.map((each) => each.sold[at] ?? 0));
+    return [{ from: from.name, to: to.name, runningS: to.arrivalS - from.departureS, seats, sold }];
+  });
+}
+
+/** @returns a `load` field, or no field if the segments have no seats */
+export function loadOf(segments: readonly SegmentLoad[]): { readonly load?: Load } {
+  // Timetables that are rounded to minutes have segments without running time, which must still count.
+  const weighted = (field: 'seats' | 'sold'): number =>
+    sum(segments.map((segment) => segment[field] * Math.max(1, segment.runningS)));
+  const offered = weighted('seats');
+  if (offered === 0) return {};
+  const peak = segments.reduce(
+    (most, { sold, seats }) => (seats > 0 ? Math.max(most, sold / seats) : most),
+    0,
+  );
+  return { load: { factor: weighted('sold') / offered, peak } };
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
