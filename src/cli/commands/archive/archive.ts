@@ -1,0 +1,109 @@
+/** `railkv archive`: writes departed runs to files, removes them from the store, and drops them from the buyers' order lists. */
+import type { Command } from 'commander';
+import { DAY_MS } from '../../../proto/dates.js';
+import { SEAL_AFTER_MS } from '../../../proto/run-limits.js';
+import { pruneBuyerLists } from '../../../services/orders/list-pruning.js';
+import { formatBytes, plural } from '../../../text/format.js';
+import { formatDuration, parseDuration } from '../../../text/quantities.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions } from '../../options.js';
+import { startProgress } from '../../output/progress.js';
+import { ArchiveFolder } from './archive-files.js';
+import { archiveRuns, type Batch, departedRuns, type KeptRun } from './archiver.js';
+
+const KEEP_MS_MAX = 36_500 * DAY_MS;
+/** The most runs that the text output names. The JSON output has all. */
+const KEPT_SHOWN_MAX = 10;
+
+interface ArchiveValues {
+  readonly keep: string;
+  readonly dryRun?: true;
+  readonly withPassengers?: true;
+}
+
+export function addArchive(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('archive')
+    .helpGroup('Tickets:')
+    .description('Write departed runs and their orders to verified files, then delete them from the store.')
+    .argument('<directory>', 'the folder of the archive; it is created if necessary')
+    .option('--keep <duration>', 'keep a run in the store for this long after its arrival', '35d')
+    .option('--with-passengers', 'write the passenger ids too, which cannot be erased from the files later')
+    .option('--dry-run', 'only count the runs that are old enough');
+  clusterOptions(command)
+    .addHelpText(
+      'after',
+      `\nA run stays in the store while it has a pending payment, refund or notification, and for 30 days after its\nlast refund. The command can be interrupted and repeated at any time. It needs the role operator.\n${examples(['railkv archive /srv/railkv-archive --dry-run', 'railkv archive /srv/railkv-archive --keep 35d', 'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive'])}`,
+    )
+    .action((directory: string, values: ArchiveValues) =>
+      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => archive(invocation, directory, values)),
+    );
+}
+
+function parseKeep(text: string): number {
+  const keepMs = parseDuration(text);
+  if (keepMs !== undefined && keepMs >= SEAL_AFTER_MS && keepMs <= KEEP_MS_MAX) return keepMs;
+  throw new UsageError(
+    `--keep '${text}' is not a duration from ${formatDuration(SEAL_AFTER_MS)} to ${formatDuration(KEEP_MS_MAX)}`,
+    'give a number and a unit, such as --keep 35d',
+  );
+}
+
+const countRuns = (batches: readonly Batch[]): number => batches.reduce((sum, { runs }) => sum + runs.length, 0);
+
+async function archive(invocation: Invocation, directory: string, values: ArchiveValues): Promise<Result> {
+  const { call, terminal, colours } = invocation;
+  if (directory === '') throw new UsageError('the name of the folder is empty', 'railkv archive DIR');
+  const nowMs = terminal.now();
+  const beforeMs = nowMs - parseKeep(values.keep);
+  const client = await invocation.client();
+  const batches = await departedRuns(client, beforeMs, call);
+  if (values.dryRun) return dryRunResult(directory, batches, values.keep);
+
+  const { clusterId } = await client.cluster.describe(call);
+  const progress = startProgress(terminal, 'archiving runs', countRuns(batches));
+  let done = 0;
+  const { kept, ...archived } = await archiveRuns(client, new ArchiveFolder(directory, clusterId), batches, {
+    withPassengers: values.withPassengers === true,
+    call,
+    onProgress({ runs, line, date }) {
+      done += runs.length;
+      progress.update(done, `${date} ${line}`);
+    },
+  }).finally(() => progress.stop());
+  // This runs even if nothing was retired, because an earlier attempt may have been interrupted here. A run's date is local, so it can be
+  // a day later than the date of its arrival in UTC.
+  invocation.note("dropping retired runs from the buyers' order lists\n");
+  const lists = await pruneBuyerLists(client, { before: dateIn('UTC', beforeMs + 2 * DAY_MS), nowMs, call });
+
+  const { runs, orders, files, bytes } = archived;
+  const summary =
+    runs === 0
+      ? `no run was archived${kept.length === 0 ? `: none arrived more than ${values.keep} ago` : ''}`
+      : `${colours.green('archived')} ${plural(runs, 'run')} with ${plural(orders, 'order')} in ${directory}: ${plural(files, 'file')}, ${formatBytes(bytes)}`;
+  const dropped = lists.dropped === 0 ? [] : [`dropped ${plural(lists.dropped, 'reference')} from the buyers' order lists`];
+  return {
+    human: `${[summary, ...dropped, ...keptLines(kept)].join('\n')}\n`,
+    ...(kept.some(({ cause }) => cause !== 'refund' && cause !== 'recent') && { next: 'see which tasks are pending: railkv status' }),
+    json: { directory, dryRun: false, ...archived, kept: kept.map((run) => ({ ...run })), lists: { ...lists } },
+  };
+}
+
+function keptLines(kept: readonly KeptRun[]): string[] {
+  const lines = kept.slice(0, KEPT_SHOWN_MAX).map(({ line, train, date, message }) => `kept ${line}/${train}/${date}: ${message}`);
+  return kept.length > lines.length ? [...lines, `kept ${plural(kept.length - lines.length, 'more run')}; -o json lists all`] : lines;
+}
+
+function dryRunResult(directory: string, batches: readonly Batch[], keep: string): Result {
+  const [runs, from, to] = [countRuns(batches), batches[0]?.date, batches.at(-1)?.date];
+  return {
+    human:
+      runs === 0
+        ? `no run arrived more than ${keep} ago\n`
+        : `would archive ${plural(runs, 'run')} from ${from} to ${to} in ${directory}, except any with pending tasks or recent refunds\n`,
+    json: { directory, dryRun: true, runs, from: from ?? null, to: to ?? null },
+  };
+}

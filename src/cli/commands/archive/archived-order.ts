@@ -1,0 +1,41 @@
+/** `railkv order --archive`: shows an order of a retired run from the archive's files, without connecting to a cluster. */
+import { statSync } from 'node:fs';
+import { parseOrderReference } from '../../../client/index.js';
+import { fail } from '../../../env/invariant.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { orderJson, renderOrder } from '../../output/order.js';
+import { renderHistory } from '../../output/order-history.js';
+import { findArchived } from './archive-files.js';
+
+/** @param reference must be valid  @param buyer if undefined, the orders of all buyers are shown */
+export async function showArchived(
+  { timezone, colours }: Invocation,
+  directory: string,
+  reference: string,
+  buyer: string | undefined,
+): Promise<Result> {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new UsageError(`'${directory}' is not a folder`, 'pass the folder that railkv archive writes to');
+  const all = await findArchived(directory, parseOrderReference(reference) ?? fail('an invalid reference'));
+  // An interrupted `railkv archive` writes its unretired runs again, so two files may have the same copy of an order.
+  const distinct = new Map(all.map((each) => [JSON.stringify(each.order), each]));
+  const found = [...distinct.values()].filter(({ order }) => buyer === undefined || order.buyer === buyer);
+  if (found.length === 0)
+    throw new CommandFailed('ORDER_NOT_FOUND', `the archive ${directory} has no order ${reference}`, {
+      next: `check the folder and --buyer, or read the order from the cluster: railkv order ${shellWord(reference)}`,
+    });
+  return {
+    human: found
+      .map(({ order, file }) => {
+        const history = order.changes?.length ? renderHistory(order, timezone, [], colours) : '';
+        return `${renderOrder(order, timezone, colours)}${history}buyer ${order.buyer}, archived in ${file}\n`;
+      })
+      .join('\n'),
+    json: {
+      archived: found.map(({ cluster, file, order }) => ({ cluster, file, buyer: order.buyer, order: orderJson(order, timezone) })),
+    },
+  };
+}
