@@ -4,7 +4,7 @@
  */
 import type { pb } from '../../proto/index.js';
 import type { PlannedReplica, RecoveryPlan } from './plan.js';
-import { runs, type Survey } from './survey.js';
+import { type Survey, survivorsOf } from './survey.js';
 
 export interface NodeOrder {
   readonly node: string;
@@ -88,20 +88,19 @@ export function verifyRecovery(plan: RecoveryPlan, survey: Survey): Verified {
         `node ${node} does not know yet that ${plan.lostNodes.join(', ')} are lost: apply the plan again`,
       );
   }
+  const running = survivorsOf(survey);
   const groups = plan.groups.map(({ group, successor }) => {
-    const here = survey.nodes.flatMap((node) =>
-      node.groups.filter((each) => each.group === group && runs(each)).map((replica) => ({ node, replica })),
-    );
+    const here = running.get(group) ?? [];
     for (const { node, replica } of here)
       if (replica.replicaId < successor)
         problems.push(
-          `group ${group}: replica ${replica.replicaId} from before the recovery still runs on node ${node.nodeId}: apply the plan again`,
+          `group ${group}: replica ${replica.replicaId} from before the recovery still runs on node ${node}: apply the plan again`,
         );
     const led = here.find(({ replica }) => replica.role === 'leader' && replica.replicaId >= successor);
     if (led === undefined) problems.push(`group ${group}: the recovered group has no leader`);
     return {
       group,
-      leader: led?.node.nodeId,
+      leader: led?.node,
       voters: led?.replica.configuration.voters.length ?? 0,
       ackQuorum: led?.replica.configuration.ackQuorum ?? 0,
       recoveryEpoch: led?.replica.recoveryEpoch ?? 0,

@@ -30,6 +30,8 @@ import type { NodeConfig } from '../host/node-config.js';
 export interface RestorePlan {
   readonly recoveryEpoch: number;
   readonly groups: readonly PlacedGroup[];
+  /** The same groups by id. A cluster may have 131,072 groups, which is too many to search for each replica. */
+  readonly groupsById: ReadonlyMap<number, PlacedGroup>;
   readonly placementRows: Rows;
 }
 
@@ -110,7 +112,8 @@ export function planRestore(
   for (const node of nodes) placementRows.set(nodeRow(node.node), encodeNode(node));
   for (const group of groups) placementRows.set(groupRow(group.group), encodeGroup(group));
   PlacementState.fromRows(placementRows); // throws now if the rows are inconsistent
-  return { recoveryEpoch, groups, placementRows };
+  const groupsById = new Map(groups.map((placed) => [placed.group, placed]));
+  return { recoveryEpoch, groups, groupsById, placementRows };
 }
 
 /**
@@ -124,7 +127,7 @@ export async function restoreReplica(
   chunks: () => AsyncIterable<Chunk>,
 ): Promise<void> {
   const { node } = store.identity;
-  const placed = plan.groups.find(({ group }) => group === meta.group);
+  const placed = plan.groupsById.get(meta.group);
   const first = placed === undefined ? undefined : firstMeta(placed, node);
   if (first === undefined) return;
   const seed = { ...first, recoveryEpoch: plan.recoveryEpoch, applied: meta.applied, format: meta.format };

@@ -130,7 +130,7 @@ export async function verifyPlan(
   const survey = await surveyCluster(invocation, values);
   const { problems, groups } = verifyRecovery(plan, survey);
   const client = await invocation.client();
-  const different = await compareReplicaDigests(
+  const { problems: different, uncompared } = await compareReplicaDigests(
     client,
     plan.groups.map(({ group }) => group),
     survey,
@@ -138,13 +138,18 @@ export async function verifyPlan(
   const verified = { problems: [...problems, ...different], groups };
   const { colours } = invocation;
   const ok = verified.problems.length === 0;
+  const warnings = uncompared.map(
+    (group) =>
+      `${colours.yellow('not compared:')} group ${group} kept applying entries, so the rows of its replicas could not be compared\n`,
+  );
+  const recheck = `railkv recover verify ${shellWord(path)} again when sales are quiet; replicas also compare their digests by themselves, and railkv status reports a difference`;
   const next = ok
-    ? ackQuorumAdvice(plan, verified).join('\n')
+    ? [...(uncompared.length > 0 ? [recheck] : []), ...ackQuorumAdvice(plan, verified)].join('\n')
     : `railkv recover apply ${shellWord(path)} again, once the nodes are reachable`;
   return {
-    human: `${renderVerified(verified, survey, invocation)}${ok ? `${colours.green('ok')} the plan is fully applied\n` : ''}`,
+    human: `${renderVerified(verified, survey, invocation)}${warnings.join('')}${ok ? `${colours.green('ok')} the plan is fully applied\n` : ''}`,
     ...(next !== '' && { next }),
-    json: { plan: path, ...verifiedJson(verified) },
+    json: { plan: path, ...verifiedJson(verified), uncompared: [...uncompared] },
     exitCode: ok ? EXIT.ok : EXIT.attention,
   };
 }

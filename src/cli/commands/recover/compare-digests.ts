@@ -1,10 +1,10 @@
 /**
  * Checks that the running replicas of each group have the same rows, by scanning them and comparing their digests. Digests are
  * comparable only at the same applied index, so the scans are repeated if the group applied entries in between. A group that
- * keeps advancing during all attempts is skipped.
+ * keeps advancing during all attempts is reported as not compared.
  */
 import { type RailkvClient, RailkvError } from '../../../client/index.js';
-import { runs } from '../../../server/recovery/survey.js';
+import { survivorsOf } from '../../../server/recovery/survey.js';
 import type { Surveyed } from './survey-cluster.js';
 
 const ATTEMPTS_MAX = 5;
@@ -15,26 +15,31 @@ interface ScannedReplica {
   readonly digest: string;
 }
 
-/** @returns one message for each group whose replicas differ or cannot be read */
+export interface Comparison {
+  /** One message for each group whose replicas differ or cannot be read. */
+  readonly problems: readonly string[];
+  /** The groups that applied entries during every attempt. Their replicas may or may not have the same rows. */
+  readonly uncompared: readonly number[];
+}
+
 export async function compareReplicaDigests(
   client: RailkvClient,
   groups: readonly number[],
   survey: Surveyed,
-): Promise<string[]> {
-  const found: string[] = [];
+): Promise<Comparison> {
+  const running = survivorsOf(survey);
+  const problems: string[] = [];
+  const uncompared: number[] = [];
   for (const group of groups) {
-    const nodes = survey.nodes
-      .filter((node) => node.groups.some((each) => each.group === group && runs(each)))
-      .map(({ nodeId }) => nodeId);
+    const nodes = (running.get(group) ?? []).map(({ node }) => node);
     if (nodes.length < 2) continue;
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-      const difference = await compareOnce(client, group, nodes, survey);
-      if (difference === 'moved') continue;
-      if (difference !== undefined) found.push(difference);
-      break;
-    }
+    let difference: string | undefined = 'moved';
+    for (let attempt = 0; attempt < ATTEMPTS_MAX && difference === 'moved'; attempt += 1)
+      difference = await compareOnce(client, group, nodes, survey);
+    if (difference === 'moved') uncompared.push(group);
+    else if (difference !== undefined) problems.push(difference);
   }
-  return found;
+  return { problems, uncompared };
 }
 
 async function compareOnce(

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type GroupStatus, type NodeStatus, RailkvError } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { type FakeApis, FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
+import { each, type FakeApis, FakeTerminal, type Ran, runWith } from '../../testing/fakes.js';
 import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
 
 let folder: string;
@@ -125,6 +125,35 @@ describe('railkv recover', () => {
     );
     expect(one.stderr).toContain(' next: ack quorum below 2 in 1 group');
     expect(one.stderr).toMatch(/railkv group set-ack-quorum --cluster \S+ 2 --all --only-raise\n$/);
+  });
+
+  it('names a group whose replicas never stand at one index, and reports one whose replicas differ', async () => {
+    await plan();
+    const verify = (scanned: (address: string) => { index: number; digest: string }): Promise<Ran> => {
+      const recovered = { recoveryEpoch: 1, lostNodes: ['n2', 'n3'] };
+      const replica = (id: number, role: string) =>
+        sampleGroup(3, 1, 2, { ...own, replicaId: 2 ** 32 + id, role, recoveryEpoch: 1 });
+      const cluster: FakeApis['cluster'] = {
+        ...survivor().cluster,
+        nodeStatus: async (address) =>
+          address === '127.0.0.1:1'
+            ? sampleNode('n1', [replica(1, 'leader')], recovered)
+            : sampleNode('n4', [replica(2, 'follower')], recovered),
+        scanReplica: (address) => {
+          const { index, digest } = scanned(address);
+          return each([{ header: { index }, footer: { digest } }] as never[]);
+        },
+      };
+      return run(['verify', file], { cluster });
+    };
+    let index = 0;
+    const busy = await verify(() => ({ index: ++index, digest: 'same' }));
+    expect(busy.code, busy.stdout).toBe(EXIT.ok);
+    expect(busy.stdout).toContain('not compared: group 3 kept applying entries');
+    expect(busy.stderr).toContain('again when sales are quiet');
+    const differing = await verify((address) => ({ index: 9, digest: address }));
+    expect(differing.code).toBe(EXIT.attention);
+    expect(differing.stdout).not.toContain('not compared');
   });
 
   it('says why a plan cannot be read in words', async () => {
