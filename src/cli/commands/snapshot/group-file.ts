@@ -34,7 +34,7 @@ export async function writeGroup(
   const put = async (part: Uint8Array): Promise<void> => {
     hash.update(part);
     bytes += part.length;
-    await file.write(part);
+    await file.appendFile(part); // unlike `write`, it fails if a full disk takes only some of the bytes
   };
   try {
     await put(SNAPSHOT_FILE_MARK);

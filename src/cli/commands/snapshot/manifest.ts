@@ -47,6 +47,10 @@ const checksum = (manifest: Manifest): string =>
 
 export const fileOf = (group: number): string => `group-${group}.snapshot`;
 
+/** Whether a save writes a file of this name. */
+export const isSnapshotFile = (name: string): boolean =>
+  name === FILE || name === `${FILE}.new` || /^group-\d+\.snapshot$/.test(name);
+
 export function writeManifest(directory: string, manifest: Manifest): void {
   const file: ManifestFile = { railkvSnapshot: MANIFEST_FORMAT, manifest, sha256: checksum(manifest) };
   const path = join(directory, FILE);

@@ -5,37 +5,99 @@
  * The placement driver (group 0) is saved first, because it lists the groups. If a group splits in the meantime, its file no
  * longer matches that list, so the placement driver and the affected groups are saved again.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, RailkvClient } from '../../../client/index.js';
 import { RailkvError } from '../../../client/index.js';
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../../shard/descriptor.js';
+import { syncDirectory } from '../../../store/level/level-disk.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
 import { writeGroup } from './group-file.js';
-import { type SavedGroup, writeManifest } from './manifest.js';
+import { isSnapshotFile, type SavedGroup, writeManifest } from './manifest.js';
+import { findSnapshots, PARTIAL, removeSnapshot, snapshotName } from './rotation.js';
+import { verifyDirectory } from './verify.js';
 
 /** The maximum number of passes. Another pass is needed when a group split during the previous one. */
 const PASSES_MAX = 5;
 const ATTEMPTS = 3;
+/** Only the owner may read a snapshot, because it contains orders and passenger data. */
+const FOLDER_MODE = 0o700;
 
 export async function saveSnapshot(invocation: Invocation, directory: string): Promise<Result> {
   if (existsSync(directory) && readdirSync(directory).length > 0)
     throw new CommandFailed('ALREADY_EXISTS', `${directory} is not empty`, {
-      next: 'pass a new or empty folder',
+      next: 'pass a new or empty folder, or add --keep COUNT to save into a subfolder',
     });
-  const client = await invocation.client();
-  const cluster = await client.cluster.describe(invocation.call);
-  mkdirSync(directory, { recursive: true, mode: 0o700 }); // A snapshot contains orders and passenger data.
-  const saved = await saveGroups(invocation, client, directory).catch((error: unknown) => {
+  const cluster = await (await invocation.client()).cluster.describe(invocation.call);
+  mkdirSync(directory, { recursive: true, mode: FOLDER_MODE });
+  const groups = await writeSnapshot(invocation, cluster, directory).catch((error: unknown) => {
     // The folder was empty before. Empty it again, because the partial files would block the next attempt.
-    for (const name of readdirSync(directory)) rmSync(join(directory, name), { force: true });
+    for (const name of readdirSync(directory).filter(isSnapshotFile))
+      rmSync(join(directory, name), { force: true });
     throw error;
   });
+  const { human, json } = present(invocation, directory, cluster, groups);
+  return { human, json, next: `railkv snapshot verify ${shellWord(directory)}` };
+}
+
+/**
+ * Saves a snapshot into a new subfolder and verifies it. Only when it is durable are the oldest snapshots deleted, so that `keep`
+ * remain. Only those that existed before the save are candidates, because two concurrent saves must not delete each other's.
+ */
+export async function saveAndRotate(invocation: Invocation, parent: string, keep: number): Promise<Result> {
+  const cluster = await (await invocation.client()).cluster.describe(invocation.call);
+  const nowMs = invocation.terminal.now();
+  mkdirSync(parent, { recursive: true, mode: FOLDER_MODE });
+  const { complete, abandoned, unrecognised } = findSnapshots(parent, cluster.clusterId, nowMs);
+  for (const path of abandoned) removeSnapshot(path);
+  const directory = join(parent, snapshotName(cluster.clusterId, nowMs));
+  const partial = directory + PARTIAL;
+  mkdirSync(partial, { mode: FOLDER_MODE });
+  let groups: readonly SavedGroup[];
+  try {
+    groups = await writeSnapshot(invocation, cluster, partial);
+    await verifyDirectory(invocation, partial);
+    renameSync(partial, directory);
+  } catch (error) {
+    removeSnapshot(partial);
+    throw error;
+  }
+  await syncDirectory(parent);
+  const removed = complete.slice(0, Math.max(0, complete.length + 1 - keep));
+  for (const path of removed) removeSnapshot(path);
+  const kept = [...complete.slice(removed.length), directory];
+  const { human, json } = present(invocation, directory, cluster, groups);
+  return {
+    human: [
+      human,
+      `${invocation.colours.green('verified')}: all checksums match\n`,
+      ...removed.map((path) => `deleted ${path}\n`),
+      `${plural(kept.length, 'snapshot')} of this cluster in ${parent}\n`,
+    ].join(''),
+    ...(unrecognised.length > 0 && {
+      aside: unrecognised
+        .map(
+          (path) =>
+            `${path} was neither counted nor deleted, because it has other files or an invalid manifest\n`,
+        )
+        .join(''),
+    }),
+    json: { ...json, kept, removed, unrecognised: [...unrecognised] },
+  };
+}
+
+/** Writes the group files and the manifest into an empty folder, durably. */
+async function writeSnapshot(
+  invocation: Invocation,
+  cluster: Cluster,
+  directory: string,
+): Promise<SavedGroup[]> {
+  const saved = await saveGroups(invocation, await invocation.client(), directory);
   const groups = [...saved.values()].sort((a, b) => a.group - b.group);
   writeManifest(directory, {
     clusterId: cluster.clusterId,
@@ -45,7 +107,8 @@ export async function saveSnapshot(invocation: Invocation, directory: string): P
     ackQuorum: cluster.defaultAckQuorum,
     groups,
   });
-  return present(invocation, directory, cluster, groups);
+  await syncDirectory(directory);
+  return groups;
 }
 
 async function saveGroups(
@@ -119,17 +182,11 @@ async function saveGroup(
   throw last ?? new CommandFailed('GROUP_NOT_FOUND', `no node has a replica of group ${group}`);
 }
 
-function present(
-  invocation: Invocation,
-  directory: string,
-  cluster: Cluster,
-  groups: readonly SavedGroup[],
-): Result {
+function present(invocation: Invocation, directory: string, cluster: Cluster, groups: readonly SavedGroup[]) {
   const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
   const rows = groups.reduce((sum, group) => sum + group.rows, 0);
   return {
     human: `${invocation.colours.green('saved')} ${plural(groups.length, 'group')} of cluster ${cluster.clusterId} in ${directory}: ${plural(rows, 'row')}, ${formatBytes(bytes)}\n`,
-    next: `railkv snapshot verify ${shellWord(directory)}`,
     json: {
       directory,
       clusterId: cluster.clusterId,

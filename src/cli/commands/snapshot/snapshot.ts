@@ -1,11 +1,12 @@
 /** `railkv snapshot`: backs up a whole cluster into a folder, verifies the backup, and restores it as a new cluster. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
-import { clusterOptions, outputOption } from '../../options.js';
+import { clusterOptions, outputOption, parseCount } from '../../options.js';
 import { type RestoreValues, restoreSnapshot } from './restore.js';
-import { saveSnapshot } from './save.js';
+import { saveAndRotate, saveSnapshot } from './save.js';
 import { verifySnapshot } from './verify.js';
 
+const KEEP_MAX = 10_000;
 const FOLDER = ['<folder>', 'the snapshot folder, with one file for each group and a manifest'] as const;
 
 export function addSnapshot(parent: Command, cli: Cli): void {
@@ -18,10 +19,26 @@ export function addSnapshot(parent: Command, cli: Cli): void {
     .description(
       'Save every group. Each is saved at its own log index and includes all writes acknowledged before the command started.',
     )
-    .argument('<folder>', 'a new or empty folder');
+    .argument('<folder>', 'a new or empty folder; with --keep, the folder in which the snapshots are kept')
+    .option(
+      '--keep <count>',
+      "save into a new subfolder, verify it, and then delete all but this many of the cluster's snapshots there",
+    );
   clusterOptions(save)
-    .addHelpText('after', examples(['railkv snapshot save backup-2026-12-01']))
-    .action((folder: string) => cli.run(save, 'reads', (invocation) => saveSnapshot(invocation, folder)));
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv snapshot save backup-2026-12-01', 'railkv snapshot save /var/backups/railkv --keep 7'],
+        '--keep deletes only snapshots of the same cluster that it made itself. The disk needs space for one more than the count.',
+      ),
+    )
+    .action((folder: string, { keep }: { readonly keep?: string }) =>
+      cli.run(save, 'reads', (invocation) =>
+        keep === undefined
+          ? saveSnapshot(invocation, folder)
+          : saveAndRotate(invocation, folder, parseCount(keep, '--keep', 1, KEEP_MAX)),
+      ),
+    );
   const verify = snapshot
     .command('verify')
     .description('Verify every byte of a snapshot, and report the first corruption.')

@@ -1,0 +1,77 @@
+/** Runs `railkv snapshot save --keep` on real files, with the groups of a simulated cluster. */
+import { mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
+import { sampleCluster } from '../../src/cli/testing/samples.js';
+import type { ClusterApi, Route } from '../../src/client/index.js';
+import { EXIT } from '../../src/proto/exit-codes.js';
+import { pb } from '../../src/proto/index.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const chunks = new Map<number, pb.SnapshotChunk[]>();
+beforeAll(async () => {
+  const { cluster, group } = await trainOnSale({ nodes: 1, ackQuorum: 1 });
+  const scan = async (id: number): Promise<void> => {
+    const found: pb.SnapshotChunk[] = [];
+    for await (const chunk of cluster.node('n1').services.admin.scanReplica({ group: id, confirmed: true }))
+      found.push(new pb.SnapshotChunk(chunk));
+    chunks.set(id, found);
+  };
+  for (const id of [0, 1, group]) await cluster.finish(scan(id));
+  cluster.shutDown();
+});
+
+let parent: string;
+let saves = 0;
+beforeEach(() => {
+  parent = mkdtempSync(join(tmpdir(), 'railkv-keep-'));
+});
+afterEach(() => rmSync(parent, { recursive: true }));
+
+/** @param beforeGroup is called before a group is sent */
+function save(keep: string, beforeGroup: (group: number) => void = () => {}, day = ++saves) {
+  const terminal = new FakeTerminal();
+  terminal.time += day * 86_400_000;
+  const route = { replicas: [{ replicaId: 1, nodeId: 'n1', learner: false }] } as unknown as Route;
+  const cluster: Partial<ClusterApi> = {
+    describe: async () => sampleCluster,
+    routes: async () => [route],
+    async *exportReplica(_node, group) {
+      beforeGroup(group);
+      yield* chunks.get(group) ?? [];
+    },
+  };
+  return runWith(['snapshot', 'save', parent, '--keep', keep, '-o', 'json'], { cluster }, terminal);
+}
+
+const saved = async (...given: Parameters<typeof save>) => JSON.parse((await save(...given)).stdout);
+const folders = (): string[] =>
+  readdirSync(parent)
+    .sort()
+    .map((name) => join(parent, name));
+
+it('keeps the newest snapshots, and always the one that it has just saved', async () => {
+  const [first, second, third] = [await saved('2'), await saved('2'), await saved('2')];
+  expect(third).toMatchObject({ removed: [first.directory], kept: [second.directory, third.directory] });
+  expect(folders()).toEqual(third.kept);
+  expect((await runWith(['snapshot', 'verify', third.directory])).code).toBe(EXIT.ok);
+  const clockSetBack = await saved('1', undefined, -9);
+  expect(folders()).toEqual([clockSetBack.directory]);
+});
+
+it('deletes no snapshot if the disk fills up, the new one is corrupt or the count is invalid', async () => {
+  const { directory } = await saved('1');
+  const full = await save('1', (group) => {
+    if (group === 1)
+      throw Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
+  });
+  expect(full.code).not.toBe(EXIT.ok);
+  const corrupt = await save('1', (group) => {
+    if (group === 1) truncateSync(join(folders().at(-1) ?? '', 'group-0.snapshot'), 20);
+  });
+  expect(corrupt.stdout + corrupt.stderr).toContain('SNAPSHOT_DAMAGED');
+  expect((await save('0')).code).toBe(EXIT.usage);
+  expect(folders()).toEqual([directory]);
+});
