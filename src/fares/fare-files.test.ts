@@ -107,6 +107,10 @@ describe('a table is read', () => {
       'with a partly filled column of numbers',
       'from,to,class,fare (€),child\nA,B,second,5,3\nA,B,first,9,\n',
     ],
+    [
+      'with conditions that every ticket meets',
+      'from,to,class,fare (€),Train,Passenger type,valid_to,Updated\nA,B,second,5,all,Adult,,2026-01-05\nA,B,first,9,*,adult,,2026-01-05\n',
+    ],
     ['with a column for each class', 'from,to,km,second (EUR),first fare (EUR),sleeper\nA,B,120,5,9,\n'],
     ['with the currency in its title', 'Fares in EUR\nfrom,to,second,first\nA,B,5,9\n'],
   ])('%s', async (_how, content) => {
@@ -206,6 +210,11 @@ describe('a table is rejected with its line and cause', () => {
       'from,to,class,fare,currency,note\r\nA,B,second,5,EUR,"a\r\nb"\r\n\r\nA,C,second,y,EUR\r\n',
       'f.csv:5: fare',
     ],
+    [
+      'a second table below the first',
+      `from,to,fare\nA,C,7\n\n${first}`,
+      'f.csv:1: this row begins a table, and line 4 begins another',
+    ],
     ['an empty file', '', 'f.csv:1: the file is empty'],
     ['a header alone', HEADER, 'f.csv: has a header but no rows'],
     ['positions without rates', PLACES, 'f.csv: no fares are defined'],
@@ -214,6 +223,34 @@ describe('a table is rejected with its line and cause', () => {
   });
 
   it.each([
+    ['valid_from', '2027-01-01'],
+    ['Valid until', '31.12.2025'],
+    ['Effective date', '20270101'],
+    ['train', 'G101'],
+    ['Train No.', '12951'],
+    ['车次', 'G101'],
+    ['Passenger type', 'pensioner'],
+    ['票种', '残军'],
+    ['days', 'Mo-Fr'],
+    ['via', 'C'],
+    ['Discount', '50%'],
+    ['Kind', 'Child'],
+    ['Product', 'off-peak return'],
+  ])('a fare that depends on the column %s', async (heading, value) => {
+    const cause = `f.csv:3: column '${heading}' has '${value}'`;
+    expect(
+      await read(`from,to,class,fare (€),${heading}\nA,B,second,5.00,\nA,C,second,6.00,${value}\n`),
+    ).toContain(cause);
+    expect(await read(`from,to,${heading},second (€)\nA,B,,5.00\nA,C,${value},6.00\n`)).toContain(cause);
+  });
+
+  it.each([
+    [
+      'a rate with a minimum fare',
+      'class,per_km,currency,Minimum fare\nsecond,1,EUR,3.50\n',
+      PLACES,
+      "r.csv:2: column 'Minimum fare' has '3.50'",
+    ],
     [
       'a station at two positions',
       'class,per_km,currency\nsecond,1,EUR\n',

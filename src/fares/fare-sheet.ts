@@ -14,6 +14,7 @@ import {
   headingOf,
   isRemarks,
 } from './fare-columns.js';
+import { conditionTest } from './fare-conditions.js';
 
 export type TableKind = 'pairs' | 'rates' | 'positions';
 
@@ -73,6 +74,7 @@ export class FareSheet {
     this.header = header;
     this.headings = header.cells.map(headingOf);
     this.kind = this.#kind();
+    this.#checkTitles();
     this.rows = this.#dataRows(sheet.rows.slice(at + 1));
     if (this.rows.length === 0)
       throw new FileError([`${path}: has a header but no rows: add rows or delete the file`]);
@@ -92,6 +94,7 @@ export class FareSheet {
     );
     for (const { text } of ignored) this.notes.push(`${this.at(header)}: column '${text}' is ignored`);
     this.#checkRows(used);
+    if (this.kind !== 'positions') this.#checkConditions();
     // The workbook reader returns a formula that has failed as an empty cell.
     const gap = this.separator === '' && this.rows.find(({ cells }) => fares.some((index) => !cells[index]));
     if (gap)
@@ -143,6 +146,30 @@ export class FareSheet {
       this.header,
       `no column ${columns.join(', ')} among ${found}: ${COLUMNS_WANTED}. A matrix of stations must be rewritten with one row for each pair`,
     );
+  }
+
+  /** Rejects another table above the header, because its rows would be dropped as titles. */
+  #checkTitles(): void {
+    for (const row of this.titles) {
+      const columns = row.cells.map((cell) => headingOf(cell).column);
+      if (Object.values(COLUMNS).some(({ required }) => required.every((each) => columns.includes(each))))
+        throw this.error(
+          row,
+          `this row begins a table, and line ${this.header.line} begins another: put each table in a file or sheet of its own`,
+        );
+    }
+  }
+
+  #checkConditions(): void {
+    for (const [at, heading] of this.headings.entries()) {
+      const isCondition = conditionTest(heading);
+      const row = this.rows.find(({ cells }) => isCondition(cells[at] ?? ''));
+      if (row !== undefined)
+        throw this.error(
+          row,
+          `column '${heading.text}' has '${row.cells[at]}', which may limit or change the fare, but railkv charges one fare on every date, train and passenger: remove the rows that do not always apply, then delete the column or rename it to note`,
+        );
+    }
   }
 
   /** Drops repeated headers, comments and footnotes. */
