@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { checkFares } from './check-fares.js';
 import { loadFares } from './fare-folder.js';
 import { Fares } from './fares.js';
-import { linesWithFares } from './resolve-fares.js';
 import { FakeTimetable, type Files, folderWith } from './testing/fare-fixtures.js';
 import { TimetableNames } from './timetable-names.js';
 
@@ -124,7 +123,7 @@ it.each<[string, Files, string[]]>([
   ['a line whose only fare has a mistyped station', pairs(',Ashbi,ELM,second,5'), ['lake']],
   ['a line with two positions', distances(',ASH,0', ',ELM,9'), ['lake']],
 ])('fares cover %s', async (_what, files, lines) => {
-  expect([...(await linesWithFares(await loadFares(folderWith(files)), new FakeTimetable()))]).toEqual(lines);
+  expect([...(await faresOf(files)).lines]).toEqual(lines);
 });
 
 it('a check lists rows that match nothing, and journeys without one fare', async () => {
@@ -177,8 +176,8 @@ it('the sample has a fare for each journey of its timetable, and the published o
   expect(
     ['second', 'first', 'business'].map((wanted) => price(fares, from, to, { line: 'jinghu', wanted })),
   ).toEqual([55_300, 93_300, 174_800]);
-  expect(await checkFares(fares, timetable, { nowMs: 0 })).toMatchObject({
-    linesWithFares: ['jinghu', 'huning'],
-    unpriced: [],
-  });
+  const report = await checkFares(fares, timetable, { nowMs: 0 });
+  expect(report).toMatchObject({ linesWithFares: ['jinghu', 'huning'], unpriced: [] });
+  // The trains of the fake timetable have no business class.
+  expect(report.unmatchedRows.filter(({ why }) => !why.includes("'business'"))).toEqual([]);
 });

@@ -1,25 +1,15 @@
-/** Resolves a fare table against the cluster's timetable, and finds the lines that it covers. */
-import type { ReadCallOptions } from '../client/index.js';
+/** Finds the lines of the cluster's timetable that a fare table covers. */
 import type { FareTable } from './fare-table.js';
-import { type Catalogue, TimetableNames } from './timetable-names.js';
-
-/**
- * Returns the ids of the registered lines that have fares.
- * @throws RailkvError if the cluster does not respond
- */
-export async function linesWithFares(
-  table: FareTable,
-  catalogue: Catalogue,
-  call?: ReadCallOptions,
-): Promise<ReadonlySet<string>> {
-  return coveredLines(table, await TimetableNames.lookUp(table, catalogue, call));
-}
+import type { TimetableNames } from './timetable-names.js';
 
 /**
  * A line is covered if a row names it, or if the rows without a line name two of its stations. One station is not enough, because
  * lines share junctions. A fare whose other station is unknown counts too, so that a typing error cannot make a line free.
  */
-export function coveredLines(table: FareTable, names: TimetableNames): ReadonlySet<string> {
+export function coveredLines(
+  table: Pick<FareTable, 'pairs' | 'positions' | 'feed'>,
+  names: TimetableNames,
+): ReadonlySet<string> {
   const { pairs, positions, feed } = table;
   const covered = new Set<string>();
   for (const { line } of [...pairs, ...positions])
@@ -35,4 +25,19 @@ export function coveredLines(table: FareTable, names: TimetableNames): ReadonlyS
       for (const id of names.station(station).lines) (seen.has(id) ? covered : seen).add(id);
   }
   return covered;
+}
+
+/**
+ * Returns the lines that the rows of unknown lines would cover if they named no line. Such rows may be meant for a line that is not
+ * imported yet, but they may also mistype the name of one of these lines, which must not make its seats free.
+ */
+export function linesInDoubt(table: FareTable, names: TimetableNames): ReadonlySet<string> {
+  const withoutLine = <Row extends { readonly line: string }>(rows: readonly Row[]): Row[] =>
+    rows.flatMap((row) =>
+      row.line !== '' && names.lineIds(row.line).length === 0 ? [{ ...row, line: '' }] : [],
+    );
+  const isKnown = (station: string): boolean => names.station(station).lines.size > 0;
+  // One shared station is no sign of a typing error here, because a future line usually starts at an existing station.
+  const pairs = withoutLine(table.pairs).filter(({ from, to }) => isKnown(from) && isKnown(to));
+  return coveredLines({ pairs, positions: withoutLine(table.positions) }, names);
 }

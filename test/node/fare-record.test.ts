@@ -65,6 +65,18 @@ it.each([
   },
 );
 
+it.each([
+  [false, 'assumed'],
+  [true, undefined],
+])(
+  'treats a line whose name the fares may have mistyped (sample fares: %s) as %s',
+  async (isSample, fares) => {
+    const mistyped = { ...TABLE, pairs: TABLE.pairs.map((pair) => ({ ...pair, line: 'jinghuu' })) };
+    await cluster.finish(recorder(mistyped, isSample).record());
+    expect(await record()).toEqual({ jinghu: fares, branch: undefined });
+  },
+);
+
 it('follows new lines, and corrects the report of a process that failed to start', async () => {
   const running = recorder(TABLE);
   running.start();

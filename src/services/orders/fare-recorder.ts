@@ -6,7 +6,8 @@ import type { CallOptions, Line, RailkvClient } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { FareTable } from '../../fares/fare-table.js';
-import { linesWithFares } from '../../fares/resolve-fares.js';
+import { coveredLines, linesInDoubt } from '../../fares/resolve-fares.js';
+import { TimetableNames } from '../../fares/timetable-names.js';
 import { RailkvError } from '../../proto/errors.js';
 
 export const POLL_MS = 5_000;
@@ -69,11 +70,15 @@ export class FareRecorder {
     const last = this.#last;
     const seen = { table, lines: JSON.stringify(lines), atMs: this.env.clock.monotonicMs() };
     if (last?.table === table && last.lines === seen.lines && seen.atMs - last.atMs < RESOLVE_MS) return;
-    const covered = await linesWithFares(table, this.tickets, call);
+    const names = await TimetableNames.lookUp(table, this.tickets, call);
+    const covered = coveredLines(table, names);
+    const inDoubt = this.fares.isSample ? new Set<string>() : linesInDoubt(table, names);
     const isWrong = ({ line, fares }: Line): boolean =>
-      covered.has(line) ? fares !== 'recorded' : fares === 'assumed';
+      covered.has(line) ? fares !== 'recorded' : fares === (inDoubt.has(line) ? undefined : 'assumed');
     if (last === undefined || lines.some(isWrong)) {
-      const withoutFares = lines.map(({ line }) => line).filter((line) => !covered.has(line));
+      const withoutFares = lines
+        .map(({ line }) => line)
+        .filter((line) => !covered.has(line) && !inDoubt.has(line));
       const report = { withFares: [...covered], withoutFares, othersAssumed: !this.fares.isSample };
       await this.tickets.recordFares({ report }, call);
       // The lines have changed with this write. If they return to the state seen above, the record must be written again.
