@@ -36,6 +36,18 @@ describe('the command line', () => {
     expect(documentation).toContain(`railkv ${path}`);
   });
 
+  it.each([
+    ['services', '--smpt=smtps://shop:hunter2@mail.example'],
+    ['services', '--smtp-password=hunter2'],
+    ['services', '--smtp', '--queue', 'nats://hunter2@queue.example'],
+    ['services', '-o', 'smtps://shop:a@b/ hunter2@mail.example'],
+    ['smtps://shop:hunter2@mail.example'],
+  ])('does not repeat a password in the usage error of %s %s', async (...args) => {
+    const { code, stdout, stderr } = await runWith(args);
+    expect(code).toBe(EXIT.usage);
+    expect(stdout + stderr).not.toContain('hunter2');
+  });
+
   it('loads each command by its name, and no other with it', async () => {
     const own = program.commands
       .map((command) => command.name())

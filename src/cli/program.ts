@@ -64,6 +64,10 @@ function helpOfKnown(program: Command, args: readonly string[]): readonly string
   return args;
 }
 
+/** Commander quotes the argument that it rejects. This removes the login of a URL, and the value of a mistyped option. */
+const withoutSecrets = (text: string): string =>
+  text.replace(/(unknown option '[^=]*=).*'/s, "$1***'").replace(/:\/\/.*@/s, '://***@');
+
 /** @param only The name of the command to load. Without it, all commands are loaded. */
 export async function buildProgram(
   host: CliHost,
@@ -80,6 +84,7 @@ export async function buildProgram(
     .configureOutput({
       writeOut: (text) => host.terminal.out(text),
       writeErr: (text) => host.terminal.err(text),
+      outputError: (text, write) => write(withoutSecrets(text)),
       getOutHelpWidth: () => host.terminal.columns ?? 100,
       getErrHelpWidth: () => host.terminal.columns ?? 100,
       getOutHasColors: () => false,
