@@ -4,6 +4,7 @@
  */
 
 import { type OwedFigures, type RailkvClient, RailkvError } from '../client/index.js';
+import { DAY_MS } from '../proto/dates.js';
 import { NO_CONTACT } from '../proto/order-reports.js';
 import { escapeControls, escapeControlsInLines } from '../text/escape.js';
 import { formatElapsed, plural } from '../text/format.js';
@@ -14,8 +15,13 @@ import { isMissing, type ServiceView } from './services.js';
 
 export interface OutboxView extends ClusterView {
   readonly services: readonly ServiceView[];
-  /** The reason why one notification was given up. Undefined if there is none, or if the caller may not read orders. */
-  readonly givenUp: string | undefined;
+  /** Undefined if no recent notification was given up. */
+  readonly givenUp: GivenUp | undefined;
+}
+
+interface GivenUp {
+  /** The reason why one notification was given up. Undefined if it could not be read. */
+  readonly example: string | undefined;
 }
 
 /** Returns a command that starts the services with a sandbox bank. It works for any cluster without further configuration. */
@@ -32,25 +38,33 @@ const UNATTENDED_MS = 60_000;
 const MONEY_LATE_MS = 15 * 60_000;
 /** A notification that is pending for this long is a problem, because the first two attempts are made within seconds. */
 const MESSAGES_LATE_MS = 5 * 60_000;
+/**
+ * A given-up notification stops being a problem at this age, because it stays listed for months and a wrong address may never be
+ * corrected. The age exceeds the three days of retries.
+ */
+const GIVEN_UP_RECENT_MS = 7 * DAY_MS;
 
-/** Reads the reason why one notification was given up, as an example. */
+/** Finds out whether a recent notification was given up. If the orders cannot be read, every given-up notification counts as recent. */
 export async function askGivenUp(
   client: RailkvClient,
   view: ClusterView,
   { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
-): Promise<string | undefined> {
+): Promise<GivenUp | undefined> {
   if (outboxStatsOf(view).untold === 0) return undefined;
+  const nowMs = Math.max(0, ...view.nodes.map(({ status }) => status?.wallClockMs ?? 0));
   try {
-    const { orders } = await client.ledger.listOutbox({
+    const { orders, unanswered = [] } = await client.ledger.listOutbox({
       kinds: ['messages'],
       givenUp: true,
       limit: 1,
+      fromMs: Math.max(0, Math.floor(nowMs) - GIVEN_UP_RECENT_MS),
       timeoutMs,
     });
-    return orders[0]?.order.untold?.findLast(({ failure }) => failure !== NO_CONTACT)?.failure;
+    if (orders.length === 0 && unanswered.length === 0) return undefined;
+    return { example: orders[0]?.order.untold?.findLast(({ failure }) => failure !== NO_CONTACT)?.failure };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    return undefined;
+    return { example: undefined };
   }
 }
 
@@ -71,8 +85,14 @@ export function outboxStatsOf({ nodes }: ClusterView): OwedFigures {
   };
 }
 
-/** Describes the pending tasks, or returns an empty string if there are none. */
-export function describeOutbox({ money, messages, moneyWaitsMs, messagesWaitMs }: OwedFigures): string {
+/** Describes the pending and given-up tasks, or returns an empty string if there are none. */
+export function describeOutbox({
+  money,
+  messages,
+  untold,
+  moneyWaitsMs,
+  messagesWaitMs,
+}: OwedFigures): string {
   const waiting = [
     messages === 0
       ? ''
@@ -80,6 +100,7 @@ export function describeOutbox({ money, messages, moneyWaitsMs, messagesWaitMs }
     money === 0
       ? ''
       : `${plural(money, 'order')} with a pending payment or refund (the oldest for ${formatElapsed(moneyWaitsMs)}: railkv payments)`,
+    untold === 0 ? '' : `${plural(untold, 'order')} with notifications that were given up: railkv messages`,
   ];
   return waiting.map((each) => (each === '' ? '' : `${each}\n`)).join('');
 }
@@ -153,9 +174,10 @@ function messagesLate({ messages, messagesWaitMs }: OwedFigures, { services }: O
 }
 
 function messagesGivenUp({ untold }: OwedFigures, { givenUp }: OutboxView): Found {
-  if (untold === 0) return undefined;
+  if (givenUp === undefined) return undefined;
+  const { example } = givenUp;
   const cause =
-    givenUp === undefined ? '' : `${untold === 1 ? ':' : ', for example:'} ${escapeControls(givenUp)}`;
+    example === undefined ? '' : `${untold === 1 ? ':' : ', for example:'} ${escapeControls(example)}`;
   return {
     kind: 'messages-given-up',
     message: `notifications of ${plural(untold, 'order')} were given up${cause}`,

@@ -44,6 +44,8 @@ interface Shop {
   readonly tickets?: Partial<TicketsApi>;
   readonly owed?: Partial<OwedFigures>;
   readonly fare?: number | null;
+  /** The age of the notification that was given up. */
+  readonly givenUpAgeMs?: number;
 }
 
 function apisOf(shop: Shop): FakeApis {
@@ -69,7 +71,12 @@ function apisOf(shop: Shop): FakeApis {
         { currency: 'EUR', classes: fare === null ? [] : [{ class: 'second', amount: fare }] },
       ],
     },
-    ledger: { listOutbox: async () => ({ orders: [{ order: { ...sampleOrder(), untold } }] }) as never },
+    ledger: {
+      listOutbox: async ({ fromMs = 0 } = {}) => {
+        const isListed = node.wallClockMs - (shop.givenUpAgeMs ?? 0) >= fromMs;
+        return { orders: isListed ? [{ order: { ...sampleOrder(), untold } }] : [] } as never;
+      },
+    },
     operations: {
       nodes: async () => ({ nodes: [] }) as never,
       operators: async () => ({ operators: [] }) as never,
@@ -171,6 +178,14 @@ describe('railkv status', () => {
       expect.objectContaining({ kind: 'fares-missing' }),
     );
     expect((await statusOf({ ...shop, fare: null })).code).toBe(EXIT.attention);
+  });
+
+  it('only counts a given-up notification that is over a week old', async () => {
+    const owed = { untold: 1 };
+    expect((await statusOf({ owed, givenUpAgeMs: 6 * DAY_MS })).code).toBe(EXIT.attention);
+    const { stdout, code } = await statusOf({ owed, givenUpAgeMs: 8 * DAY_MS });
+    expect(stdout).toContain('1 order with notifications that were given up');
+    expect(code).toBe(EXIT.ok);
   });
 
   it('shows an ignored kind as a note, and still counts the other kinds', async () => {
