@@ -3,8 +3,9 @@ import { expect, it } from 'vitest';
 import { pb } from '../proto/index.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import { refusedAt } from './cluster-level.js';
+import { PLACEMENT_BUCKET } from './descriptor.js';
 import type { PlacementMachine } from './placement-machine.js';
-import { apply, bootstrapped, line } from './testing/machine.js';
+import { apply, bootstrapped, line, MemoryBucket, machineOn } from './testing/machine.js';
 
 const { LINE_FARES_RECORDED: RECORDED, LINE_FARES_ASSUMED: ASSUMED } = pb.LineFares;
 
@@ -34,6 +35,17 @@ it('assumes fares for the lines that no report has checked', () => {
   apply(machine, { registerLines: { lines: [line('c'), line('d')] } });
   apply(machine, { recordFares: { forget: ['d'] } });
   expect(faresOf(machine)).toEqual({ a: RECORDED, b: undefined, c: ASSUMED, d: undefined });
+});
+
+it('is restored from the rows of a checkpoint', () => {
+  const store = new MemoryBucket();
+  const machine = bootstrapped(store);
+  apply(machine, { registerLines: { lines: [line('a'), line('b'), line('c')] } });
+  apply(machine, { recordFares: { report: { withFares: ['a'], withoutFares: ['b'], othersAssumed: true } } });
+  machine.flush();
+  const restored = machineOn(store);
+  restored.adopt(PLACEMENT_BUCKET, store.rows);
+  expect(faresOf(restored)).toEqual({ a: RECORDED, b: undefined, c: ASSUMED });
 });
 
 it('advances the revision only if the record changes', () => {

@@ -33,10 +33,29 @@ describe('railkv sales', () => {
     expect(set).toEqual([{ sales: 2 }]);
   });
 
+  it('forgets the fares of one line, and refuses an unknown line', async () => {
+    const { cluster } = apis();
+    const sent: unknown[] = [];
+    const tickets = {
+      lines: async () =>
+        ['a', 'b'].map((line, group) => ({ line, name: line, group, fares: 'recorded' as const })),
+      recordFares: async (request: unknown) => void sent.push(request),
+    };
+    const ran = await runWith(['sales', '--forget-fares', 'a', '-o', 'json'], { cluster, tickets });
+    expect(JSON.parse(ran.stdout)).toMatchObject({ linesWithFares: ['b'] });
+    expect((await runWith(['sales', '--forget-fares', 'c'], { cluster, tickets })).code).toBe(EXIT.refused);
+    expect(sent).toEqual([{ forget: ['a'] }]);
+  });
+
   it('sets the mode once, and suggests starting an order service', async () => {
     const { set, ...cluster } = apis();
     const ran = await runWith(['sales', 'paid', '-o', 'json'], cluster);
-    expect(JSON.parse(ran.stdout)).toEqual({ sales: 'paid', changed: true, services: [], linesWithFares: [] });
+    expect(JSON.parse(ran.stdout)).toEqual({
+      sales: 'paid',
+      changed: true,
+      services: [],
+      linesWithFares: [],
+    });
     expect(set).toEqual([{ sales: 3 }]);
     const again = await runWith(['sales', 'open'], cluster);
     expect(again.stdout).toContain('nothing to do');
